@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.Timeout;
 import org.uitto.Raft;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.laboratory.faults.InducedFaults;
+import org.uitto.replicated.ReplicaStatus;
 import org.uitto.samples.kv.KeyedStore;
 import org.uitto.tools.commandline.SampleSystem;
 
@@ -64,7 +67,8 @@ class RecoverProcessesTest {
     @Test
     void whatIsMissingIsWhatThePreviewNamed() throws Exception {
         Map<String, Acknowledged> acknowledged = new ConcurrentHashMap<>();
-        try (LocalCluster cluster = LocalCluster.create(SampleActor.KV)) {
+        try (LocalCluster cluster =
+                LocalCluster.create(SampleActor.KV, new LocalCluster.Options(InducedFaults.SETTINGS, List.of()))) {
             cluster.startAll();
             ActorSystem<Void> client =
                     SampleSystem.startClient(ConfigFactory.parseString("uitto.proxy.give-up-after = 5 s")
@@ -77,13 +81,14 @@ class RecoverProcessesTest {
             List<Thread> writers = List.of(new Thread(writing), new Thread(writing));
             writers.forEach(Thread::start);
             awaitTrue(() -> acknowledged.size() > 200, cluster);
-            cluster.pause("a");
+            // Not paused: it would find all that was sent meanwhile in its sockets, and miss nothing.
+            List.of("b", "c").forEach(node -> cluster.tell(node, InducedFaults.cut(cluster.contact("a"))));
+            awaitTrue(() -> lagOf("a", client, cluster) > 200, cluster);
             int before = acknowledged.size();
             awaitTrue(() -> acknowledged.size() > before + 200, cluster);
             isLost.set(true);
             cluster.kill("b");
             cluster.kill("c");
-            cluster.resume("a");
             for (String lost :
                     List.of("b", "c")) { // As an orchestrator does it: in their places are nodes with empty disks.
                 Files.move(cluster.dataOf(lost), cluster.dataOf("lost-" + lost));
@@ -130,6 +135,21 @@ class RecoverProcessesTest {
             System.out.println(
                     "Of " + acknowledged.size() + " acknowledged writes " + missing.size() + " are lost, as named.");
             SampleSystem.stop(patient);
+        }
+    }
+
+    /** How many entries {@code node} lacks that b has applied; 0 if either does not say. */
+    private static long lagOf(String node, ActorSystem<?> client, LocalCluster cluster) {
+        Function<String, ReplicaStatus> statusOf = asked -> Raft.get(client)
+                .operations()
+                .status(KeyedStore.NAME, cluster.contact(asked), Duration.ofSeconds(10))
+                .toCompletableFuture()
+                .join();
+        try {
+            long appliedIndex = statusOf.apply("b").appliedIndex();
+            return appliedIndex - statusOf.apply(node).group().log().last().index();
+        } catch (CompletionException e) {
+            return 0;
         }
     }
 

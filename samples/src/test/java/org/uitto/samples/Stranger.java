@@ -55,8 +55,10 @@ final class Stranger implements AutoCloseable {
         system.actorOf(actor.withDeploy(new Deploy(new RemoteScope(there))));
     }
 
+    /** Returns when nothing more can come from it. */
     @Override
     public void close() {
         system.terminate();
+        system.getWhenTerminated().toCompletableFuture().join();
     }
 }

@@ -16,6 +16,7 @@ import org.apache.pekko.actor.Kill;
 import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.Props;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,9 @@ class StrangerTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private static final LocalCluster cluster = LocalCluster.create(SampleActor.COUNTER);
-    private static final Stranger stranger = new Stranger("");
+
+    /** One for each test: what it could not deliver to a node that has ended would reach the next one at that address. */
+    private final Stranger stranger = new Stranger("");
 
     /** Says that it runs, wherever it does. */
     static final class Intruder extends AbstractActor {
@@ -53,9 +56,13 @@ class StrangerTest {
         assertEquals("1", count("add", "1"));
     }
 
+    @AfterEach
+    void leave() {
+        stranger.close();
+    }
+
     @AfterAll
     static void stop() {
-        stranger.close();
         cluster.close();
     }
 
@@ -86,7 +93,7 @@ class StrangerTest {
     }
 
     /** Says it again and again: what is said to a node that has just come back may be lost with the old connection. */
-    private static void end(String node, String path) {
+    private void end(String node, String path) {
         long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
         while (cluster.isRunning(node)) {
             stranger.tell(cluster.contact(node), path, PoisonPill.getInstance());

@@ -94,8 +94,13 @@ final class Etcdctl {
             member = Long.toHexString(Long.parseUnsignedLong(answered.group(1)));
         }
         String comparable = withoutChance(text);
-        return (parts.group(1) == null ? comparable : comparable.replaceAll("[0-9][0-9.]*( ?[kM]?B\\b)?", "N"))
+        return (parts.group(1) == null ? comparable : withoutNumbers(comparable))
                 + (said.size() == mostLines ? "" : "\nexit code " + exitCode);
+    }
+
+    /** How many digits a hash or a size has is chance too. */
+    private static String withoutNumbers(String text) {
+        return text.replaceAll("\\bCHANCE\\b|[0-9][0-9.]*( ?[kM]?B\\b)?", "N");
     }
 
     private String withoutChance(String text) {
@@ -107,8 +112,8 @@ final class Etcdctl {
                 .replace(endpoint, "ENDPOINT")
                 .replace(folder.toString(), "FOLDER")
                 .replaceAll("http://127.0.0.1:[0-9]+", "ADDRESS")
-                .replaceAll("\\b[0-9a-f]{13,16}\\b", "ID")
-                .replaceAll("\\b[0-9]{9,20}\\b", "NUMBER")
+                // One word for both: an id may have no letter, and a number as many digits as an id.
+                .replaceAll("\\b([0-9a-f]{11,16}|[0-9]{9,20})\\b", "CHANCE")
                 .replaceAll("remaining\\([0-9]+s\\)", "remaining")
                 .replaceAll("\"(ttl|raft_term)\":[0-9]+", "\"$1\":N")
                 .replaceAll("\"RaftTerm\" : [0-9]+", "\"RaftTerm\" : N")

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
+import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.node.Contact;
 import org.uitto.node.Members;
 import org.uitto.pieces.LargeMessages;
@@ -259,7 +260,9 @@ record UittoSettings(
                 lease(config, electionMin),
                 arrayBytes(config, "uitto.snapshot.part-bytes"),
                 framed(config, "uitto.snapshot.chunk-bytes"),
-                durationOrOff(config, "uitto.raft.quiesce-after"));
+                arrayBytes(config, "uitto.snapshot.buffer-bytes"),
+                durationOrOff(config, "uitto.raft.quiesce-after"),
+                ProtocolVersion.PRESENT);
     }
 
     /** Zero if it is off. */
@@ -288,6 +291,7 @@ record UittoSettings(
                 framed(config, "uitto.replica.max-event-bytes"),
                 framed(config, "uitto.replica.max-answer-bytes"),
                 bytes(config, "uitto.snapshot.after-log-bytes"),
+                arrayBytes(config, "uitto.snapshot.buffer-bytes"),
                 duration(config, "uitto.sessions.expire-after"),
                 count(config, "uitto.sessions.max-count"));
     }

@@ -151,6 +151,7 @@ class UsersSideTest {
                     "org.uitto.kryo.ClassShapes",
                     "org.uitto.kryo.KeptRecord",
                     "org.uitto.kryo.KryoCodec",
+                    "org.uitto.kryo.LargeObjects",
                     "org.uitto.kryo.MessageRoom",
                     "org.uitto.kryo.RestingValue",
                     "org.uitto.kryo.ShapeReader",

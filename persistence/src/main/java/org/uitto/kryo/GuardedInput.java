@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Reads from a slice of an array and believes no length before the bytes that are left can hold it. Kryo's own {@link Input}
  * allocates first, and leaves characters of an earlier string where one is not valid.
  */
-final class GuardedInput extends Input {
+sealed class GuardedInput extends Input permits PiecewiseInput {
     private static final byte[] NOTHING = {};
     private static final int INITIAL_CHARS = 32;
 
@@ -28,15 +28,15 @@ final class GuardedInput extends Input {
     }
 
     /** The bytes of the slice that have not been read. */
-    int remaining() {
-        return limit - position;
+    long remaining() {
+        return (long) limit - position;
     }
 
     @Override
     protected int require(int required) {
         if (required > limit - position) {
             throw new KryoBufferUnderflowException(
-                    required + " more bytes are needed, but " + (limit - position) + " are left.");
+                    required + " more bytes are needed, but " + remaining() + " are left.");
         }
         return limit - position;
     }
@@ -118,6 +118,7 @@ final class GuardedInput extends Input {
             return null;
         }
         int charCount = checked(lengthPlusOne - 1, 1);
+        require(charCount);
         int asciiCount = asciiCount(charCount);
         if (asciiCount == charCount) {
             String ascii = new String(buffer, position, charCount, StandardCharsets.ISO_8859_1);
@@ -177,10 +178,11 @@ final class GuardedInput extends Input {
         return next & 0x3f;
     }
 
-    private int checked(int length, int bytesEach) {
-        if (length < 0 || (long) length * bytesEach > limit - position) {
+    /** {@code length}, if the bytes that are left can hold so many things. */
+    final int checked(int length, int bytesEach) {
+        if (length < 0 || (long) length * bytesEach > remaining()) {
             throw new KryoException("A length of " + Integer.toUnsignedString(length) + " times " + bytesEach
-                    + " bytes cannot be true: " + (limit - position) + " bytes are left.");
+                    + " bytes cannot be true: " + remaining() + " bytes are left.");
         }
         return length;
     }

@@ -104,6 +104,10 @@ public final class KryoCodec implements Extension {
         return new SizeLimit(limits.maxMessageBytes(), "uitto.kryo.limits.max-message-bytes");
     }
 
+    KryoFailures failures() {
+        return failures;
+    }
+
     KnownShapes shapes() {
         return shapes;
     }
@@ -224,21 +228,6 @@ public final class KryoCodec implements Extension {
             return context.shapes();
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
             throw failures.unwritable(type, limit, e);
-        }
-    }
-
-    /** Writes an object that may be large, piece by piece. */
-    KryoSerializer.Pieces toPieces(Object object) throws KryoSerializationException {
-        RegisteredType type = registered(object);
-        KryoContext context = pool.borrow();
-        try {
-            PiecewiseOutput output = new PiecewiseOutput(limits.maxMessageBytes());
-            context.write(type, object, output);
-            return new KryoSerializer.Pieces(output.toByteString(), context.shapes());
-        } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            throw failures.unwritable(type, e);
-        } finally {
-            giveBack(context);
         }
     }
 
@@ -408,7 +397,7 @@ public final class KryoCodec implements Extension {
         context.input.setBuffer(array, offset, length);
         Object object;
         try {
-            object = context.read(type, writtenAs, omissions);
+            object = context.read(type, context.input, writtenAs, omissions);
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
             throw failures.unreadable(type, length, context.input.position() - offset, e);
         }

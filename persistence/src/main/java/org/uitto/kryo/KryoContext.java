@@ -64,14 +64,15 @@ final class KryoContext {
     }
 
     /**
-     * Reads an object from {@link #input}.
+     * Reads an object from {@link #input}, or another.
      *
      * @param writtenAs the shapes that came with it; none if nothing is known of them
      * @param omissions is told what is left out; null if the object is to be refused rather than read in part
      */
-    Object read(RegisteredType type, ClassShapes writtenAs, @Nullable Consumer<Omission> omissions) {
+    Object read(
+            RegisteredType type, GuardedInput source, ClassShapes writtenAs, @Nullable Consumer<Omission> omissions) {
         kryo.reading().begin(writtenAs.isEmpty() ? null : writtenAs, omissions);
-        return kryo.readObject(input, type.type(), serializerOf(type));
+        return kryo.readObject(source, type.type(), serializerOf(type));
     }
 
     /** The shapes that these bytes hold. */

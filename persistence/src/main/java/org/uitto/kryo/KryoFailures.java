@@ -62,7 +62,7 @@ record KryoFailures(KryoLimits limits, Advice advice) {
     }
 
     /** What Kryo threw while it read {@code length} bytes, of which it had read {@code position}. */
-    UnreadableBytesException unreadable(RegisteredType type, int length, int position, Throwable cause) {
+    UnreadableBytesException unreadable(RegisteredType type, long length, long position, Throwable cause) {
         return new UnreadableBytesException(
                 "The " + length + " bytes of a " + type.type().getName() + " (id " + type.id()
                         + ") could not be read, at byte " + position + ": "
@@ -81,7 +81,7 @@ record KryoFailures(KryoLimits limits, Advice advice) {
     }
 
     /** Bytes that go on behind their object. */
-    UnreadableBytesException trailing(RegisteredType type, int length, int remaining) {
+    UnreadableBytesException trailing(RegisteredType type, long length, long remaining) {
         return new UnreadableBytesException(
                 "The " + length + " bytes of a " + type.type().getName() + " (id " + type.id() + ") go on for "
                         + remaining + " bytes behind it. They are damaged or were written by a newer version.",

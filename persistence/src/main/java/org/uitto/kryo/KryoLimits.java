@@ -18,7 +18,7 @@ import org.apache.pekko.ConfigurationException;
 public record KryoLimits(int maxMessageBytes, int maxCollectionSize, int maxDepth) {
     private static final String PATH = "uitto.kryo.limits";
 
-    private static final int LARGEST_ARRAY = Integer.MAX_VALUE - 8;
+    static final int LARGEST_ARRAY = Integer.MAX_VALUE - 8;
 
     public KryoLimits {
         positive("max-message-bytes", maxMessageBytes);
@@ -90,9 +90,14 @@ public record KryoLimits(int maxMessageBytes, int maxCollectionSize, int maxDept
         return readWithin(input, 1);
     }
 
+    /** How many bytes of an object are yet to be read. The limit and the position of {@code input} would have a large state fetched into one array. */
+    public static long bytesLeft(Input input) {
+        return input instanceof GuardedInput guarded ? guarded.remaining() : input.limit() - input.position();
+    }
+
     private static int readWithin(Input input, int bytesEach) {
         int count = input.readVarInt(true);
-        int remaining = input.limit() - input.position();
+        long remaining = bytesLeft(input);
         if (count < 0 || (long) count * bytesEach > remaining) {
             throw new KryoException("A count of " + Integer.toUnsignedString(count) + " elements of " + bytesEach
                     + " or more bytes cannot be true: " + remaining + " bytes are left.");

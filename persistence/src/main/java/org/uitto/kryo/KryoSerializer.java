@@ -7,6 +7,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.ByteBufferSerializer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.apache.pekko.util.ByteString;
+import org.apache.pekko.util.ByteStringBuilder;
 
 /**
  * Pekko's way to {@link KryoCodec}: {@code uitto-kryo} in {@code pekko.actor.serialization-bindings}. The manifest is the id
@@ -137,12 +138,14 @@ public final class KryoSerializer extends SerializerWithStringManifest implement
      * set the position of the output back.
      */
     public ByteString toPieces(Object object) throws KryoSerializationException {
-        return codec.toPieces(object).bytes();
+        return toPiecesWithShapes(object).bytes();
     }
 
     /** Does what {@link #toPieces} does, and tells the shapes of the classes. */
     public Pieces toPiecesWithShapes(Object object) throws KryoSerializationException {
-        return codec.toPieces(object);
+        ByteStringBuilder bytes = ByteString.createBuilder();
+        ClassShapes shapes = new LargeObjects(codec).writeAsMessage(object, bytes::append);
+        return new Pieces(bytes.result(), shapes);
     }
 
     /**

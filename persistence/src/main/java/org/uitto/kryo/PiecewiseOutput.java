@@ -3,8 +3,8 @@ package org.uitto.kryo;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
 import com.esotericsoftware.kryo.io.Output;
+import java.util.function.Consumer;
 import org.apache.pekko.util.ByteString;
-import org.apache.pekko.util.ByteStringBuilder;
 
 /**
  * Writes to one array after the other, so that an object of any size is written without being copied, and without an array of its
@@ -17,19 +17,22 @@ final class PiecewiseOutput extends Output {
     /** Well below what the garbage collector treats as an object of unusual size. */
     private static final int LARGEST_PIECE_BYTES = 256 << 10;
 
-    private final int maxBytes;
-    private final ByteStringBuilder pieces = ByteString.createBuilder();
+    private final long maxBytes;
+    private final Consumer<ByteString> pieces;
 
-    /** @param maxBytes the most bytes that can be written; more fail with a {@link KryoBufferOverflowException} */
-    PiecewiseOutput(int maxBytes) {
-        super(Math.min(FIRST_PIECE_BYTES, maxBytes), LARGEST_PIECE_BYTES);
+    /**
+     * @param maxBytes the most bytes that can be written; more fail with a {@link KryoBufferOverflowException}
+     * @param pieces is given each piece once it is full
+     */
+    PiecewiseOutput(long maxBytes, Consumer<ByteString> pieces) {
+        super((int) Math.min(FIRST_PIECE_BYTES, maxBytes), LARGEST_PIECE_BYTES);
         this.maxBytes = maxBytes;
+        this.pieces = pieces;
     }
 
-    /** Whatever was written. Nothing can be written any more. */
-    ByteString toByteString() {
+    /** Hands the last piece on. Nothing can be written any more. */
+    void finish() {
         finishPiece();
-        return pieces.result();
     }
 
     @Override
@@ -48,7 +51,7 @@ final class PiecewiseOutput extends Output {
     }
 
     private void finishPiece() {
-        pieces.append(ByteString.fromArrayUnsafe(buffer, 0, position));
+        pieces.accept(ByteString.fromArrayUnsafe(buffer, 0, position));
         total += position;
         position = 0;
         buffer = NOTHING;

@@ -2,9 +2,11 @@ package org.uitto.kryo;
 
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.KryoException;
+import com.esotericsoftware.kryo.Registration;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A value as bytes, for an object that holds very many values of which few are in use at a time. In the bytes of that object it
@@ -53,13 +55,19 @@ public final class RestingValue {
 
     /** Reads a value, with its class, as a part of what {@code kryo} is reading, in a hand-written layout. */
     public static RestingValue read(Kryo kryo, Input input) {
+        return read(kryo, input, kryo.readClass(input));
+    }
+
+    /** Does what {@link #read(Kryo, Input)} does, for a layout that has read the class already: {@code written}. */
+    public static RestingValue read(Kryo kryo, Input input, @Nullable Registration written) {
+        if (written == null) {
+            throw new KryoException("There is no value where one has to be.");
+        }
         UittoKryo own = (UittoKryo) kryo;
         own.beginAlone();
         try {
-            Object value = own.readClassAndObject(input);
-            if (value == null) {
-                throw new KryoException("There is no value where one has to be.");
-            }
+            Class<?> type = written.getType();
+            Object value = own.readObject(input, type, written.getSerializer());
             Output scratch = own.takeScratch();
             RestingValue resting = of(own, value, scratch);
             own.giveBack(scratch);

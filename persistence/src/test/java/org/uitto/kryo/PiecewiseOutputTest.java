@@ -9,12 +9,24 @@ import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.Random;
 import org.apache.pekko.util.ByteString;
+import org.apache.pekko.util.ByteStringBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is written piece by piece is what one array would hold. */
 class PiecewiseOutputTest {
+    private final ByteStringBuilder written = ByteString.createBuilder();
+
+    private PiecewiseOutput output(long maxBytes) {
+        return new PiecewiseOutput(maxBytes, written::append);
+    }
+
+    private ByteString all(PiecewiseOutput output) {
+        output.finish();
+        return written.result();
+    }
+
     /** Writes all kinds of values, of lengths on both sides of any piece's. */
     private static void write(Output output, long seed) {
         Random random = new Random(seed);
@@ -50,38 +62,38 @@ class PiecewiseOutputTest {
     void isWhatOneArrayWouldHold(long seed) {
         Output whole = new Output(1024, -1);
         write(whole, seed);
-        PiecewiseOutput pieces = new PiecewiseOutput(Integer.MAX_VALUE);
+        PiecewiseOutput pieces = output(Long.MAX_VALUE);
         write(pieces, seed);
 
         assertEquals(whole.total(), pieces.total());
-        assertEquals(ByteString.fromArray(whole.toBytes()), pieces.toByteString());
+        assertEquals(ByteString.fromArray(whole.toBytes()), all(pieces));
     }
 
     @Test
     void mayBeEmpty() {
-        assertTrue(new PiecewiseOutput(10).toByteString().isEmpty());
+        assertTrue(all(output(10)).isEmpty());
     }
 
     @Test
     void takesNoMoreThanItMay() {
-        PiecewiseOutput output = new PiecewiseOutput(1_000_000);
+        PiecewiseOutput output = output(1_000_000);
         output.writeBytes(new byte[999_999]);
         output.writeByte(1);
 
         assertThrows(KryoBufferOverflowException.class, () -> output.writeByte(1));
-        assertEquals(1_000_000, output.toByteString().length());
+        assertEquals(1_000_000, all(output).length());
     }
 
     @Test
     void takesNoMoreThanItMayThoughThePieceHasRoom() {
-        PiecewiseOutput output = new PiecewiseOutput(10);
+        PiecewiseOutput output = output(10);
 
         assertThrows(KryoBufferOverflowException.class, () -> output.writeBytes(new byte[11]));
     }
 
     @Test
     void noLayoutGoesBack() {
-        PiecewiseOutput output = new PiecewiseOutput(10);
+        PiecewiseOutput output = output(10);
         output.writeInt(0);
 
         assertThrows(KryoException.class, () -> output.setPosition(0));

@@ -221,7 +221,7 @@ final class GroupCopy {
         return piece(source, BackupLayout.ofSnapshot(snapshot), 0).bytes().length > 0;
     }
 
-    private Piece piece(Source source, byte[] snapshot, int offset) throws IOException {
+    private Piece piece(Source source, byte[] snapshot, long offset) throws IOException {
         return answer(source, replyTo -> new GetPiece(group, snapshot, offset, replyTo));
     }
 
@@ -232,7 +232,7 @@ final class GroupCopy {
 
     private boolean writeSnapshot(BackupWriter writer, Source source, SnapshotInfo snapshot) throws IOException {
         byte[] name = BackupLayout.ofSnapshot(snapshot);
-        int offset = 0;
+        long offset = 0;
         long restsUntilNanos = System.nanoTime() + RESTS_FOR_NANOS;
         while (offset < snapshot.lengthBytes()) {
             long begunNanos = System.nanoTime();

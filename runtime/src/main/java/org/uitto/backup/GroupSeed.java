@@ -4,6 +4,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -22,6 +23,7 @@ import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.GroupIdentity;
 import org.uitto.log.internal.SnapshotInfo;
 import org.uitto.log.internal.StorageRecord;
+import org.uitto.log.internal.StoredSnapshot;
 import org.uitto.log.internal.TermAndVote;
 import org.uitto.log.internal.Transplant;
 import org.uitto.log.store.DataAtRest;
@@ -45,9 +47,7 @@ final class GroupSeed {
     private List<EntryBatch> gathered = new ArrayList<>();
     private long gatheredBytes;
     private LogPosition reached = LogPosition.ZERO;
-    private @Nullable SnapshotInfo snapshot;
-    private byte[] state = new byte[0];
-    private int stateBytes;
+    private DataAtRest.@Nullable StateSaving state;
 
     GroupSeed(DataAtRest data, NodeId self, SortedMap<NodeId, Member> members, int partBytes) {
         this.data = data;
@@ -87,26 +87,22 @@ final class GroupSeed {
 
     /** The state's bytes come behind the entries that follow it. */
     void snapshot(SnapshotInfo info) {
-        snapshot = info;
         reached = info.position();
-        state = new byte[info.lengthBytes()];
-        stateBytes = 0;
+        state = data.save(info.position(), members, partBytes);
     }
 
     void piece(byte[] bytes) {
-        System.arraycopy(bytes, 0, state, stateBytes, bytes.length);
-        stateBytes += bytes.length;
+        writeGathered();
+        Objects.requireNonNull(state, "a piece of no snapshot").add(bytes);
     }
 
     /** All that one file has of the group was shown. */
     void endOfFile() {
         writeGathered();
-        SnapshotInfo info = snapshot;
-        if (info != null) {
-            data.write(List.of(
-                    new PrefixCompacted(data.save(info.position(), members, state, partBytes), info.position())));
-            snapshot = null;
-            state = new byte[0];
+        if (state != null) {
+            StoredSnapshot snapshot = state.finish();
+            data.write(List.of(new PrefixCompacted(snapshot, snapshot.position())));
+            state = null;
         }
     }
 

@@ -61,7 +61,7 @@ public sealed interface KeeperMessage extends NoSerializationVerificationNeeded 
 
     /** Wanted: bytes of this snapshot from here on. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record GetPiece(GroupId group, byte[] snapshot, int offset, ActorRef<Piece> replyTo) implements Question {}
+    record GetPiece(GroupId group, byte[] snapshot, long offset, ActorRef<Piece> replyTo) implements Question {}
 
     /** Bytes of a snapshot; none if it is not there any more. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.

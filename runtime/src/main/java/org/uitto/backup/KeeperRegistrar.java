@@ -92,13 +92,13 @@ public final class KeeperRegistrar implements KryoRegistrar {
                         (output, question) -> {
                             LogLayout.writeGroup(output, question.group());
                             writeBytes(output, limits, question.snapshot());
-                            output.writeVarInt(question.offset(), true);
+                            output.writeVarLong(question.offset(), true);
                             refs.writeRef(output, question.replyTo());
                         },
                         input -> new GetPiece(
                                 LogLayout.readGroup(input),
                                 readBytes(input, limits),
-                                input.readVarInt(true),
+                                input.readVarLong(true),
                                 refs.readRef(input))));
         registrations.register(
                 Piece.class,

@@ -132,12 +132,10 @@ final class EntitiesLayout extends ImmutableSerializer<Entities> {
     }
 
     private static Cell readCell(Kryo kryo, Input input) {
-        int start = input.position();
         Registration written = kryo.readClass(input);
         if (written != null && written.getType() == TimedCell.class) {
             return kryo.readObject(input, TimedCell.class);
         }
-        input.setPosition(start);
-        return new Cell(RestingValue.read(kryo, input));
+        return new Cell(RestingValue.read(kryo, input, written));
     }
 }

@@ -16,7 +16,7 @@ import org.uitto.log.store.SnapshotTransfer.FetchChunk;
  */
 final class SnapshotWays {
     /** What was sent, without its bytes. */
-    private record Piece(boolean isQuestion, SnapshotInfo info, int offset) {}
+    private record Piece(boolean isQuestion, SnapshotInfo info, long offset) {}
 
     private final Map<NodeId, Piece> last = new ConcurrentHashMap<>();
     private final Map<NodeId, SnapshotInfo> ordinary = new ConcurrentHashMap<>();

@@ -38,6 +38,15 @@ class BackupFileTest {
     @TempDir
     private Path folder = Path.of("");
 
+    @Test
+    void aSnapshotMayHaveAnyLength() {
+        for (long lengthBytes : List.of(0L, (long) Integer.MAX_VALUE, 1L << 31, 1L << 40)) {
+            SnapshotInfo info = new SnapshotInfo(STATE_AT, MEMBERS, lengthBytes, 7);
+
+            assertEquals(info, BackupLayout.toSnapshot(BackupLayout.ofSnapshot(info)));
+        }
+    }
+
     private Path write(String name, LogPosition after, boolean isWhole, Optional<BackupLabel.Before> before)
             throws IOException {
         Path file = folder.resolve(name);

@@ -2,7 +2,6 @@ package org.uitto.log.internal;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.uitto.log.Configuration;
 import org.uitto.log.LogPosition;
 
@@ -15,7 +14,7 @@ import org.uitto.log.LogPosition;
  * @param lengthBytes how large the serialized state is
  * @param checksum CRC-32C of its bytes
  */
-public record SnapshotInfo(LogPosition position, Configuration configuration, int lengthBytes, long checksum) {
+public record SnapshotInfo(LogPosition position, Configuration configuration, long lengthBytes, long checksum) {
     public SnapshotInfo {
         if (position.index() < 1 || lengthBytes < 0) {
             throw new IllegalArgumentException(
@@ -25,23 +24,14 @@ public record SnapshotInfo(LogPosition position, Configuration configuration, in
 
     /** Names the snapshot of the state after {@code position} that is made of {@code bytes}. */
     public static SnapshotInfo of(LogPosition position, Configuration configuration, byte[] bytes) {
-        return of(position, configuration, List.of(ByteBuffer.wrap(bytes)));
+        SnapshotSum sum = new SnapshotSum();
+        sum.add(List.of(ByteBuffer.wrap(bytes)));
+        return new SnapshotInfo(position, configuration, sum.lengthBytes(), sum.checksum());
     }
 
-    /** Names the snapshot of the state after {@code position} that is made of {@code pieces}, one behind the other. */
-    public static SnapshotInfo of(LogPosition position, Configuration configuration, Iterable<ByteBuffer> pieces) {
-        CRC32C checksum = new CRC32C();
-        int length = 0;
-        for (ByteBuffer piece : pieces) {
-            length = Math.addExact(length, piece.remaining());
-            checksum.update(piece.duplicate());
-        }
-        return new SnapshotInfo(position, configuration, length, checksum.getValue());
-    }
-
-    /** Whether {@code bytes} are those of this snapshot. */
-    public boolean isOf(byte[] bytes) {
-        return equals(of(position, configuration, bytes));
+    /** Whether the bytes that {@code sum} has seen are those of this snapshot. */
+    public boolean isOf(SnapshotSum sum) {
+        return sum.lengthBytes() == lengthBytes && sum.checksum() == checksum;
     }
 
     @Override

@@ -24,6 +24,6 @@ public record StoredSnapshot(SnapshotInfo info, int slot, int partBytes) {
 
     /** The number of its parts. */
     public int partCount() {
-        return (int) (((long) info.lengthBytes() + partBytes - 1) / partBytes);
+        return Math.toIntExact((info.lengthBytes() + partBytes - 1) / partBytes);
     }
 }

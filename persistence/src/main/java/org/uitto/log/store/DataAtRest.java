@@ -3,6 +3,7 @@ package org.uitto.log.store;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogMutation;
@@ -156,24 +158,63 @@ public final class DataAtRest implements AutoCloseable {
     }
 
     /**
-     * Keeps a state. It counts once a mutation of the log says so.
+     * Begins to keep a state, whose bytes are yet to be added.
      *
      * @param partBytes the size of its parts in the store
      */
-    public StoredSnapshot save(LogPosition position, Configuration configuration, byte[] state, int partBytes) {
-        org.apache.pekko.actor.ActorRef snapshots = start(SnapshotStorage.props(
-                new StorageSetup(group, node, partBytes, partBytes, (to, message) -> {}, System::nanoTime), owner));
-        snapshots.tell(
-                new SnapshotStorage.Save(position, configuration, ByteString.fromArrayUnsafe(state)),
-                org.apache.pekko.actor.ActorRef.noSender());
-        Object notice = next();
-        stop(snapshots);
-        if (notice instanceof Saved saved) {
-            return saved.snapshot();
+    public StateSaving save(LogPosition position, Configuration configuration, int partBytes) {
+        return new StateSaving(position, configuration, partBytes);
+    }
+
+    /** A state on its way to the disk. Nothing else is asked of these data from its first byte until it is finished. */
+    public final class StateSaving {
+        private final SnapshotStorage.Save save;
+        private final int partBytes;
+        private org.apache.pekko.actor.@Nullable ActorRef storage;
+
+        private StateSaving(LogPosition position, Configuration configuration, int partBytes) {
+            this.save = new SnapshotStorage.Save(position, configuration, new SnapshotDraft(partBytes));
+            this.partBytes = partBytes;
         }
-        throw notice instanceof NotSaved not
-                ? new IllegalStateException("The state of " + group + " can't be stored: " + not.reason())
-                : failure(notice);
+
+        private org.apache.pekko.actor.ActorRef storage() {
+            if (storage == null) {
+                StorageSetup setup =
+                        new StorageSetup(group, node, partBytes, partBytes, (to, message) -> {}, System::nanoTime);
+                storage = start(SnapshotStorage.props(setup, owner));
+                storage.tell(save, org.apache.pekko.actor.ActorRef.noSender());
+            }
+            return storage;
+        }
+
+        /** Its next bytes, which are not copied. */
+        public void add(byte[] bytes) {
+            storage();
+            try {
+                save.draft().add(ByteString.fromArrayUnsafe(bytes));
+            } catch (CancellationException e) {
+                outcome(); // Says why.
+                throw e;
+            }
+        }
+
+        /** All were added. The state counts once a mutation of the log says so. */
+        public StoredSnapshot finish() {
+            save.draft().finish(new byte[0]);
+            return outcome();
+        }
+
+        private StoredSnapshot outcome() {
+            org.apache.pekko.actor.ActorRef asked = storage();
+            Object notice = next();
+            stop(asked);
+            if (notice instanceof Saved saved) {
+                return saved.snapshot();
+            }
+            throw notice instanceof NotSaved not
+                    ? new IllegalStateException("The state of " + group + " can't be stored: " + not.reason())
+                    : failure(notice);
+        }
     }
 
     private void stop(org.apache.pekko.actor.ActorRef actor) {

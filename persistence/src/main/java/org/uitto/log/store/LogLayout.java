@@ -43,7 +43,7 @@ public final class LogLayout {
         byte[] configuration = info.configuration().toBytes();
         output.writeVarInt(configuration.length, true);
         output.writeBytes(configuration);
-        output.writeVarInt(info.lengthBytes(), true);
+        output.writeVarLong(info.lengthBytes(), true);
         output.writeVarLong(info.checksum(), true);
     }
 
@@ -52,7 +52,7 @@ public final class LogLayout {
         LogPosition position = readPosition(input);
         byte[] bytes = input.readBytes(limits.readLength(input));
         Configuration configuration = valid(() -> Configuration.ofBytes(bytes));
-        return valid(() -> new SnapshotInfo(position, configuration, input.readVarInt(true), input.readVarLong(true)));
+        return valid(() -> new SnapshotInfo(position, configuration, input.readVarLong(true), input.readVarLong(true)));
     }
 
     /** Storage (8 bytes), incarnation, nonce (4 bytes). */

@@ -244,13 +244,13 @@ public final class LogRegistrar implements KryoRegistrar {
         public void write(Kryo kryo, Output output, FetchChunk request) {
             LogLayout.writeNode(output, request.from());
             LogLayout.writeSnapshotInfo(output, request.info());
-            output.writeVarInt(request.offset(), true);
+            output.writeVarLong(request.offset(), true);
         }
 
         @Override
         public FetchChunk read(Kryo kryo, Input input, Class<? extends FetchChunk> type) {
             NodeId from = LogLayout.readNode(input);
-            return new FetchChunk(from, LogLayout.readSnapshotInfo(input, limits), input.readVarInt(true));
+            return new FetchChunk(from, LogLayout.readSnapshotInfo(input, limits), input.readVarLong(true));
         }
     }
 
@@ -266,7 +266,7 @@ public final class LogRegistrar implements KryoRegistrar {
         public void write(Kryo kryo, Output output, Chunk chunk) {
             LogLayout.writeNode(output, chunk.from());
             LogLayout.writeSnapshotInfo(output, chunk.info());
-            output.writeVarInt(chunk.offset(), true);
+            output.writeVarLong(chunk.offset(), true);
             output.writeVarInt(chunk.bytes().length(), true);
             output.writeBytes(chunk.bytes().toArrayUnsafe());
         }
@@ -275,7 +275,7 @@ public final class LogRegistrar implements KryoRegistrar {
         public Chunk read(Kryo kryo, Input input, Class<? extends Chunk> type) {
             NodeId from = LogLayout.readNode(input);
             SnapshotInfo info = LogLayout.readSnapshotInfo(input, limits);
-            int offset = input.readVarInt(true);
+            long offset = input.readVarLong(true);
             byte[] bytes = input.readBytes(limits.readLength(input));
             return new Chunk(from, info, offset, ByteString.fromArrayUnsafe(bytes));
         }

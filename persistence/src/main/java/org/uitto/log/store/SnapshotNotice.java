@@ -1,7 +1,6 @@
 package org.uitto.log.store;
 
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
-import org.apache.pekko.util.ByteString;
 import org.uitto.log.LogPosition;
 import org.uitto.log.internal.StoredSnapshot;
 
@@ -11,10 +10,10 @@ public sealed interface SnapshotNotice extends NoSerializationVerificationNeeded
     record Saved(StoredSnapshot snapshot) implements SnapshotNotice {}
 
     /** A snapshot of another node is here and durable. */
-    record Fetched(StoredSnapshot snapshot, ByteString bytes) implements SnapshotNotice {}
+    record Fetched(StoredSnapshot snapshot, SnapshotBytes bytes) implements SnapshotNotice {}
 
-    /** The snapshot in use was read back. */
-    record Loaded(StoredSnapshot snapshot, ByteString bytes) implements SnapshotNotice {}
+    /** The snapshot in use was read back, and is as it was written. */
+    record Loaded(StoredSnapshot snapshot, SnapshotBytes bytes) implements SnapshotNotice {}
 
     /**
      * The snapshot in use can't be read back.

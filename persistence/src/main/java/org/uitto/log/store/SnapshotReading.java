@@ -28,18 +28,24 @@ final class SnapshotReading {
     private final StorageSetup setup;
     private final SnapshotSlots slots;
     private final PartLoader loader;
+    private final org.apache.pekko.actor.ActorRef storage;
     private final ActorRef<? super SnapshotNotice> owner;
 
     SnapshotReading(
-            StorageSetup setup, SnapshotSlots slots, PartLoader loader, ActorRef<? super SnapshotNotice> owner) {
+            StorageSetup setup,
+            SnapshotSlots slots,
+            PartLoader loader,
+            org.apache.pekko.actor.ActorRef storage,
+            ActorRef<? super SnapshotNotice> owner) {
         this.setup = setup;
         this.slots = slots;
         this.loader = loader;
+        this.storage = storage;
         this.owner = owner;
     }
 
     /**
-     * Reads a snapshot as a whole and tells the owner.
+     * Reads a snapshot from end to end, and tells the owner whether it is as it was written.
      *
      * @param place where it is, for the operator
      */
@@ -49,26 +55,24 @@ final class SnapshotReading {
                 snapshot.info() + " in " + place + ", can't be read back: " + cause.getMessage(),
                 cause,
                 DamagedSnapshot.isIn(cause)));
-        readOn(snapshot, new byte[snapshot.info().lengthBytes()], 1, unreadable);
+        readOn(snapshot, new ArrivingBytes(snapshot.info(), setup.bufferBytes()), 1, unreadable);
     }
 
-    private void readOn(StoredSnapshot snapshot, byte[] bytes, int part, Consumer<Throwable> unreadable) {
+    private void readOn(StoredSnapshot snapshot, ArrivingBytes bytes, int part, Consumer<Throwable> unreadable) {
         if (part > snapshot.partCount()) {
-            if (snapshot.info().isOf(bytes)) {
-                owner.tell(new Loaded(snapshot, ByteString.fromArrayUnsafe(bytes)));
+            if (bytes.areRight()) {
+                owner.tell(new Loaded(snapshot, bytes.keptBy(storage)));
             } else {
                 unreadable.accept(new SnapshotNotAsWrittenException("its bytes are not those that were written"));
             }
             return;
         }
         loader.read(new Part(snapshot.slot(), part), (found, failure) -> {
-            int begin = (part - 1) * snapshot.partBytes();
-            int length = Math.min(snapshot.partBytes(), bytes.length - begin);
-            if (found == null || found.length != length) {
+            if (found == null || found.length != Math.min(snapshot.partBytes(), bytes.missing())) {
                 unreadable.accept(failure != null ? failure : notAsWritten(snapshot, part));
                 return;
             }
-            System.arraycopy(found, 0, bytes, begin, length);
+            bytes.add(ByteString.fromArrayUnsafe(found));
             readOn(snapshot, bytes, part + 1, unreadable);
         });
     }
@@ -92,7 +96,7 @@ final class SnapshotReading {
                 bytes -> request.replyTo().tell(new Piece(bytes)));
     }
 
-    private void read(SnapshotInfo info, int offset, int maxBytes, Consumer<ByteString> reader) {
+    private void read(SnapshotInfo info, long offset, int maxBytes, Consumer<ByteString> reader) {
         boolean isWithin = offset >= 0 && offset < info.lengthBytes();
         slots.find(info)
                 .filter(found -> isWithin)
@@ -101,10 +105,10 @@ final class SnapshotReading {
                         () -> reader.accept(ByteString.emptyByteString()));
     }
 
-    private void read(StoredSnapshot snapshot, int offset, int maxBytes, Consumer<ByteString> reader) {
+    private void read(StoredSnapshot snapshot, long offset, int maxBytes, Consumer<ByteString> reader) {
         slots.served(snapshot.slot());
-        int part = offset / snapshot.partBytes() + 1;
-        int begin = offset % snapshot.partBytes();
+        int part = (int) (offset / snapshot.partBytes()) + 1;
+        int begin = (int) (offset % snapshot.partBytes());
         loader.read(
                 new Part(snapshot.slot(), part),
                 (found, failure) -> reader.accept(piece(snapshot, part, begin, maxBytes, found, failure)));
@@ -121,7 +125,7 @@ final class SnapshotReading {
             setup.log().apply(LOG).warn("Part {} of {} can't be passed on.", part, snapshot.info(), failure);
             return ByteString.emptyByteString();
         }
-        return ByteString.fromArray(found, begin, Math.min(found.length - begin, maxBytes));
+        return ByteString.fromArrayUnsafe(found, begin, Math.min(found.length - begin, maxBytes));
     }
 
     private void answer(FetchChunk request, ByteString bytes) {

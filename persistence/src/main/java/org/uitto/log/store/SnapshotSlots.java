@@ -3,6 +3,7 @@ package org.uitto.log.store;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.internal.SnapshotInfo;
 import org.uitto.log.internal.StoredSnapshot;
@@ -29,12 +30,11 @@ final class SnapshotSlots {
         this.clock = clock;
     }
 
-    /** Where the snapshot of this name is, if it is in use or was until lately. */
+    /** Where the snapshot of this name is, if it is in use, was until lately, or is about to be. */
     Optional<StoredSnapshot> find(SnapshotInfo info) {
-        return Optional.ofNullable(inUse)
-                .filter(snapshot -> snapshot.info().equals(info))
-                .or(() -> Optional.ofNullable(before)
-                        .filter(snapshot -> snapshot.info().equals(info)));
+        return Stream.of(inUse, before, awaitingUse)
+                .filter(snapshot -> snapshot != null && snapshot.info().equals(info))
+                .findFirst();
     }
 
     /** What the log says counts; empty if nothing does. */

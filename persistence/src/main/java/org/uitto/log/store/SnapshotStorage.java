@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -54,6 +55,7 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
      *
      * @param partBytes the size of the parts in which snapshots are stored
      * @param chunkBytes the most bytes that travel in one message
+     * @param bufferBytes the bytes of a larger snapshot are not held in memory, but read from the disk as they are needed
      * @param network sends to the storage of another node, at most once
      * @param clock monotonic nanoseconds
      * @param log where it says what goes wrong, given the log that is its own
@@ -63,10 +65,11 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
             NodeId node,
             int partBytes,
             int chunkBytes,
+            int bufferBytes,
             BiConsumer<NodeId, SnapshotTransfer> network,
             LongSupplier clock,
             UnaryOperator<Logger> log) {
-        /** The same for a storage that uses its own log. */
+        /** The same for a storage that uses its own log, and holds snapshots of any size in memory. */
         public StorageSetup(
                 GroupId group,
                 NodeId node,
@@ -74,7 +77,7 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
                 int chunkBytes,
                 BiConsumer<NodeId, SnapshotTransfer> network,
                 LongSupplier clock) {
-            this(group, node, partBytes, chunkBytes, network, clock, UnaryOperator.identity());
+            this(group, node, partBytes, chunkBytes, Integer.MAX_VALUE, network, clock, UnaryOperator.identity());
         }
     }
 
@@ -82,7 +85,12 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
     public sealed interface Request extends NoSerializationVerificationNeeded {}
 
     /** Keep this snapshot of this node's state. Answered with {@link Saved} or {@link NotSaved}. */
-    public record Save(LogPosition position, Configuration configuration, ByteString bytes) implements Request {}
+    public record Save(LogPosition position, Configuration configuration, SnapshotDraft draft) implements Request {
+        /** Of bytes that are all there. */
+        public Save(LogPosition position, Configuration configuration, ByteString bytes) {
+            this(position, configuration, SnapshotDraft.of(bytes));
+        }
+    }
 
     /** Get this snapshot from a node that has it; ends with {@link Fetched}, or never. */
     public record Fetch(SnapshotInfo info, NodeId source) implements Request {}
@@ -108,12 +116,12 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
      * @param offset of the first byte wanted
      * @param maxBytes how many are wanted
      */
-    public record ReadPiece(SnapshotInfo info, int offset, int maxBytes, ActorRef<Piece> replyTo) implements Request {}
+    public record ReadPiece(SnapshotInfo info, long offset, int maxBytes, ActorRef<Piece> replyTo) implements Request {}
 
     /** The answer to {@link ReadPiece}: as many bytes as are convenient; none if the snapshot is not there any more. */
     public record Piece(ByteString bytes) implements NoSerializationVerificationNeeded {}
 
-    private enum AskAgain {
+    private enum Proceed implements NoSerializationVerificationNeeded, DeadLetterSuppression {
         INSTANCE
     }
 
@@ -132,7 +140,7 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
         this.persistenceId = "uitto/" + setup.group() + "/snapshots/" + setup.node();
         this.slots = new SnapshotSlots(setup.clock());
         this.loader = new PartLoader(this::loadPart);
-        this.reading = new SnapshotReading(setup, slots, loader, owner);
+        this.reading = new SnapshotReading(setup, slots, loader, getSelf(), owner);
         this.writing = new SnapshotWriting(setup, slots, loader, new Disk(), owner);
     }
 
@@ -196,14 +204,20 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
                 .match(ReadPiece.class, reading::read)
                 .match(Use.class, use -> slots.use(use.snapshot()))
                 .match(Discard.class, discard -> slots.discard(discard.snapshot()))
-                .match(SaveSnapshotSuccess.class, saved -> writing.partStored())
+                .match(SaveSnapshotSuccess.class, saved -> writing.written())
                 .match(SaveSnapshotFailure.class, failure -> writing.failed(failure.cause(), snapshotPluginId()))
-                .match(DeleteSnapshotsSuccess.class, cleared -> writing.slotCleared())
+                .match(DeleteSnapshotsSuccess.class, cleared -> writing.written())
                 .match(DeleteSnapshotsFailure.class, failure -> writing.failed(failure.cause(), snapshotPluginId()))
                 .match(LoadSnapshotResult.class, loader::loaded)
                 .match(LoadSnapshotFailed.class, failed -> loader.failed(failed.cause()))
-                .matchEquals(AskAgain.INSTANCE, tick -> writing.askAgain())
+                .matchEquals(Proceed.INSTANCE, tick -> writing.proceed())
                 .build();
+    }
+
+    @Override
+    public void postStop() throws Exception {
+        writing.end();
+        super.postStop();
     }
 
     private void load(Load load) {
@@ -234,12 +248,22 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
 
         @Override
         public void askLater() {
-            timers().startSingleTimer(AskAgain.INSTANCE, AskAgain.INSTANCE, ASK_AGAIN);
+            timers().startSingleTimer(Proceed.INSTANCE, Proceed.INSTANCE, ASK_AGAIN);
         }
 
         @Override
         public void askNoMore() {
-            timers().cancel(AskAgain.INSTANCE);
+            timers().cancel(Proceed.INSTANCE);
+        }
+
+        @Override
+        public void proceedSoon() {
+            self().tell(Proceed.INSTANCE, self());
+        }
+
+        @Override
+        public org.apache.pekko.actor.ActorRef self() {
+            return getSelf();
         }
     }
 }

@@ -1,79 +1,114 @@
 package org.uitto.log.store;
 
+import java.util.Optional;
 import org.apache.pekko.util.ByteString;
-import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.StoredSnapshot;
+import org.uitto.log.store.SnapshotStorage.Save;
 import org.uitto.log.store.SnapshotTransfer.Chunk;
 
-/** A snapshot on its way to the disk: how much of it is here, and how much is stored. */
-final class SnapshotTask {
-    private static final byte[] NO_ROOM = {};
+/** A snapshot on its way to the disk. Its {@code toString} names it. Used by one actor. */
+sealed interface SnapshotTask {
+    /** A part, and its number, from 1. */
+    record NumberedPart(int number, ByteString bytes) {}
 
-    final StoredSnapshot target;
-    /** All of it. What has not arrived yet is zeros. */
-    final ByteString bytes;
-    /** Where the bytes come from; null if they are all here. */
-    final @Nullable NodeId source;
-    /** How many bytes are here. */
-    int arrivedBytes;
-    /** How many parts are stored. */
-    int storedParts;
-    /** What {@link #bytes} shows, and arriving bytes fill. */
-    private final byte[] room;
+    /** Where it goes. */
+    int slot();
 
-    private SnapshotTask(StoredSnapshot target, ByteString bytes, byte[] room, @Nullable NodeId source) {
-        this.target = target;
-        this.bytes = bytes;
-        this.room = room;
-        this.source = source;
+    /** A part that is here and was not taken yet. */
+    Optional<NumberedPart> takePart();
+
+    /** One of this node's own state, whose bytes may still be in the making. */
+    final class Saving implements SnapshotTask {
+        final Save save;
+        private final int slot;
+        private final int partBytes;
+        private final Runnable onNews;
+        private int takenParts;
+
+        /** @param onNews is run on any thread when a part that was not there may be */
+        Saving(Save save, int slot, int partBytes, Runnable onNews) {
+            this.save = save;
+            this.slot = slot;
+            this.partBytes = partBytes;
+            this.onNews = onNews;
+        }
+
+        @Override
+        public int slot() {
+            return slot;
+        }
+
+        @Override
+        public Optional<NumberedPart> takePart() {
+            Optional<NumberedPart> part = save.draft().take(partBytes, onNews);
+            takenParts += part.isPresent() ? 1 : 0;
+            return part;
+        }
+
+        /** What it has become; empty until all its parts were taken. */
+        Optional<StoredSnapshot> result() {
+            return save.draft()
+                    .named(save.position(), save.configuration())
+                    .map(info -> new StoredSnapshot(info, slot, partBytes))
+                    .filter(snapshot -> snapshot.partCount() == takenParts);
+        }
+
+        @Override
+        public String toString() {
+            return "snapshot " + save.position();
+        }
     }
 
-    /** A snapshot that is all here. */
-    static SnapshotTask toStore(StoredSnapshot target, ByteString bytes) {
-        SnapshotTask task = new SnapshotTask(target, bytes, NO_ROOM, null);
-        task.arrivedBytes = bytes.length();
-        return task;
-    }
+    /** One of another node, which is asked for chunk after chunk. */
+    final class Fetching implements SnapshotTask {
+        final StoredSnapshot target;
+        final ArrivingBytes arrived;
 
-    /** A snapshot of which nothing is here. */
-    static SnapshotTask toFetch(StoredSnapshot target, NodeId source) {
-        byte[] room = new byte[target.info().lengthBytes()];
-        return new SnapshotTask(target, ByteString.fromArrayUnsafe(room), room, source);
-    }
+        /** Who is asked. Another node that has the same snapshot may take its place. */
+        NodeId source;
 
-    /** The same, with the rest of the bytes from another node, which has the same snapshot. */
-    SnapshotTask goingOnFrom(NodeId otherSource) {
-        SnapshotTask resumed = new SnapshotTask(target, bytes, room, otherSource);
-        resumed.arrivedBytes = arrivedBytes;
-        resumed.storedParts = storedParts;
-        return resumed;
-    }
+        private ByteString untaken = ByteString.emptyByteString();
+        private int takenParts;
 
-    /** Where the part that is to be stored next ends. */
-    int nextPartEnd() {
-        return (int) Math.min(bytes.length(), (long) target.partBytes() * (storedParts + 1));
-    }
+        Fetching(StoredSnapshot target, NodeId source, int bufferBytes) {
+            this.target = target;
+            this.source = source;
+            this.arrived = new ArrivingBytes(target.info(), bufferBytes);
+        }
 
-    /** The part that is to be stored next, which must be here. */
-    byte[] nextPart() {
-        return bytes.slice(storedParts * target.partBytes(), nextPartEnd()).toArrayUnsafe();
-    }
+        @Override
+        public int slot() {
+            return target.slot();
+        }
 
-    /** Whether {@code chunk} is what comes next. */
-    boolean awaits(Chunk chunk) {
-        return source != null && chunk.info().equals(target.info()) && chunk.offset() == arrivedBytes;
-    }
+        @Override
+        public Optional<NumberedPart> takePart() {
+            boolean isLast = arrived.missing() == 0 && !untaken.isEmpty();
+            if (untaken.length() < target.partBytes() && !isLast) {
+                return Optional.empty();
+            }
+            ByteString part = untaken.take(target.partBytes());
+            untaken = untaken.drop(target.partBytes());
+            takenParts++;
+            return Optional.of(new NumberedPart(takenParts, part));
+        }
 
-    /** Whether all bytes are those of the snapshot: what comes from another node may have suffered on its way. */
-    boolean isAsSent() {
-        return source == null || target.info().isOf(room);
-    }
+        /** Whether {@code chunk} is what comes next. */
+        boolean awaits(Chunk chunk) {
+            return chunk.info().equals(target.info()) && chunk.offset() == arrived.count();
+        }
 
-    /** Takes what comes next. */
-    void take(ByteString chunk) {
-        int count = Math.min(chunk.length(), room.length - arrivedBytes);
-        chunk.take(count).copyToArray(room, arrivedBytes, count);
-        arrivedBytes += count;
+        /** Takes what comes next. */
+        void add(ByteString chunk) {
+            ByteString within = chunk.take((int) Math.min(chunk.length(), arrived.missing()));
+            arrived.add(within);
+            untaken = untaken.concat(within);
+        }
+
+        @Override
+        public String toString() {
+            return target.info().toString();
+        }
     }
 }

@@ -20,12 +20,12 @@ public sealed interface SnapshotTransfer extends NoSerializationVerificationNeed
      *
      * @param offset of the first byte wanted; less than the snapshot's length
      */
-    record FetchChunk(NodeId from, SnapshotInfo info, int offset) implements SnapshotTransfer {}
+    record FetchChunk(NodeId from, SnapshotInfo info, long offset) implements SnapshotTransfer {}
 
     /**
      * Some bytes of a snapshot.
      *
      * @param bytes as many as the sender finds convenient; empty if it does not have the snapshot any more
      */
-    record Chunk(NodeId from, SnapshotInfo info, int offset, ByteString bytes) implements SnapshotTransfer {}
+    record Chunk(NodeId from, SnapshotInfo info, long offset, ByteString bytes) implements SnapshotTransfer {}
 }

@@ -1,12 +1,11 @@
 package org.uitto.log.store;
 
 import java.time.Duration;
+import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.uitto.log.NodeId;
-import org.uitto.log.internal.SnapshotInfo;
 import org.uitto.log.internal.StoredSnapshot;
 import org.uitto.log.store.PartLoader.Part;
 import org.uitto.log.store.SnapshotNotice.Fetched;
@@ -15,18 +14,21 @@ import org.uitto.log.store.SnapshotNotice.Saved;
 import org.uitto.log.store.SnapshotStorage.Fetch;
 import org.uitto.log.store.SnapshotStorage.Save;
 import org.uitto.log.store.SnapshotStorage.StorageSetup;
+import org.uitto.log.store.SnapshotTask.Fetching;
+import org.uitto.log.store.SnapshotTask.NumberedPart;
+import org.uitto.log.store.SnapshotTask.Saving;
 import org.uitto.log.store.SnapshotTransfer.Chunk;
 import org.uitto.log.store.SnapshotTransfer.FetchChunk;
 
 /**
- * Brings one snapshot at a time to the disk, part by part: one of this node, whose bytes are all here, or one of another
+ * Brings one snapshot at a time to the disk, part by part: one of this node, whose bytes are made meanwhile, or one of another
  * node, whose bytes are fetched meanwhile. Part of {@link SnapshotStorage}, which does what {@link Disk} says.
  */
 final class SnapshotWriting {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriting.class);
     private static final long FORSAKEN_NANOS = Duration.ofSeconds(3).toNanos();
 
-    /** What is asked of the snapshot store and of a timer; the store's answers come back by {@link #slotCleared} and so on. */
+    /** What is asked of the snapshot store and of a timer; the store's answers come back by {@link #written} and {@link #failed}. */
     interface Disk {
         /** Empties a slot. */
         void clear(int slot);
@@ -34,11 +36,17 @@ final class SnapshotWriting {
         /** Stores a part. */
         void store(Part part, byte[] bytes);
 
-        /** Has {@link #askAgain} called after a while; a call before that begins the while anew. */
+        /** Has {@link #proceed} called after a while, for a question or its answer may be lost; a call before that begins the while anew. */
         void askLater();
 
         /** No longer. */
         void askNoMore();
+
+        /** Has {@link #proceed} called soon. For any thread. */
+        void proceedSoon();
+
+        /** The storage itself. */
+        org.apache.pekko.actor.ActorRef self();
     }
 
     private final StorageSetup setup;
@@ -69,21 +77,21 @@ final class SnapshotWriting {
     void save(Save save) {
         String busy = busyBecause();
         if (busy.isEmpty()) {
-            SnapshotInfo info = SnapshotInfo.of(
-                    save.position(), save.configuration(), save.bytes().getByteBuffers());
-            begin(SnapshotTask.toStore(inFreeSlot(info), save.bytes()));
+            begin(new Saving(save, slots.free(), setup.partBytes(), disk::proceedSoon));
         } else {
-            owner.tell(new NotSaved(save.position(), busy));
+            refuse(save, busy);
         }
     }
 
+    private void refuse(Save save, String reason) {
+        save.draft().abandon();
+        owner.tell(new NotSaved(save.position(), reason));
+    }
+
     void fetch(Fetch fetch) {
-        SnapshotTask current = task;
-        if (current != null && current.source != null) {
+        if (task instanceof Fetching current) {
             if (current.target.info().equals(fetch.info())) {
-                if (!fetch.source().equals(current.source)) {
-                    task = current.goingOnFrom(fetch.source()); // It leads now, and has the same snapshot.
-                }
+                current.source = fetch.source(); // Perhaps another leads now, and has the same snapshot.
                 return;
             }
             if (isForsaken(current, fetch)) {
@@ -92,12 +100,13 @@ final class SnapshotWriting {
         }
         if (busyBecause().isEmpty()) {
             arrivedAtNanos = setup.clock().getAsLong();
-            begin(SnapshotTask.toFetch(inFreeSlot(fetch.info()), fetch.source()));
+            StoredSnapshot target = new StoredSnapshot(fetch.info(), slots.free(), setup.partBytes());
+            begin(new Fetching(target, fetch.source(), setup.bufferBytes()));
         }
     }
 
     /** Whether what is being fetched had better make way: its source no longer leads, or has gone silent. */
-    private boolean isForsaken(SnapshotTask current, Fetch offer) {
+    private boolean isForsaken(Fetching current, Fetch offer) {
         return !offer.source().equals(current.source) || setup.clock().getAsLong() - arrivedAtNanos > FORSAKEN_NANOS;
     }
 
@@ -106,16 +115,12 @@ final class SnapshotWriting {
         return task != null || writing ? "another snapshot is on its way to the disk" : slots.occupiedBecause();
     }
 
-    private StoredSnapshot inFreeSlot(SnapshotInfo info) {
-        return new StoredSnapshot(info, slots.free(), setup.partBytes());
-    }
-
     private void begin(SnapshotTask begun) {
         task = begun;
         writing = true;
         slots.overwrite();
         loader.forget();
-        disk.clear(begun.target.slot());
+        disk.clear(begun.slot());
     }
 
     private void drop() {
@@ -123,16 +128,9 @@ final class SnapshotWriting {
         disk.askNoMore();
     }
 
-    void slotCleared() {
+    /** The store has cleared the slot, or stored a part. */
+    void written() {
         writing = false;
-        proceed();
-    }
-
-    void partStored() {
-        writing = false;
-        if (task != null) {
-            task.storedParts++;
-        }
         proceed();
     }
 
@@ -144,82 +142,87 @@ final class SnapshotWriting {
             return;
         }
         drop();
-        SnapshotInfo info = failed.target.info();
-        setup.log()
-                .apply(LOG)
-                .warn(
+        log().warn(
                         "{} of group {} can't be stored in {}; the log is kept until one can.",
-                        info,
+                        failed,
                         setup.group(),
                         store,
                         cause);
-        if (failed.source == null) {
-            owner.tell(new NotSaved(info.position(), String.valueOf(cause.getMessage())));
+        if (failed instanceof Saving saving) {
+            refuse(saving.save, String.valueOf(cause.getMessage()));
         }
     }
 
     /** Stores the next part if it is here, asks for it if it is not, and tells when all is stored. */
-    private void proceed() {
+    void proceed() {
         SnapshotTask current = task;
         if (current == null || writing) {
             return;
         }
-        StoredSnapshot target = current.target;
-        if (current.storedParts == target.partCount()) {
-            complete(current);
-        } else if (current.arrivedBytes >= current.nextPartEnd()) {
+        Optional<NumberedPart> part = current.takePart();
+        if (part.isPresent()) {
             writing = true;
-            disk.store(new Part(target.slot(), current.storedParts + 1), current.nextPart());
-        } else {
-            ask(current);
+            disk.store(
+                    new Part(current.slot(), part.get().number()),
+                    part.get().bytes().toArrayUnsafe());
+        } else if (current instanceof Saving saving) {
+            endIfOver(saving);
+        } else if (current instanceof Fetching fetching) {
+            askOrEnd(fetching);
         }
     }
 
-    private void complete(SnapshotTask done) {
-        drop();
-        StoredSnapshot target = done.target;
-        if (!done.isAsSent()) {
-            setup.log()
-                    .apply(LOG)
-                    .warn(
-                            "{} of group {} did not arrive as it was sent; it is fetched again.",
-                            target.info(),
-                            setup.group());
+    private void endIfOver(Saving saving) {
+        Optional<Throwable> failure = saving.save.draft().failure();
+        Optional<StoredSnapshot> result = saving.result();
+        if (failure.isPresent()) {
+            drop();
+            refuse(saving.save, "its bytes can't be made: " + failure.get().getMessage());
+        } else if (result.isPresent()) {
+            drop();
+            slots.stored(result.get());
+            owner.tell(new Saved(result.get()));
+        }
+    }
+
+    private void askOrEnd(Fetching fetching) {
+        if (fetching.arrived.missing() > 0) {
+            FetchChunk question = new FetchChunk(setup.node(), fetching.target.info(), fetching.arrived.count());
+            setup.network().accept(fetching.source, question);
+            disk.askLater();
             return;
         }
-        slots.stored(target);
-        owner.tell(done.source == null ? new Saved(target) : new Fetched(target, done.bytes));
-    }
-
-    private void ask(SnapshotTask current) {
-        NodeId source = current.source;
-        if (source != null) {
-            setup.network().accept(source, new FetchChunk(setup.node(), current.target.info(), current.arrivedBytes));
-            disk.askLater();
-        }
-    }
-
-    /** A question or its answer may be lost. */
-    void askAgain() {
-        if (task != null && !writing && task.arrivedBytes < task.nextPartEnd()) {
-            ask(task);
+        drop();
+        if (fetching.arrived.areRight()) {
+            slots.stored(fetching.target);
+            owner.tell(new Fetched(fetching.target, fetching.arrived.keptBy(disk.self())));
+        } else {
+            log().warn("{} of group {} did not arrive as it was sent; it is fetched again.", fetching, setup.group());
         }
     }
 
     void arrived(Chunk chunk) {
-        SnapshotTask current = task;
-        if (current == null || !current.awaits(chunk)) {
+        if (!(task instanceof Fetching current) || !current.awaits(chunk)) {
             return; // A duplicate, or of a snapshot that is not wanted any more.
         }
         if (!chunk.bytes().isEmpty()) {
-            current.take(chunk.bytes());
+            current.add(chunk.bytes());
             arrivedAtNanos = setup.clock().getAsLong();
             proceed();
         } else if (chunk.from().equals(current.source)) {
-            setup.log()
-                    .apply(LOG)
-                    .info("Node {} no longer has {}; it will offer another.", chunk.from(), current.target.info());
+            log().info("Node {} no longer has {}; it will offer another.", chunk.from(), current);
             drop();
         }
+    }
+
+    /** The storage ends: nobody is to wait for it. */
+    void end() {
+        if (task instanceof Saving saving) {
+            saving.save.draft().abandon();
+        }
+    }
+
+    private Logger log() {
+        return setup.log().apply(LOG);
     }
 }

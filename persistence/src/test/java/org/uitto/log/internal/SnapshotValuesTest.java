@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,21 +35,40 @@ class SnapshotValuesTest {
         SnapshotInfo info = SnapshotInfo.of(AT, GROUP, bytes);
 
         assertEquals(new SnapshotInfo(AT, GROUP, 9, 0xe3069283L), info, "the check value of CRC-32C");
-        assertTrue(info.isOf(bytes));
+        assertTrue(info.isOf(sumOf(bytes)));
         for (int bit = 0; bit < 8 * bytes.length; bit++) {
             byte[] damaged = bytes.clone();
             damaged[bit / 8] ^= (byte) (1 << bit % 8);
-            assertFalse(info.isOf(damaged), "bit " + bit);
+            assertFalse(info.isOf(sumOf(damaged)), "bit " + bit);
         }
-        assertFalse(info.isOf("12345678".getBytes(StandardCharsets.US_ASCII)));
-        assertFalse(info.isOf(new byte[0]));
+        assertFalse(info.isOf(sumOf("12345678".getBytes(StandardCharsets.US_ASCII))));
+        assertFalse(info.isOf(sumOf(new byte[0])));
+    }
+
+    private static SnapshotSum sumOf(byte[]... pieces) {
+        SnapshotSum sum = new SnapshotSum();
+        sum.add(Arrays.stream(pieces).map(ByteBuffer::wrap).toList());
+        return sum;
+    }
+
+    @Test
+    void aFrontThatIsMadeLastCountsAsIfItHadComeFirst() {
+        SplittableRandom random = new SplittableRandom(1);
+        for (int round = 0; round < 200; round++) {
+            byte[] front = new byte[random.nextInt(50)];
+            byte[] rest = new byte[random.nextInt(1 << round % 20)];
+            random.nextBytes(front);
+            random.nextBytes(rest);
+
+            assertEquals(sumOf(front, rest).checksum(), sumOf(rest).checksumBehind(front));
+        }
     }
 
     @Test
     void aStateMayHaveNoBytes() {
         SnapshotInfo info = SnapshotInfo.of(AT, GROUP, new byte[0]);
 
-        assertTrue(info.isOf(new byte[0]));
+        assertTrue(info.isOf(sumOf(new byte[0])));
         assertEquals(0, new StoredSnapshot(info, 0, 10).partCount());
     }
 

@@ -217,7 +217,7 @@ class CompactionCrashTest {
                 snapshots.tell(new Load(snapshot), ActorRef.noSender());
                 Loaded loaded = snapshotOwner.expectMessageClass(Loaded.class, PATIENCE);
                 assertEquals(SnapshotInfo.of(at(snapshotIndex), VOTERS, stateAt(snapshotIndex)), snapshot.info());
-                assertArrayEquals(stateAt(snapshotIndex), loaded.bytes().toArray());
+                assertArrayEquals(stateAt(snapshotIndex), SnapshotNodes.all(loaded.bytes()));
             });
         }
     }

@@ -61,7 +61,7 @@ class SnapshotStorageTest {
         nodes.tell("a", new Load(snapshot));
         Loaded loaded = nodes.next(Loaded.class);
         assertEquals(snapshot, loaded.snapshot());
-        assertArrayEquals(bytes, loaded.bytes().toArray());
+        assertArrayEquals(bytes, SnapshotNodes.all(loaded.bytes()));
     }
 
     @ParameterizedTest
@@ -210,7 +210,7 @@ class SnapshotStorageTest {
         nodes.start("a");
         nodes.tell("a", new Load(kept));
 
-        assertArrayEquals(NEXT, nodes.next(Loaded.class).bytes().toArray());
+        assertArrayEquals(NEXT, SnapshotNodes.all(nodes.next(Loaded.class).bytes()));
         assertLoads(nodes.keep("a", 3, STATE), STATE);
     }
 

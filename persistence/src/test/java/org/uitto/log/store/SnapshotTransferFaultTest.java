@@ -93,7 +93,7 @@ class SnapshotTransferFaultTest extends SnapshotTransferScenario {
             if (deed instanceof Sent sent) {
                 nodes.deliver(sent);
                 offset = sent.message() instanceof Chunk chunk
-                        ? chunk.offset() + chunk.bytes().length()
+                        ? Math.toIntExact(chunk.offset()) + chunk.bytes().length()
                         : offset;
             }
             assertFalse(deed instanceof Told, "the bytes are not those of the snapshot");

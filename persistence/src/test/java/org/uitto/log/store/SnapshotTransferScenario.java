@@ -45,13 +45,13 @@ abstract class SnapshotTransferScenario {
 
     void assertFetched(Fetched fetched) {
         assertEquals(INFO, fetched.snapshot().info());
-        assertArrayEquals(STATE, fetched.bytes().toArray());
+        assertArrayEquals(STATE, SnapshotNodes.all(fetched.bytes()));
     }
 
     void assertLoads(StoredSnapshot snapshot, byte[] bytes) {
         nodes.end("c");
         nodes.start("c");
         nodes.tell("c", new Load(snapshot));
-        assertArrayEquals(bytes, nodes.next(Loaded.class).bytes().toArray());
+        assertArrayEquals(bytes, SnapshotNodes.all(nodes.next(Loaded.class).bytes()));
     }
 }

@@ -57,7 +57,7 @@ class SnapshotTransferTest extends SnapshotTransferScenario {
 
         nodes.tell("c", new Fetch(info(3, state), node("a")));
 
-        assertArrayEquals(state, nodes.run(Fetched.class).bytes().toArray());
+        assertArrayEquals(state, SnapshotNodes.all(nodes.run(Fetched.class).bytes()));
     }
 
     @Tag("thorough")

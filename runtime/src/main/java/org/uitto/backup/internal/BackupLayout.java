@@ -22,6 +22,7 @@ import org.uitto.log.internal.SnapshotInfo;
  */
 public final class BackupLayout {
     private static final int BATCH_HEADER_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES;
+    private static final int LONG_LENGTH = -1;
 
     private BackupLayout() {}
 
@@ -68,13 +69,21 @@ public final class BackupLayout {
         return batches;
     }
 
-    /** Term and index (8 bytes each), length and checksum (4 each), then the configuration as it is in a log. */
+    /**
+     * Term and index (8 bytes each), length and checksum (4 each), then the configuration as it is in a log. A length from 2 GiB on is -1 and
+     * 8 bytes.
+     */
     public static byte[] ofSnapshot(SnapshotInfo info) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream output = new DataOutputStream(bytes)) {
             output.writeLong(info.position().term());
             output.writeLong(info.position().index());
-            output.writeInt(info.lengthBytes());
+            if (info.lengthBytes() > Integer.MAX_VALUE) {
+                output.writeInt(LONG_LENGTH);
+                output.writeLong(info.lengthBytes());
+            } else {
+                output.writeInt((int) info.lengthBytes());
+            }
             output.writeInt((int) info.checksum());
             output.write(info.configuration().toBytes());
         } catch (IOException e) {
@@ -91,7 +100,8 @@ public final class BackupLayout {
     public static SnapshotInfo toSnapshot(byte[] bytes) {
         try (DataInputStream input = new DataInputStream(new ByteArrayInputStream(bytes))) {
             LogPosition position = new LogPosition(input.readLong(), input.readLong());
-            int lengthBytes = input.readInt();
+            int shortLength = input.readInt();
+            long lengthBytes = shortLength == LONG_LENGTH ? input.readLong() : shortLength;
             long checksum = Integer.toUnsignedLong(input.readInt());
             return new SnapshotInfo(position, Configuration.ofBytes(input.readAllBytes()), lengthBytes, checksum);
         } catch (IOException e) {

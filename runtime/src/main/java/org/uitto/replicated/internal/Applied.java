@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
@@ -18,6 +17,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.EntryKind;
 import org.uitto.log.internal.Remarks;
+import org.uitto.log.store.SnapshotBytes;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.internal.Gaps.Extent;
 import org.uitto.replicated.internal.HandledCommand.Proposed;
@@ -28,6 +28,7 @@ final class Applied<Event, State> {
     private static final byte[] NOTHING = {};
 
     private final EventHandler<State, Event> eventHandler;
+    private final State emptyState;
     private final ValueCodec codec;
     private final Consumer<Omission> toldFirstOmissions;
     private final Consumer<Omission> leavesOutParts = this::leaveOutPart;
@@ -64,6 +65,7 @@ final class Applied<Event, State> {
             EventHandler<State, Event> eventHandler,
             ValueCodec codec,
             Consumer<Omission> toldOmissions) {
+        this.emptyState = emptyState;
         this.state = emptyState;
         this.eventHandler = eventHandler;
         this.codec = codec;
@@ -315,11 +317,11 @@ final class Applied<Event, State> {
         }
     }
 
-    /** The sessions as a snapshot begins with them; the state follows. */
-    byte[] sessionsToBytes() {
+    /** What a snapshot of this moment holds. There must be a state. */
+    SnapshotLayout.Content content() {
         Output output = new Output(256, -1);
         sessions.write(output);
-        return output.toBytes();
+        return new SnapshotLayout.Content(output.toBytes(), stateAsValue());
     }
 
     /** The shapes of the classes that have written the events of this term, the one in which {@link #index()} is. */
@@ -329,12 +331,11 @@ final class Applied<Event, State> {
 
     /** Takes over what a snapshot holds of everything up to {@code position}. */
     @SuppressWarnings("unchecked")
-    void restore(LogPosition position, ByteString bytes) throws CodecException {
-        Input input = new Input(bytes.toArrayUnsafe());
-        sessions = Sessions.read(input);
-        int behind = codec.behind(input, 1);
-        Remarks remarks = remarks(input.getBuffer(), behind, input.limit() - behind);
-        byte[] stateShapes = remarks.get(Remarks.CLASS_SHAPES).orElse(NOTHING);
+    void restore(LogPosition position, SnapshotBytes bytes) throws CodecException {
+        SnapshotLayout layout = new SnapshotLayout(codec);
+        SnapshotLayout.Opened snapshot = layout.open(bytes);
+        sessions = snapshot.sessions();
+        Remarks remarks = snapshot.remarks();
         Optional<byte[]> logShapes = remarks.get(Remarks.LOG_SHAPES);
         shapes = logShapes.isEmpty() ? LogShapes.unknown(position.term()) : LogShapes.ofBytes(logShapes.get(), codec);
         earlierShapes.restore(remarks.get(Remarks.EARLIER_LOG_SHAPES), shapes, codec);
@@ -345,9 +346,9 @@ final class Applied<Event, State> {
                     omission.part().isEmpty() ? Extent.EVENTS : Extent.PARTS; // Whole classes are missing with events.
             leaveOut(codec.hasPlaceFor(omission) ? Extent.STATE : missing, omission);
         }
+        state = emptyState; // The memory may have no room for two.
         try {
-            ClassShapes writtenAs = codec.shapes(stateShapes, 0, stateShapes.length);
-            state = (State) codec.read(input, writtenAs, leavesOutParts);
+            state = (State) layout.stateOf(snapshot, leavesOutParts);
         } catch (CodecException e) {
             leaveOut(Extent.STATE, unknownIn(e, index));
         }

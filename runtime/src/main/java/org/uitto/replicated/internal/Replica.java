@@ -12,6 +12,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -44,7 +45,7 @@ import org.uitto.replicated.internal.ReplicaInput.HandOver;
 import org.uitto.replicated.internal.ReplicaInput.OpenSession;
 import org.uitto.replicated.internal.ReplicaInput.PiecesAgreed;
 import org.uitto.replicated.internal.ReplicaInput.ReadBatch;
-import org.uitto.replicated.internal.ReplicaInput.SnapshotWritten;
+import org.uitto.replicated.internal.ReplicaInput.SnapshotDrafted;
 import org.uitto.replicated.internal.ReplicaInput.StateDigested;
 import org.uitto.replicated.internal.ReplicaInput.StopReplica;
 import org.uitto.replicated.internal.ReplicaInput.TakeSnapshot;
@@ -245,7 +246,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 .onMessage(GetReadIndex.class, stays(door::askReadIndex))
                 .onMessage(WhoLeads.class, stays(door::whoLeads))
                 .onMessage(ReadBatch.class, stays(reads::ask))
-                .onMessage(PiecesAgreed.class, stays(agreed -> door.takesPieces()))
+                .onMessage(PiecesAgreed.class, stays(agreed -> onPiecesAgreed()))
                 .onMessage(GetEvents.class, stays(events::ask))
                 .onMessage(FromRaft.class, message -> message.notice().accept(this))
                 .onMessage(FromRaftStatus.class, stays(answer -> onRaftStatus(answer.status())))
@@ -253,7 +254,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 .onMessage(GetStateTrouble.class, stays(statuses::tellStateTrouble))
                 .onMessage(StateDigested.class, stays(StateDigested::tell))
                 .onMessage(TakeSnapshot.class, stays(request -> snapshots.ask(request.replyTo())))
-                .onMessage(SnapshotWritten.class, stays(snapshots::onWritten))
+                .onMessage(SnapshotDrafted.class, stays(snapshots::onDrafted))
                 .onMessage(HandOver.class, stays(requests::handOver))
                 .onMessage(FromTransfer.class, stays(answer -> requests.answered(answer, door.leader())))
                 .onMessage(ChangeMembers.class, stays(requests::changeMembers))
@@ -261,6 +262,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 .onMessage(GiveWay.class, stays(this::onGiveWay))
                 .onMessage(TimerRings.class, stays(this::onTimerRings))
                 .onMessage(StopReplica.class, stop -> onStop())
+                .onSignal(PostStop.class, stays(stopped -> snapshots.abandon()))
                 .build();
     }
 
@@ -270,6 +272,11 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             handler.accept(message);
             return this;
         };
+    }
+
+    private void onPiecesAgreed() {
+        door.takesPieces();
+        snapshots.takeAnySize();
     }
 
     @Override
@@ -307,6 +314,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     @Override
     public Behavior<ReplicaInput> onParticipationEnded(ParticipationEnded ended) {
+        snapshots.abandon();
         endLeadership();
         return this;
     }
@@ -386,7 +394,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             return unusable("The snapshot of the state after index " + restored.index(), "restored", e);
         }
         events.restored();
-        snapshots.restored(applied.index(), restored.bytes().length());
+        snapshots.restored(applied.index(), restored.bytes().lengthBytes());
         onApplied();
         signals.applied(restored.position());
         return this;
@@ -408,7 +416,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         } catch (CodecException | RuntimeException | LinkageError | StackOverflowError e) {
             return unusable("The state of the majority after index " + restored.index(), "taken over", e);
         }
-        snapshots.restored(restored.index(), restored.bytes().length());
+        snapshots.restored(restored.index(), restored.bytes().lengthBytes());
         boolean wasEqual = applied.index() == beforeIndex && Objects.equals(before, applied.state());
         repair.replaced(applied.index(), wasEqual);
         if (wasEqual) {

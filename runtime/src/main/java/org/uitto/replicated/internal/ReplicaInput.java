@@ -185,14 +185,11 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
     }
 
     /**
-     * The state after the entry at {@code index} was turned to bytes, or could not be; never travels.
+     * A snapshot can go to the disk; never travels.
      *
-     * @param bytes empty if it could not be, and then {@code failure} says why
+     * @param failure null unless its bytes can't be made
      */
-    record SnapshotWritten(
-            long index,
-            Optional<ByteString> bytes,
-            @Nullable Throwable failure) implements ReplicaInput {}
+    record SnapshotDrafted(@Nullable Throwable failure) implements ReplicaInput {}
 
     /** A timer of the behavior has run for as long as it was to; from the replica to itself. */
     record TimerRings(Object key) implements ReplicaInput {}

@@ -2,19 +2,20 @@ package org.uitto.replicated.internal;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.Remarks;
+import org.uitto.log.store.SnapshotDraft;
 import org.uitto.replicated.SnapshotOutcome;
-import org.uitto.replicated.internal.ReplicaInput.SnapshotWritten;
-import org.uitto.replicated.internal.ValueCodec.Snapshot;
+import org.uitto.replicated.internal.ReplicaInput.SnapshotDrafted;
+import org.uitto.replicated.internal.ValueCodec.CodecException;
 import org.uitto.role.internal.RaftInput.SnapshotTaken;
 
 /**
@@ -44,7 +45,8 @@ final class SnapshotTaking {
     private long stateBytes;
 
     private boolean isFit = true;
-    private boolean isUnderWay;
+    private boolean isOfAnySize;
+    private @Nullable SnapshotDraft underWay;
     private long underWayIndex;
     private long latestIndex;
     private Optional<ActorRef<SnapshotOutcome>> asker = Optional.empty();
@@ -52,7 +54,7 @@ final class SnapshotTaking {
     /**
      * Nothing is taken yet.
      *
-     * @param context of the replica, which is told {@link SnapshotWritten}
+     * @param context of the replica, which is told {@link SnapshotDrafted}
      * @param dispensable is done when others need the log up to an index no more
      * @param raft is given each snapshot
      */
@@ -72,12 +74,12 @@ final class SnapshotTaking {
     }
 
     boolean isUnderWay() {
-        return isUnderWay;
+        return underWay != null;
     }
 
     /** Up to where a snapshot of this replica's state reaches, or the one that is on its way. */
     long latestIndex() {
-        return isUnderWay ? Math.max(latestIndex, underWayIndex) : latestIndex;
+        return isUnderWay() ? Math.max(latestIndex, underWayIndex) : latestIndex;
     }
 
     /** Whether the state is fit to be taken; as long as it is not, none is. */
@@ -85,10 +87,15 @@ final class SnapshotTaking {
         isFit = fit;
     }
 
+    /** All members read states that are larger than a message from now on. */
+    void takeAnySize() {
+        isOfAnySize = true;
+    }
+
     /** Entries were applied. */
     void applied(long lengthBytes) {
         untakenBytes += lengthBytes;
-        if (isFit && !isUnderWay && applied.hasState() && untakenBytes >= afterBytes() && !isLogNeeded()) {
+        if (isFit && !isUnderWay() && applied.hasState() && untakenBytes >= afterBytes() && !isLogNeeded()) {
             if (!applied.gaps().isEmpty()) {
                 context.getLog()
                         .error(
@@ -142,7 +149,7 @@ final class SnapshotTaking {
         if (!isFit) {
             Optional<String> trouble = Optional.of("its state is not that of the other nodes, and is being replaced");
             replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, trouble));
-        } else if (isUnderWay) {
+        } else if (isUnderWay()) {
             replyTo.tell(outcome(SnapshotOutcome.Result.UNDER_WAY, Optional.empty()));
         } else if (!applied.gaps().isEmpty()) {
             replyTo.tell(outcome(
@@ -162,74 +169,118 @@ final class SnapshotTaking {
     }
 
     private void take() {
-        isUnderWay = true;
+        SnapshotDraft draft = new SnapshotDraft(settings.snapshotBufferBytes());
+        underWay = draft;
         underWayIndex = applied.index();
         untakenBytes = 0;
-        long index = applied.index();
-        context.pipeToSelf(
-                withRemarks().thenCombine(dispensable.apply(index), (bytes, done) -> bytes),
-                (bytes, failure) -> new SnapshotWritten(index, Optional.ofNullable(bytes), failure));
+        Runnable writing = writing(draft);
+        // Not before the log can go: whoever still needs it may need the thread too, which would wait here for the
+        // disk.
+        var unused = dispensable
+                .apply(underWayIndex)
+                .thenRunAsync(writing, aside())
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        draft.fail(failure.getCause() == null ? failure : failure.getCause());
+                    }
+                });
+        context.pipeToSelf(draft.ready(), (done, failure) -> new SnapshotDrafted(failure));
     }
 
-    /** What a snapshot holds: what is applied, and by which classes it and the log were written. */
-    private CompletableFuture<ByteString> withRemarks() {
-        LogShapes logShapes = applied.shapes();
-        byte[] earlierShapes = applied.earlierShapes().toBytes();
-        byte[] omissions = applied.gaps().toBytes();
-        return made(snapshot -> {
-            Remarks remarks = Remarks.NONE;
-            if (!snapshot.shapes().isEmpty()) {
-                remarks = remarks.with(Remarks.CLASS_SHAPES, snapshot.shapes().toBytes());
+    /** Writes what is applied now, and by which classes it and the log were written. For another thread. */
+    private Runnable writing(SnapshotDraft draft) {
+        SnapshotLayout layout = new SnapshotLayout(new ValueCodec(context.getSystem()));
+        SnapshotLayout.Content content = applied.content();
+        Remarks ofLog = remarksOnLog();
+        boolean anySize = isOfAnySize;
+        return () -> {
+            try {
+                layout.write(
+                        content,
+                        anySize,
+                        shapes -> shapes.isEmpty() ? ofLog : ofLog.with(Remarks.CLASS_SHAPES, shapes.toBytes()),
+                        draft);
+            } catch (CodecException e) {
+                throw new CompletionException(e);
             }
-            if (logShapes.isWhole()) {
-                remarks = remarks.with(Remarks.LOG_SHAPES, logShapes.toBytes())
-                        .with(Remarks.EARLIER_LOG_SHAPES, earlierShapes);
-            }
-            if (omissions.length > 0) {
-                remarks = remarks.with(Remarks.OMISSIONS, omissions);
-            }
-            return snapshot.bytes().concat(ByteString.fromArrayUnsafe(remarks.toBytes()));
-        });
+        };
     }
 
-    /** What is applied now as bytes: equal ones on all replicas. They are made aside: on threads that nobody else waits for. */
-    CompletableFuture<ByteString> bytes() {
-        return made(Snapshot::bytes);
-    }
-
-    private CompletableFuture<ByteString> made(Function<Snapshot, ByteString> made) {
-        byte[] sessions = applied.sessionsToBytes();
-        Object state = applied.stateAsValue();
-        ValueCodec codec = new ValueCodec(context.getSystem());
-        Executor aside = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
-        return CompletableFuture.supplyAsync(() -> made.apply(codec.snapshotWithShapes(sessions, state)), aside);
-    }
-
-    /** The bytes are there, or could not be made. */
-    void onWritten(SnapshotWritten written) {
-        if (written.bytes().isPresent()) {
-            stateBytes = written.bytes().get().length();
-            raft.accept(new SnapshotTaken(written.index(), written.bytes().get()));
-            return;
+    private Remarks remarksOnLog() {
+        Remarks remarks = Remarks.NONE;
+        if (applied.shapes().isWhole()) {
+            remarks = remarks.with(Remarks.LOG_SHAPES, applied.shapes().toBytes())
+                    .with(Remarks.EARLIER_LOG_SHAPES, applied.earlierShapes().toBytes());
         }
-        onEnded(Optional.of("the state can't be turned to bytes: " + written.failure()));
-        context.getLog()
-                .error(
-                        "The state after index {} can't be turned to bytes, so its log can't be compacted. Make its class"
-                                + " known to Pekko Serialization, such as in uitto.kryo.registrations.",
-                        written.index(),
-                        written.failure());
+        byte[] omissions = applied.gaps().toBytes();
+        return omissions.length > 0 ? remarks.with(Remarks.OMISSIONS, omissions) : remarks;
+    }
+
+    /** Of what is applied now, made aside: the same on all replicas. */
+    CompletableFuture<String> checksum() {
+        SnapshotLayout layout = new SnapshotLayout(new ValueCodec(context.getSystem()));
+        SnapshotLayout.Content content = applied.content();
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return layout.checksum(content);
+                    } catch (CodecException e) {
+                        throw new CompletionException(e);
+                    }
+                },
+                aside());
+    }
+
+    /** Threads that nobody else waits for. */
+    private Executor aside() {
+        return context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+    }
+
+    /** The first bytes are there, or could not be made. */
+    void onDrafted(SnapshotDrafted drafted) {
+        if (underWay == null) {
+            return;
+        } else if (drafted.failure() == null) {
+            raft.accept(new SnapshotTaken(underWayIndex, underWay));
+        } else {
+            onEnded(Optional.of(drafted.failure().toString()));
+        }
     }
 
     /** The snapshot was stored, or was not. */
     void onEnded(Optional<String> trouble) {
-        isUnderWay = false;
-        if (trouble.isEmpty()) {
+        SnapshotDraft draft = underWay;
+        if (draft == null) {
+            return;
+        }
+        Optional<String> why = draft.failure().map(this::unwritable).or(() -> trouble);
+        abandon();
+        underWay = null;
+        stateBytes = why.isEmpty() ? draft.lengthBytes() : Math.max(stateBytes, draft.lengthBytes());
+        if (why.isEmpty()) {
             latestIndex = Math.max(latestIndex, underWayIndex);
         }
-        SnapshotOutcome.Result result =
-                trouble.isEmpty() ? SnapshotOutcome.Result.TAKEN : SnapshotOutcome.Result.FAILED;
-        asker.ifPresent(replyTo -> replyTo.tell(outcome(result, trouble)));
+        SnapshotOutcome.Result result = why.isEmpty() ? SnapshotOutcome.Result.TAKEN : SnapshotOutcome.Result.FAILED;
+        asker.ifPresent(replyTo -> replyTo.tell(outcome(result, why)));
         asker = Optional.empty();
+    }
+
+    /** Tells the operator, and returns what to tell whoever has asked. */
+    private String unwritable(Throwable failure) {
+        context.getLog()
+                .error(
+                        "The state after index {} can't be turned to bytes, so its log can't be compacted. If a class of it is not known to"
+                                + " Pekko Serialization, give it an id in uitto.kryo.registrations. If it is too large, have the group agree on"
+                                + " version 2, with which a state may have any size: see docs/OPERATIONS.md.",
+                        underWayIndex,
+                        failure);
+        return "the state can't be turned to bytes: " + failure;
+    }
+
+    /** Nothing more will be stored: a thread that waits for that goes free. */
+    void abandon() {
+        if (underWay != null) {
+            underWay.abandon();
+        }
     }
 }

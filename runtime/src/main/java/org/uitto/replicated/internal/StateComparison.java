@@ -220,12 +220,12 @@ final class StateComparison {
         }
         isSumming = true;
         long beganNanos = budget.nowNanos();
-        byte[] sessions = applied.sessionsToBytes();
-        Object state = applied.stateAsValue();
+        SnapshotLayout.Content content = applied.content();
         ActorSystem<?> system = context.getSystem();
         Executor aside = system.dispatchers().lookup(DispatcherSelector.blocking());
         context.pipeToSelf(
-                CompletableFuture.supplyAsync(() -> checksum(system, sessions, state), aside), (checksum, failure) -> {
+                CompletableFuture.supplyAsync(() -> checksum(system, content.sessions(), content.state()), aside),
+                (checksum, failure) -> {
                     tellUnwritable(failure);
                     return new Comparison(
                             new Summed(index, proposer, Optional.ofNullable(checksum), budget.nowNanos() - beganNanos));

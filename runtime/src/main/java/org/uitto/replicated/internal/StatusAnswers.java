@@ -89,7 +89,7 @@ final class StatusAnswers<Event, State> {
             askers.forEach(asker -> asker.tell(status));
             return;
         }
-        CompletableFuture<String> digest = snapshots.bytes().thenApply(ValueCodec::checksum);
+        CompletableFuture<String> digest = snapshots.checksum();
         context.pipeToSelf(
                 digest,
                 (checksum, failure) ->

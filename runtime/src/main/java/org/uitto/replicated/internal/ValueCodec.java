@@ -3,17 +3,17 @@ package org.uitto.replicated.internal;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.NotSerializableException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
-import java.util.zip.CRC32C;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -24,10 +24,12 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoSerializer;
+import org.uitto.kryo.LargeObjects;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.ShapeReader;
 import org.uitto.kryo.SizeLimit;
@@ -45,6 +47,7 @@ final class ValueCodec {
 
     private final Serialization serialization;
     private final KryoSerializer kryo;
+    private final LargeObjects largeObjects;
     private final RepeatedString manifests = new RepeatedString();
     private final Output buffer = new Output(1024, -1);
     private final Input alone = new Input();
@@ -57,6 +60,7 @@ final class ValueCodec {
     ValueCodec(ActorSystem<?> system) {
         this.serialization = SerializationExtension.get(system);
         this.kryo = new KryoSerializer((ExtendedActorSystem) Adapter.toClassic(system));
+        this.largeObjects = LargeObjects.of(system);
         this.shapeReader = kryo.shapeReader();
         this.log = system.log();
     }
@@ -86,8 +90,8 @@ final class ValueCodec {
         }
     }
 
-    /** A state as bytes, and the shapes of its classes, which are not among them. */
-    record Snapshot(ByteString bytes, ClassShapes shapes) {}
+    /** What Pekko needs beside the bytes of a value to read it. */
+    record WrittenBy(int serializerId, String manifest) {}
 
     /** {@code values}, one after the other, and behind them the shapes of their classes. */
     byte[] write(List<?> values) throws CodecException {
@@ -107,27 +111,60 @@ final class ValueCodec {
         return bytes;
     }
 
-    /** {@code head} and then {@code state}, which may be large; fails with a {@link CompletionException}, for it runs aside. */
-    ByteString snapshot(byte[] head, Object state) {
-        return snapshotWithShapes(head, state).bytes();
+    /** Who would write {@code value}. */
+    WrittenBy writerOf(Object value) throws CodecException {
+        try {
+            Serializer serializer = serializerFor(value);
+            return new WrittenBy(serializer.identifier(), Serializers.manifestFor(serializer, value));
+        } catch (Exception | LinkageError e) {
+            throw unwritable(value, e);
+        }
     }
 
-    /** Does what {@link #snapshot} does, and tells the shapes of the state's classes. */
-    Snapshot snapshotWithShapes(byte[] head, Object state) {
+    /**
+     * Gives {@code pieces} the bare bytes of {@code value}, which may be large. Other serializers than Uitto's make one piece.
+     *
+     * @param isOfAnySize whether it may be larger than a message
+     * @return the shapes of its classes
+     */
+    ClassShapes writeInPieces(Object value, boolean isOfAnySize, Consumer<ByteString> pieces) throws CodecException {
         try {
-            Serializer serializer = serializerFor(state);
-            KryoSerializer.Pieces pieces = serializer instanceof KryoSerializer
-                    ? kryo.toPiecesWithShapes(state)
-                    : new KryoSerializer.Pieces(
-                            ByteString.fromArrayUnsafe(serializer.toBinary(state)), ClassShapes.NONE);
-            buffer.reset();
-            buffer.writeBytes(head);
-            buffer.writeInt(serializer.identifier());
-            buffer.writeString(Serializers.manifestFor(serializer, state));
-            buffer.writeInt(pieces.bytes().length());
-            return new Snapshot(ByteString.fromArrayUnsafe(buffer.toBytes()).concat(pieces.bytes()), pieces.shapes());
+            Serializer serializer = serializerFor(value);
+            if (serializer instanceof KryoSerializer) {
+                return isOfAnySize ? largeObjects.write(value, pieces) : largeObjects.writeAsMessage(value, pieces);
+            }
+            pieces.accept(ByteString.fromArrayUnsafe(serializer.toBinary(value)));
+            return ClassShapes.NONE;
         } catch (Exception | LinkageError | StackOverflowError e) {
-            throw new CompletionException(unwritable(state, e));
+            throw unwritable(value, e);
+        }
+    }
+
+    /**
+     * The value that {@link #writeInPieces} has made the next {@code lengthBytes} of {@code source} of.
+     *
+     * @throws UncheckedIOException if {@code source} fails
+     */
+    Object readInPieces(
+            WrittenBy writer, InputStream source, long lengthBytes, ClassShapes writtenAs, Consumer<Omission> omissions)
+            throws CodecException {
+        byte[] whole;
+        try {
+            if (writer.serializerId() == kryo.identifier()) {
+                return largeObjects.read(writer.manifest(), source, lengthBytes, writtenAs, omissions);
+            }
+            whole = source.readNBytes(Math.toIntExact(lengthBytes));
+        } catch (NotSerializableException e) {
+            throw unreadable(writer.serializerId(), writer.manifest(), e);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        try {
+            return serialization
+                    .deserialize(whole, writer.serializerId(), writer.manifest())
+                    .get();
+        } catch (Exception | LinkageError | StackOverflowError e) {
+            throw unreadable(writer.serializerId(), writer.manifest(), e);
         }
     }
 
@@ -383,11 +420,15 @@ final class ValueCodec {
                             input.getBuffer(), start, length, manifest == null ? "" : manifest, writtenAs, omissions)
                     : deserialized(serializerId, manifest == null ? "" : manifest, input.getBuffer(), start, length);
         } catch (Exception | LinkageError | StackOverflowError e) {
-            throw new CodecException(
-                    "A value of serializer " + serializerId + ", manifest \"" + manifest + "\", can't be read: "
-                            + reason(e),
-                    e);
+            throw unreadable(serializerId, manifest, e);
         }
+    }
+
+    private static CodecException unreadable(int serializerId, @Nullable String manifest, Throwable e) {
+        return new CodecException(
+                "A value of serializer " + serializerId + ", manifest \"" + manifest + "\", can't be read: "
+                        + reason(e),
+                e);
     }
 
     /** The shapes that this node's classes have, of all values in {@code input} that it can read and that have any. */
@@ -424,12 +465,5 @@ final class ValueCodec {
         return serialization
                 .deserialize(Arrays.copyOfRange(array, offset, offset + length), serializerId, manifest)
                 .get();
-    }
-
-    /** A checksum of {@code bytes}, in hexadecimal. */
-    static String checksum(ByteString bytes) {
-        CRC32C checksum = new CRC32C();
-        bytes.getByteBuffers().forEach(checksum::update);
-        return String.format(Locale.ROOT, "%08x", checksum.getValue());
     }
 }

@@ -7,7 +7,6 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.util.ByteString;
 import org.uitto.core.PeerMessage;
 import org.uitto.core.Quiescent;
 import org.uitto.log.GroupId;
@@ -18,6 +17,7 @@ import org.uitto.log.internal.NodeStart;
 import org.uitto.log.internal.Payloads;
 import org.uitto.log.internal.SnapshotInfo;
 import org.uitto.log.store.LogNotice;
+import org.uitto.log.store.SnapshotDraft;
 import org.uitto.log.store.SnapshotNotice;
 import org.uitto.role.GroupStatus;
 
@@ -131,10 +131,10 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
     record SnapshotChanged(SnapshotNotice notice) implements RaftInput {}
 
     /**
-     * The replicated state after the entry at {@code index}, which is committed, as bytes. Answered with {@link
+     * The replicated state after the entry at {@code index}, which is committed, as bytes that may still be in the making. Answered with {@link
      * RaftNotice.SnapshotEnded}.
      */
-    record SnapshotTaken(long index, ByteString bytes) implements RaftInput {}
+    record SnapshotTaken(long index, SnapshotDraft draft) implements RaftInput {}
 
     /** Asks for the name of the snapshot in use. Answered with {@link RaftNotice.SnapshotInUse}. */
     record GetSnapshot() implements RaftInput {}

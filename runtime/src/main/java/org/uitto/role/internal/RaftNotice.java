@@ -3,11 +3,11 @@ package org.uitto.role.internal;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
-import org.apache.pekko.util.ByteString;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.SnapshotInfo;
+import org.uitto.log.store.SnapshotBytes;
 
 /** What the actor that takes part in a group tells the one that holds the replicated state. */
 public sealed interface RaftNotice extends NoSerializationVerificationNeeded {
@@ -69,9 +69,9 @@ public sealed interface RaftNotice extends NoSerializationVerificationNeeded {
      * @param position of the last entry that it includes
      * @param bytes as they were given in {@link RaftInput.SnapshotTaken}, on this node or another
      */
-    record SnapshotRestored(LogPosition position, ByteString bytes) implements RaftNotice {
+    record SnapshotRestored(LogPosition position, SnapshotBytes bytes) implements RaftNotice {
         /** Of a snapshot whose last entry is known by its index alone. */
-        public SnapshotRestored(long index, ByteString bytes) {
+        public SnapshotRestored(long index, SnapshotBytes bytes) {
             this(new LogPosition(0, index), bytes);
         }
 

@@ -18,6 +18,7 @@ import org.uitto.log.internal.ProtocolVersion;
  * @param lease see {@link ProtocolLimits#leaseNanos()}
  * @param snapshotPartBytes the size of the parts in which snapshots are stored
  * @param snapshotChunkBytes the most bytes of a snapshot in one message
+ * @param snapshotBufferBytes a larger snapshot is not held in memory
  * @param quiesceAfter after how long in which nothing has happened a group becomes quiescent; never if zero
  * @param version the {@link ProtocolVersion} that the node speaks
  */
@@ -33,6 +34,7 @@ public record RaftSettings(
         Duration lease,
         int snapshotPartBytes,
         int snapshotChunkBytes,
+        int snapshotBufferBytes,
         Duration quiesceAfter,
         int version) {
     /** Refuses, with an {@link IllegalArgumentException}, timeouts with which no group would ever settle. */
@@ -46,7 +48,7 @@ public record RaftSettings(
         }
     }
 
-    /** Settings of a node that speaks the present version. */
+    /** Settings of a node that speaks the present version, and holds snapshots of any size in memory. */
     public RaftSettings(
             Duration heartbeatInterval,
             Duration electionTimeoutMin,
@@ -72,6 +74,7 @@ public record RaftSettings(
                 lease,
                 snapshotPartBytes,
                 snapshotChunkBytes,
+                Integer.MAX_VALUE,
                 quiesceAfter,
                 ProtocolVersion.PRESENT);
     }
@@ -144,6 +147,7 @@ public record RaftSettings(
                 newLease,
                 snapshotPartBytes,
                 snapshotChunkBytes,
+                snapshotBufferBytes,
                 newQuiesceAfter,
                 newVersion);
     }

@@ -79,6 +79,7 @@ final class Recovering extends AbstractBehavior<RaftInput> {
                 given.self(),
                 given.settings().snapshotPartBytes(),
                 given.settings().snapshotChunkBytes(),
+                given.settings().snapshotBufferBytes(),
                 given.transport()::send,
                 given.clock(),
                 given.observer()::log);

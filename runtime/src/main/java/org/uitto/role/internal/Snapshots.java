@@ -47,7 +47,7 @@ final class Snapshots {
         long index = taken.index();
         if (index > log.base().index() && index <= log.last().index()) {
             tell(new SnapshotStorage.Save(
-                    log.positionAt(index), log.configurationAt(index).orElse(given.configuration()), taken.bytes()));
+                    log.positionAt(index), log.configurationAt(index).orElse(given.configuration()), taken.draft()));
         } else {
             given.stateMachine().tell(new SnapshotEnded(Optional.of(OVERTAKEN)));
         }

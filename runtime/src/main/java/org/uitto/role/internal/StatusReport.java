@@ -54,7 +54,7 @@ final class StatusReport {
                 commitIndex,
                 durableIndex,
                 log.snapshot().map(StoredSnapshot::position),
-                log.snapshot().map(kept -> (long) kept.info().lengthBytes()).orElse(0L),
+                log.snapshot().map(kept -> kept.info().lengthBytes()).orElse(0L),
                 log.lengthBytes());
     }
 

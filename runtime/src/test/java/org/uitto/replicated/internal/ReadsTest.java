@@ -11,13 +11,13 @@ import com.esotericsoftware.kryo.io.Output;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.LogPosition;
 import org.uitto.log.internal.EntryBatch;
+import org.uitto.log.store.SnapshotBytes;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicationException;
@@ -233,7 +233,7 @@ class ReadsTest {
             replica.assertSilence();
             Output sessions = new Output(16, -1);
             new Sessions().write(sessions);
-            ByteString theirs = replica.codec.snapshot(sessions.toBytes(), new Words.Memory(List.of("x", "y")));
+            SnapshotBytes theirs = replica.snapshotOf(sessions.toBytes(), new Words.Memory(List.of("x", "y")));
 
             replica.notices.tell(new SnapshotRestored(9, theirs));
 

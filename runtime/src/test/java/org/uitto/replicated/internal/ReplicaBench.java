@@ -23,6 +23,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.EntryKind;
 import org.uitto.log.internal.Payloads;
+import org.uitto.log.store.SnapshotBytes;
 import org.uitto.replicated.internal.ProxyInput.Answer;
 import org.uitto.replicated.internal.ProxyInput.Answers;
 import org.uitto.replicated.internal.ProxyInput.Done;
@@ -137,6 +138,19 @@ final class ReplicaBench implements AutoCloseable {
             }
         }
         return new Answers(rest, answers.appliedIndex());
+    }
+
+    /** A snapshot of {@code state} and {@code sessions} without any remarks, as version 0.1 makes it. */
+    SnapshotBytes snapshotOf(byte[] sessions, Object state) {
+        Output output = new Output(256, -1);
+        output.writeBytes(sessions);
+        try {
+            codec.append(state, output);
+        } catch (ValueCodec.CodecException e) {
+            throw new AssertionError(e);
+        }
+        codec.takeShapes();
+        return new SnapshotBytes.Held(ByteString.fromArray(output.toBytes()));
     }
 
     @Override

@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
-import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.LogPosition;
 import org.uitto.log.internal.EntryBatch;
+import org.uitto.log.store.SnapshotBytes;
 import org.uitto.role.internal.RaftNotice.LogRecovered;
 import org.uitto.role.internal.RaftNotice.SnapshotRestored;
 
@@ -29,10 +29,10 @@ class ReplicaSignalsTest {
         bench.close();
     }
 
-    private ByteString snapshotOf(String... words) {
+    private SnapshotBytes snapshotOf(String... words) {
         Output noSessions = new Output(16, -1);
         new Sessions().write(noSessions);
-        return bench.codec.snapshot(noSessions.toBytes(), new Words.Memory(List.of(words)));
+        return bench.snapshotOf(noSessions.toBytes(), new Words.Memory(List.of(words)));
     }
 
     @Test

@@ -7,7 +7,9 @@ import static org.uitto.replicated.internal.ReplicaBench.PATIENCE;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.util.ByteString;
@@ -17,6 +19,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.LogPosition;
 import org.uitto.log.internal.EntryBatch;
+import org.uitto.log.store.Drafts;
+import org.uitto.log.store.SnapshotBytes;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.internal.ReplicaInput.GetReplicaStatus;
@@ -37,6 +41,8 @@ class ReplicaSnapshotTest {
         bench.notices.tell(new SnapshotEnded(Optional.empty()));
     }
 
+    private final Map<SnapshotTaken, ByteString> drafted = new HashMap<>();
+
     @AfterEach
     void stop() {
         bench.close();
@@ -46,8 +52,13 @@ class ReplicaSnapshotTest {
         return bench.raft.expectMessageClass(SnapshotTaken.class, PATIENCE);
     }
 
+    /** A draft gives its bytes once. */
+    private ByteString bytesOf(SnapshotTaken taken) {
+        return drafted.computeIfAbsent(taken, any -> Drafts.bytesOf(taken.draft()));
+    }
+
     private List<String> wordsOf(SnapshotTaken taken) throws Exception {
-        Input input = new Input(taken.bytes().toArray());
+        Input input = new Input(bytesOf(taken).toArray());
         Sessions.read(input);
         return ((Words.Memory) bench.codec.read(input)).words();
     }
@@ -155,7 +166,7 @@ class ReplicaSnapshotTest {
         taken();
         Output noSessions = new Output(16, -1);
         new Sessions().write(noSessions);
-        ByteString theirs = bench.codec.snapshot(noSessions.toBytes(), new Words.Memory(List.of("x", "y", "z")));
+        SnapshotBytes theirs = bench.snapshotOf(noSessions.toBytes(), new Words.Memory(List.of("x", "y", "z")));
 
         bench.notices.tell(new SnapshotRestored(9, theirs));
         bench.notices.tell(new SnapshotEnded(Optional.empty())); // Of its own, which nobody has use for any more.
@@ -176,7 +187,7 @@ class ReplicaSnapshotTest {
         Output noSessions = new Output(16, -1);
         new Sessions().write(noSessions);
         bench.notices.tell(new SnapshotRestored(
-                new LogPosition(2, 9), bench.codec.snapshot(noSessions.toBytes(), new Words.Memory(List.of("x")))));
+                new LogPosition(2, 9), bench.snapshotOf(noSessions.toBytes(), new Words.Memory(List.of("x")))));
         bench.notices.tell(new SnapshotEnded(Optional.empty()));
 
         byte[] reply = bench.codec.write(List.of(new Words.Memory(List.of("x", "next"))));
@@ -187,7 +198,7 @@ class ReplicaSnapshotTest {
         SnapshotTaken snapshot = taken();
         assertEquals(List.of("x", "next"), wordsOf(snapshot));
 
-        bench.notices.tell(new SnapshotRestored(new LogPosition(2, 10), snapshot.bytes()));
+        bench.notices.tell(new SnapshotRestored(new LogPosition(2, 10), new SnapshotBytes.Held(bytesOf(snapshot))));
         bench.notices.tell(new SnapshotEnded(Optional.empty()));
         bench.committed(new EntryBatch(
                 new LogPosition(2, 11),
@@ -199,7 +210,8 @@ class ReplicaSnapshotTest {
     @Test
     @DisplayName("C26 a state that can't be read ends the node's part in the group, loudly")
     void aStateThatCantBeReadEndsTheNodesPart() {
-        bench.notices.tell(new SnapshotRestored(9, ByteString.fromArray(new byte[] {99, 1, 2})));
+        bench.notices.tell(
+                new SnapshotRestored(9, new SnapshotBytes.Held(ByteString.fromArray(new byte[] {99, 1, 2}))));
 
         assertTrue(bench.raft
                 .expectMessageClass(org.uitto.role.internal.RaftInput.StateMachineFailed.class, PATIENCE)

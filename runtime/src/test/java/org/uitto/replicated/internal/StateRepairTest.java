@@ -88,7 +88,7 @@ class StateRepairTest {
         Output noSessions = new Output(16, -1);
         new Sessions().write(noSessions);
         SnapshotRestored restored = new SnapshotRestored(
-                new LogPosition(1, 1), bench.codec.snapshot(noSessions.toBytes(), new Words.Memory(List.of())));
+                new LogPosition(1, 1), bench.snapshotOf(noSessions.toBytes(), new Words.Memory(List.of())));
         EntryBatch entry =
                 new EntryBatch(new LogPosition(1, 2), bench.said(1, right).payloads());
         bench.notices.tell(new StateReplaced(restored, List.of(entry)));

@@ -25,6 +25,8 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.workload.LargeStore;
+import org.uitto.log.MembershipChange;
+import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.role.GroupStatus;
@@ -63,12 +65,10 @@ final class StateBench implements AutoCloseable {
     /** Starts nothing but the client yet. */
     StateBench(Size size) {
         this.size = size;
-        this.heap = "-Xmx" + (512 + 8L * size.mebibytes()) + "m";
+        this.heap = "-Xmx" + (512 + 3L * size.mebibytes() / 2) + "m";
         String settings = """
-                uitto.kryo.limits.max-message-bytes = %d MiB
-                uitto.snapshot.after-log-bytes = %d MiB
                 uitto.snapshot.retained-log-bytes = %d
-                """.formatted(64 + 2L * size.mebibytes(), 1024 + 2L * size.mebibytes(), RETAINED_BYTES);
+                """.formatted(RETAINED_BYTES);
         this.cluster = LocalCluster.create(SampleActor.HOARD, new LocalCluster.Options(settings, List.of(heap)));
         this.client = SampleSystem.startClient(SampleSystem.load(cluster.clientConfig()));
         this.statuses = new NodeStatuses(client, cluster);
@@ -141,6 +141,7 @@ final class StateBench implements AutoCloseable {
     /** Fills as many shelves as make up the size, in order. */
     private void fill() throws InterruptedException, ExecutionException, TimeoutException {
         await(cluster.nodes().get(0), status -> status.group().leader().isPresent());
+        agreeOnStatesOfAnySize();
         byte[] bytes = new byte[SHELF_BYTES];
         ThreadLocalRandom.current().nextBytes(bytes);
         int shelves = size.mebibytes() * (MIB / SHELF_BYTES);
@@ -156,6 +157,24 @@ final class StateBench implements AutoCloseable {
             if (last != null) {
                 last.get(ANSWER_WITHIN.toSeconds(), TimeUnit.SECONDS);
             }
+        }
+    }
+
+    /** Refused until the leader has heard all others. */
+    private void agreeOnStatesOfAnySize() throws InterruptedException, ExecutionException, TimeoutException {
+        long deadlineNanos = System.nanoTime() + READY_WITHIN.toNanos();
+        while (true) {
+            MembershipOutcome outcome = Raft.get(client)
+                    .operations()
+                    .changeMembers(LargeStore.NAME, MembershipChange.NONE.agreeingOn(2), ANSWER_WITHIN)
+                    .toCompletableFuture()
+                    .get();
+            if (outcome.result() == MembershipOutcome.Result.DONE) {
+                return;
+            } else if (System.nanoTime() - deadlineNanos > 0) {
+                throw new TimeoutException("the nodes did not agree on version 2: " + outcome);
+            }
+            TimeUnit.NANOSECONDS.sleep(LOOK_EVERY.toNanos());
         }
     }
 
@@ -182,15 +201,19 @@ final class StateBench implements AutoCloseable {
 
     /** Returns the index of the last entry that it holds. */
     private long snapshot(String node) throws InterruptedException, ExecutionException {
-        SnapshotOutcome outcome = Raft.get(client)
-                .operations()
-                .takeSnapshot(LargeStore.NAME, cluster.contact(node), READY_WITHIN)
-                .toCompletableFuture()
-                .get();
-        if (outcome.result() != SnapshotOutcome.Result.TAKEN) {
-            throw new IllegalStateException("node " + node + " took no snapshot: " + outcome);
+        while (true) {
+            SnapshotOutcome outcome = Raft.get(client)
+                    .operations()
+                    .takeSnapshot(LargeStore.NAME, cluster.contact(node), READY_WITHIN)
+                    .toCompletableFuture()
+                    .get();
+            if (outcome.result() == SnapshotOutcome.Result.TAKEN) {
+                return outcome.index();
+            } else if (outcome.result() == SnapshotOutcome.Result.FAILED) {
+                throw new IllegalStateException("node " + node + " took no snapshot: " + outcome);
+            }
+            TimeUnit.NANOSECONDS.sleep(LOOK_EVERY.toNanos()); // It is at one of its own accord.
         }
-        return outcome.index();
     }
 
     private String follower() throws InterruptedException {

@@ -63,14 +63,8 @@ public final class StoreRegistrar implements KryoRegistrar {
         }
 
         M read(Input input) {
-            int length = input.readVarInt(true);
-            if (length < 0 || length > limits.maxMessageBytes() || length > input.limit() - input.position()) {
-                throw new KryoException("A message of " + Integer.toUnsignedString(length) + " bytes can't be here.");
-            }
             try {
-                M message = parser.parseFrom(input.getBuffer(), input.position(), length);
-                input.setPosition(input.position() + length);
-                return message;
+                return parser.parseFrom(input.readBytes(limits.readLength(input)));
             } catch (InvalidProtocolBufferException e) {
                 throw new KryoException("This is no message of etcd's protocol", e);
             }

@@ -5,6 +5,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.ArrayList;
 import java.util.List;
+import org.uitto.kryo.KryoLimits;
 
 /** How bytes and lists of them are written in the log and in snapshots. */
 final class Layout {
@@ -48,7 +49,7 @@ final class Layout {
     /** How many bytes follow, or things of at least one byte each: no more than there are. */
     static int readCount(Input input) {
         int count = input.readVarInt(true);
-        if (count < 0 || count > input.limit() - input.position()) {
+        if (count < 0 || count > KryoLimits.bytesLeft(input)) {
             throw new KryoException("There can't be " + Integer.toUnsignedString(count) + " of them.");
         }
         return count;

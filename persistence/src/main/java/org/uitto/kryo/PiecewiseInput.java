@@ -1,0 +1,144 @@
+package org.uitto.kryo;
+
+import com.esotericsoftware.kryo.KryoException;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads an object of any size from a stream, without an array of its size. Not thread-safe.
+ *
+ * <p>A hand-written layout may expect what it has everywhere else: all bytes in one array, with positions in it. One that asks for the array,
+ * a position or the limit gets that, of all that is left.
+ */
+final class PiecewiseInput extends GuardedInput {
+    private static final int PIECE_BYTES = 256 << 10;
+    private static final int SMALLEST_BYTES = 16;
+
+    private final InputStream source;
+
+    /** How many bytes of the object are still in the stream. */
+    private long unfetched;
+
+    private @Nullable IOException failure;
+
+    /** @param lengthBytes how many of the next bytes of {@code source} are the object's */
+    PiecewiseInput(InputStream source, long lengthBytes) {
+        this(source, lengthBytes, PIECE_BYTES);
+    }
+
+    PiecewiseInput(InputStream source, long lengthBytes, int pieceBytes) {
+        this.source = source;
+        this.unfetched = lengthBytes;
+        setBuffer(new byte[(int) Math.max(SMALLEST_BYTES, Math.min(lengthBytes, pieceBytes))], 0, 0);
+    }
+
+    /** Why the stream gave out, if it did: then nothing is known to be wrong with the bytes. */
+    Optional<IOException> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    @Override
+    long remaining() {
+        return unfetched + (limit - position);
+    }
+
+    @Override
+    protected int require(int required) {
+        if (required > limit - position && required <= remaining()) {
+            fetch(required);
+        }
+        return super.require(required);
+    }
+
+    @Override
+    protected int optional(int optional) {
+        if (optional > limit - position && unfetched > 0) {
+            fetch(0);
+        }
+        return super.optional(optional);
+    }
+
+    /** Moves what is not read yet to the front of the array, and fills the rest. Kryo's loops hold on to the array, unless they need a larger one. */
+    private void fetch(int leastBytes) {
+        byte[] target = leastBytes > capacity ? new byte[leastBytes] : buffer;
+        int kept = limit - position;
+        System.arraycopy(buffer, position, target, 0, kept);
+        total += position;
+        buffer = target;
+        capacity = target.length;
+        position = 0;
+        limit = kept + Math.max(0, fill(target, kept, capacity - kept));
+    }
+
+    @Override
+    protected int fill(byte[] target, int offset, int count) {
+        int wanted = (int) Math.min(count, unfetched);
+        try {
+            if (source.readNBytes(target, offset, wanted) < wanted) {
+                throw new EOFException("The bytes end before their object does.");
+            }
+        } catch (IOException e) {
+            failure = e;
+            throw new KryoException(e);
+        }
+        unfetched -= wanted;
+        return wanted == 0 ? -1 : wanted;
+    }
+
+    @Override
+    public void readBytes(byte[] bytes, int offset, int count) {
+        int here = Math.min(checked(count, 1), limit - position);
+        super.readBytes(bytes, offset, here);
+        if (here < count) {
+            total += fill(bytes, offset + here, count - here);
+        }
+    }
+
+    @Override
+    public void skip(int count) {
+        for (int left = checked(count, 1); left > 0; ) {
+            int step = Math.min(left, require(1));
+            position += step;
+            left -= step;
+        }
+    }
+
+    @Override
+    public int available() {
+        return (int) Math.min(remaining(), Integer.MAX_VALUE);
+    }
+
+    @Override
+    public byte[] getBuffer() {
+        fetchAll();
+        return buffer;
+    }
+
+    @Override
+    public int position() {
+        fetchAll();
+        return position;
+    }
+
+    @Override
+    public int limit() {
+        fetchAll();
+        return limit;
+    }
+
+    private void fetchAll() {
+        if (unfetched == 0) {
+            return;
+        }
+        if (remaining() > KryoLimits.LARGEST_ARRAY) {
+            throw new KryoException(
+                    "A hand-written layout asks its Input for the buffer, a position or the limit, and no array holds "
+                            + remaining()
+                            + " bytes. Have it read counts and lengths by KryoLimits, and bytes by readBytes.");
+        }
+        fetch((int) remaining());
+    }
+}

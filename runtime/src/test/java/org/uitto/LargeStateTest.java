@@ -1,0 +1,140 @@
+package org.uitto;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.uitto.backup.BackupChain;
+import org.uitto.backup.Backups.Wanted;
+import org.uitto.backup.Restore;
+import org.uitto.log.Member;
+import org.uitto.log.MembershipChange;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.Consistency;
+import org.uitto.replicated.MembershipOutcome;
+import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.SnapshotOutcome;
+
+/** States whose bytes are never all in memory: written, read at a start, taken over by another node, backed up and restored. */
+@Timeout(900)
+class LargeStateTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final String NAME = "noise";
+
+    /** One thread runs the replica that waits for its bytes, and the storage that it waits for. */
+    private static final String SETTINGS = LoopbackCluster.UNHURRIED + Noise.REGISTRATIONS + """
+            uitto.log.snapshot-store = "uitto.snapshot-store"
+            uitto.snapshot { retained-log-bytes = 1 B, buffer-bytes = 1 MiB, chunk-bytes = 200 KiB }
+            uitto.kryo.limits.max-message-bytes = 4 MiB
+            uitto.proxy.give-up-after = 300 s
+            pekko.actor.default-dispatcher.executor = "org.uitto.loop.EventLoopExecutor"
+            """;
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private static <T> T joined(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().join();
+    }
+
+    private String dataOf(String node) {
+        return """
+                uitto.journal { directory = "%s", segment-size = 1 MiB, reserve = 1 MiB }
+                uitto.snapshot-store.directory = "%s"
+                """.formatted(folder.resolve(node + "/journal"), folder.resolve(node + "/snapshots"));
+    }
+
+    private ActorSystem<Void> start(LoopbackCluster cluster, String node) {
+        ActorSystem<Void> system = cluster.startNode(node, dataOf(node));
+        Raft.get(system).start(ReplicatedActor.of(NAME, Noise::new));
+        return system;
+    }
+
+    private static long grow(ActorSystem<?> system, long blocks) {
+        return joined(AskPattern.<Noise.Grow, Long>ask(
+                Raft.get(system).ref(Noise.Grow.class, NAME),
+                replyTo -> new Noise.Grow(blocks, replyTo),
+                PATIENCE,
+                system.scheduler()));
+    }
+
+    private static void awaitOwnState(ActorSystem<?> node, long blocks) {
+        TestProbe.create(node).awaitAssert(PATIENCE, () -> {
+            long found = joined(Raft.get(node)
+                    .<Noise.Grow, Long>read(
+                            NAME, Consistency.local(), replyTo -> new Noise.Grow(0, replyTo), PATIENCE));
+            assertEquals(blocks, found);
+            return null;
+        });
+    }
+
+    private static void change(Operations operations, MembershipChange change) {
+        MembershipOutcome outcome = joined(operations.changeMembers(NAME, change, PATIENCE));
+        assertEquals(MembershipOutcome.Result.DONE, outcome.result(), outcome::toString);
+    }
+
+    @Test
+    void oneOfSomeMegabytes() throws IOException {
+        goesEverywhere(200);
+    }
+
+    /** More than this process has memory. */
+    @Tag("thorough")
+    @Test
+    void oneBeyondTwoGibibytes() throws IOException {
+        goesEverywhere((2L << 30) / Noise.BLOCK_BYTES + 100);
+    }
+
+    private void goesEverywhere(long blocks) throws IOException {
+        Path backup = folder.resolve("backup");
+        try (LoopbackCluster cluster =
+                new LoopbackCluster(ConfigFactory.parseString(SETTINGS), "a", "b").withJoining("b")) {
+            ActorSystem<Void> first = start(cluster, "a");
+            Operations operations = Raft.get(first).operations();
+            assertEquals(blocks - 1, grow(first, blocks - 1));
+            SnapshotOutcome refused = joined(operations.takeSnapshot(NAME, cluster.contact("a"), PATIENCE));
+            assertTrue(refused.trouble().orElse("").contains("max-message-bytes"), refused::toString);
+
+            change(operations, MembershipChange.NONE.agreeingOn(2));
+            assertEquals(blocks, grow(first, 1));
+            SnapshotOutcome taken = joined(operations.takeSnapshot(NAME, cluster.contact("a"), PATIENCE));
+            assertEquals(SnapshotOutcome.Result.TAKEN, taken.result(), taken::toString);
+            cluster.stop("a");
+
+            first = start(cluster, "a");
+            operations = Raft.get(first).operations();
+            assertEquals(blocks + 1, grow(first, 1));
+
+            ActorSystem<Void> second = start(cluster, "b");
+            change(operations, MembershipChange.NONE.adding(new NodeId("b"), Member.at(cluster.contact("b"))));
+            awaitOwnState(second, blocks + 1);
+            ReplicaStatus ofFirst = joined(operations.status(NAME, cluster.contact("a"), PATIENCE));
+            ReplicaStatus ofSecond = joined(operations.status(NAME, cluster.contact("b"), PATIENCE));
+            assertTrue(ofSecond.group().log().snapshotBytes() > blocks * Noise.BLOCK_BYTES, ofSecond::toString);
+            assertEquals(
+                    ofFirst.group().log().snapshotBytes(),
+                    ofSecond.group().log().snapshotBytes());
+
+            joined(operations.backups().make(new Wanted(List.of(), backup, Optional.empty(), PATIENCE)));
+        }
+
+        try (LoopbackCluster next = new LoopbackCluster(ConfigFactory.parseString(SETTINGS), "x")) {
+            Restore.to(next.settingsOf("x", dataOf("x")), BackupChain.endingWith(backup));
+
+            assertEquals(blocks + 2, grow(start(next, "x"), 1));
+        }
+    }
+}

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.LoggerFactory;
+import org.uitto.laboratory.bank.BankCommand;
 import org.uitto.laboratory.bench.BenchCommand;
 import org.uitto.laboratory.chaos.ChaosCommand;
 import org.uitto.laboratory.demo.DemoCommand;
@@ -69,6 +70,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             RedisCommand.class,
             QueueCommand.class,
             DemoCommand.class,
+            BankCommand.class,
             BenchCommand.class,
             SoakCommand.class,
             ChaosCommand.class,

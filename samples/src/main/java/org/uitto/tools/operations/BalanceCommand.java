@@ -202,7 +202,8 @@ public final class BalanceCommand implements Callable<Integer> {
         return leaving == null || groups != null ? "" : " " + leaving + " can be stopped for good.";
     }
 
-    static String inWords(Move move) {
+    /** Such as {@code counter: d comes, a leaves}. */
+    public static String inWords(Move move) {
         Stream<String> members = Stream.concat(
                 move.coming().keySet().stream().map(node -> node + " comes"),
                 move.leaving().stream().map(node -> node + " leaves"));

@@ -26,7 +26,7 @@ import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
 
 /** A headless Chromium of its own, with a fresh profile. */
-final class Browser implements AutoCloseable {
+public final class Browser implements AutoCloseable {
     private static final List<Path> PROGRAMS = List.of(
             Path.of("/usr/bin/chromium"), Path.of("/usr/bin/chromium-browser"), Path.of("/usr/bin/google-chrome"));
     private static final List<Path> DRIVERS = List.of(
@@ -42,7 +42,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Why there is no browser on this machine; empty if there is one. */
-    static Optional<String> whyNone() {
+    public static Optional<String> whyNone() {
         if (found(PROGRAMS).isPresent() && found(DRIVERS).isPresent()) {
             return Optional.empty();
         }
@@ -55,7 +55,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Starts one. */
-    static Browser start() {
+    public static Browser start() {
         ChromeOptions options = new ChromeOptions();
         options.setBinary(found(PROGRAMS).orElseThrow());
         options.addArguments(
@@ -96,7 +96,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Opens a page of a node that may not serve it yet. */
-    void openWhenThere(String url) {
+    public void openWhenThere(String url) {
         await("the page at " + url, () -> {
             try {
                 open(url);
@@ -118,17 +118,17 @@ final class Browser implements AutoCloseable {
     }
 
     /** The text that {@code expression} is. */
-    String text(String expression) {
+    public String text(String expression) {
         return String.valueOf(run("return " + expression));
     }
 
     /** The whole number that {@code expression} is. */
-    long number(String expression) {
+    public long number(String expression) {
         return Long.parseLong(text(expression));
     }
 
     /** Waits until {@code expression} is true. */
-    void await(String expression) {
+    public void await(String expression) {
         await(expression, () -> {
             try {
                 return Boolean.TRUE.equals(run("return Boolean(" + expression + ")"));
@@ -155,7 +155,7 @@ final class Browser implements AutoCloseable {
      * What went wrong in the page since this was asked last. That a connection is refused or cut is no error of the page: the
      * browser says so whenever a node is gone.
      */
-    List<String> errors() {
+    public List<String> errors() {
         return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
                 .filter(entry -> entry.getLevel().intValue() >= Level.WARNING.intValue())
                 .map(LogEntry::getMessage)
@@ -170,7 +170,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Pictures in light and dark, at this size and at that of a phone. */
-    void pictures(Path folder, String name, int width, int height) throws IOException {
+    public void pictures(Path folder, String name, int width, int height) throws IOException {
         for (boolean dark : List.of(false, true)) {
             String colours = dark ? "-dark" : "-light";
             looksAs(dark, width, height);

@@ -1,0 +1,41 @@
+package org.uitto.laboratory.bank;
+
+import static org.apache.pekko.http.javadsl.server.Directives.complete;
+import static org.apache.pekko.http.javadsl.server.Directives.concat;
+import static org.apache.pekko.http.javadsl.server.Directives.get;
+import static org.apache.pekko.http.javadsl.server.Directives.path;
+import static org.apache.pekko.http.javadsl.server.Directives.pathPrefix;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.uitto.tools.web.Guard;
+import org.uitto.tools.web.WebAddress;
+import org.uitto.tools.web.WebFiles;
+import org.uitto.tools.web.WebServer;
+
+/** The page on which one watches the accounts. The command serves it itself, so it remains when a node is gone. */
+final class BankPage {
+    private static final List<String> FILES = List.of("tokens.css", "bank.css", "bank.js", "icon.svg");
+
+    private BankPage() {}
+
+    /**
+     * Serves it at {@code own} until {@code system} ends.
+     *
+     * @param clusterPage where a node shows the groups
+     */
+    static CompletionStage<?> serve(ActorSystem<?> system, WebAddress own, Books books, String clusterPage) {
+        Route state = path(
+                "books",
+                () -> get(() -> complete(HttpEntities.create(
+                        ContentTypes.APPLICATION_JSON,
+                        books.toJson().put("clusterPage", clusterPage).toString()))));
+        Route page = concat(state, WebFiles.of("bank", FILES));
+        Route all = concat(WebFiles.entrance("/bank/"), pathPrefix("bank", () -> page));
+        return WebServer.serve(system, own, own.host(), new Guard(own, List.of(own)).around(all));
+    }
+}

@@ -1,0 +1,79 @@
+package org.uitto.laboratory.bank;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.uitto.laboratory.demo.Browser;
+import org.uitto.tools.web.WebAddress;
+
+/** Money is neither lost nor made while leaders are killed and nodes come and go; nodes, disks and the browser are real. */
+@Tag("thorough")
+@Timeout(900)
+class BankTest {
+    private static final int ACCOUNTS = 200;
+    private static final int KILLS = 4;
+    private static final int TRANSFERS_BETWEEN = 300;
+
+    private final Books books = new Books(ACCOUNTS, System.out::println);
+
+    /** Until the test's time is over. */
+    private void awaitTransfers() {
+        long target = books.toJson().get("transfers").asLong() + TRANSFERS_BETWEEN;
+        while (books.toJson().get("transfers").asLong() < target) {
+            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+        }
+    }
+
+    @Test
+    void everyCountComesToWhatWasPaidInAndThePageShowsIt() throws Exception {
+        try (BankRun run = new BankRun(books, true)) {
+            WebAddress page = run.open();
+            for (int i = 0; i < KILLS; i++) {
+                awaitTransfers();
+                run.killLeader();
+            }
+            run.moveNodes();
+            awaitTransfers();
+            run.finish();
+
+            assertTrue(books.isOk(), books::verdict);
+            assertTrue(books.verdict().startsWith("verdict: ok money=200000 "), books::verdict);
+            assertTrue(books.toJson().get("moves").asInt() >= 3, books::verdict);
+            lookAt(page);
+        }
+    }
+
+    private void lookAt(WebAddress page) throws IOException {
+        Optional<String> whyNoBrowser = Browser.whyNone();
+        assumeTrue(whyNoBrowser.isEmpty(), () -> whyNoBrowser.orElse(""));
+        try (Browser browser = Browser.start()) {
+            browser.openWhenThere(page.url());
+            browser.await("document.getElementById('story').dataset.state == 'good'");
+            assertEquals("200,000", browser.text("document.getElementById('money').textContent"));
+            assertEquals("" + KILLS, browser.text("document.getElementById('kills').textContent"));
+            assertEquals(ACCOUNTS, browser.number("document.getElementById('accounts').children.length"));
+            assertTrue(
+                    browser.text("document.getElementById('news').textContent").contains("node a has left"));
+            String pictures = System.getProperty("uitto.pictures", "");
+            if (!pictures.isEmpty()) {
+                browser.pictures(Path.of("..").resolve(pictures), "bank", 1180, 860);
+            }
+
+            books.counted(List.of(1L));
+
+            browser.await(
+                    "document.getElementById('story').textContent.includes('came to 1, and 200000 were paid in')");
+            assertEquals(List.of(), browser.errors());
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package org.uitto.laboratory.bank;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+
+/** The verdict is ok only if it is. */
+class BooksTest {
+    private final Books books = new Books(2, line -> {});
+
+    @Test
+    void moneyThatWasMissingOnceIsNotForgotten() {
+        books.counted(List.of(900L, 1_000L));
+        books.counted(List.of(900L, 1_100L));
+
+        assertFalse(books.isOk());
+        assertTrue(books.verdict().contains("count 1 came to 1900, and 2000 were paid in"), books::verdict);
+    }
+
+    @Test
+    void noAccountMayBeOverdrawn() {
+        books.counted(List.of(-1L, 2_001L));
+
+        assertFalse(books.isOk());
+    }
+
+    @Test
+    void aCommandMayFailWhileLeadersAreKilledAndNotWhileReplicasMove() {
+        books.counted(List.of(900L, 1_100L));
+        books.failed(new TimeoutException());
+        assertTrue(books.isOk(), books::verdict);
+
+        books.begin(Books.Phase.MOVES);
+        books.failed(new TimeoutException());
+
+        assertFalse(books.isOk());
+    }
+
+    @Test
+    void nothingIsShownByNoCount() {
+        assertFalse(books.isOk());
+    }
+}

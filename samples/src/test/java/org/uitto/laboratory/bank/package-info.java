@@ -1,0 +1,4 @@
+@NullMarked
+package org.uitto.laboratory.bank;
+
+import org.jspecify.annotations.NullMarked;

@@ -170,6 +170,13 @@
       <scope>test</scope>
     </dependency>
 
+    <!-- What entities are measured beside. -->
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-cluster-sharding-typed_${scala.binary}</artifactId>
+      <scope>test</scope>
+    </dependency>
+
     <!-- Its health checks are told of Uitto's. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -306,6 +313,8 @@
       <!-- mvn -pl samples -am -Pversus verify -DskipTests: this module's etcd beside Debian's. See docs/PERFORMANCE.md. -->
       <id>versus</id>
       <properties>
+        <!-- Or org.uitto.laboratory.bench.BesideSharding, which says what its arguments are. -->
+        <versus.program>org.uitto.samples.etcd.BesideEtcd</versus.program>
         <!-- Seconds of warm-up, windows of each, their seconds, puts in flight, killed leaders. -->
         <versus.args>105 3 4 256 3</versus.args>
       </properties>
@@ -325,7 +334,7 @@
                   <classpathScope>test</classpathScope>
                   <inheritIo>true</inheritIo>
                   <executable>${java.home}/bin/java</executable>
-                  <commandlineArgs>-cp %classpath org.uitto.samples.etcd.BesideEtcd ${versus.args}</commandlineArgs>
+                  <commandlineArgs>-cp %classpath ${versus.program} ${versus.args}</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

@@ -108,10 +108,9 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Option(
             names = "--warmup",
-            defaultValue = "5",
             paramLabel = "SECONDS",
-            description = "How long to warm each up. Default: ${DEFAULT-VALUE}.")
-    private int warmup = 5;
+            description = "How long to warm each up. Default: 5; 45 with --entities.")
+    private @Nullable Integer warmup;
 
     @Option(
             names = "--reads",
@@ -153,7 +152,7 @@ public final class BenchCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException, ExecutionException, TimeoutException, IOException {
         check();
         PrintWriter out = spec.commandLine().getOut();
-        Optional<Map<String, Object>> figures = measureInstead(Duration.ofSeconds(warmup), Duration.ofSeconds(seconds));
+        Optional<Map<String, Object>> figures = measureInstead(warming(), Duration.ofSeconds(seconds));
         if (figures.isPresent()) {
             print(out, figures.get());
             return ExitCode.OK;
@@ -167,6 +166,10 @@ public final class BenchCommand implements Callable<Integer> {
             Files.writeString(report, new BenchReport(points).html());
         }
         return measured.stream().allMatch(measurement -> measurement.errors() == 0) ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private Duration warming() {
+        return Duration.ofSeconds(warmup != null ? warmup : instead.entities > 0 ? 45 : 5);
     }
 
     private Optional<Map<String, Object>> measureInstead(Duration warming, Duration measuring)
@@ -219,7 +222,7 @@ public final class BenchCommand implements Callable<Integer> {
     private List<Measurement> measure(PrintWriter out)
             throws InterruptedException, ExecutionException, TimeoutException, JsonProcessingException {
         List<Bench.Kind> kinds = kinds();
-        Duration warming = Duration.ofSeconds(warmup);
+        Duration warming = warming();
         ObjectMapper mapper = new ObjectMapper();
         List<Measurement> all = new ArrayList<>();
         try (Bench bench = Bench.start(payload, reads)) {
@@ -268,11 +271,11 @@ public final class BenchCommand implements Callable<Integer> {
             throw refused("--metrics must be from 1 to 10000.");
         } else if (instead.overload < 0) {
             throw refused("--overload must be 1 or more.");
-        } else if (instead.state < 0 || instead.state > 512) {
-            throw refused("--state must be from 1 to 512.");
+        } else if (instead.state < 0 || instead.state > 8192) {
+            throw refused("--state must be from 1 to 8192.");
         } else if (instead.state > 0 && inFlight.size() != 1) {
             throw refused("--state needs one number, such as --in-flight 64.");
-        } else if (seconds < 1 || warmup < 0) {
+        } else if (seconds < 1 || warming().isNegative()) {
             throw refused("--seconds must be 1 or more, and --warmup 0 or more.");
         } else if (beside != null && report == null) {
             throw refused("--beside is for a --report.");

@@ -44,12 +44,13 @@ final class EntitiesBench implements AutoCloseable {
     private static final int FILLING = 2048;
     private static final int FEW_IN_FLIGHT = 16;
     private static final int WARM = 1_000;
+    private static final int TURNS = 5;
     private static final int KILLS = 3;
     private static final int PAYLOAD_BYTES = 100;
     private static final Pattern AFTER_GC = Pattern.compile("Pause Full .*->([0-9]+)M\\(");
 
-    /** Room for what a snapshot takes beside the entities. */
-    private static final List<String> JAVA_OPTIONS = List.of("-Xmx2g", GcPauses.OPTION);
+    /** Of each node. */
+    static final List<String> JAVA_OPTIONS = List.of("-Xmx2g", GcPauses.OPTION);
 
     /** Leaders are to be where they belong before anything is measured. */
     private static final String SETTINGS = """
@@ -104,12 +105,9 @@ final class EntitiesBench implements AutoCloseable {
         fill.drained().get(10, TimeUnit.MINUTES);
         requireNoFailure(filling);
 
-        run(this::append, IN_FLIGHT, warming);
-        run(anyLeaf, IN_FLIGHT, warming);
-        Histogram ofOne = run(this::append, IN_FLIGHT, measuring);
-        Histogram ofMany = run(anyLeaf, IN_FLIGHT, measuring);
-        Histogram warm = run(warmLeaf, FEW_IN_FLIGHT, measuring);
-        Histogram atRest = run(anyLeaf, FEW_IN_FLIGHT, measuring);
+        inTurns(this::append, anyLeaf, IN_FLIGHT, warming);
+        Beside busy = inTurns(this::append, anyLeaf, IN_FLIGHT, measuring);
+        Beside calm = inTurns(warmLeaf, anyLeaf, FEW_IN_FLIGHT, measuring);
 
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put(
@@ -119,13 +117,13 @@ final class EntitiesBench implements AutoCloseable {
                         .toCompletableFuture()
                         .get());
         figures.put("entity_groups", groups.size() - 1);
-        figures.put("writes_per_second", perSecond(ofMany, measuring));
-        figures.put("one_group_writes_per_second", perSecond(ofOne, measuring));
-        figures.put("p50_us", ofMany.getValueAtPercentile(50) / 1000);
-        figures.put("p99_us", ofMany.getValueAtPercentile(99) / 1000);
+        figures.put("writes_per_second", perSecond(busy.other(), measuring));
+        figures.put("one_group_writes_per_second", perSecond(busy.one(), measuring));
+        figures.put("p50_us", busy.other().getValueAtPercentile(50) / 1000);
+        figures.put("p99_us", busy.other().getValueAtPercentile(99) / 1000);
         figures.put("heap_mib", heapMebibytes());
-        figures.put("warm_p99_us", warm.getValueAtPercentile(99) / 1000);
-        figures.put("at_rest_p99_us", atRest.getValueAtPercentile(99) / 1000);
+        figures.put("warm_p99_us", calm.one().getValueAtPercentile(99) / 1000);
+        figures.put("at_rest_p99_us", calm.other().getValueAtPercentile(99) / 1000);
         figures.put("restart_s", restartSeconds(cluster.nodes().get(0)));
         figures.put("failover_ms", failoverMillis(anyLeaf));
         return figures;
@@ -145,6 +143,21 @@ final class EntitiesBench implements AutoCloseable {
 
     private static long perSecond(Histogram answers, Duration lasted) {
         return Math.round(answers.getTotalCount() / (lasted.toNanos() / 1e9));
+    }
+
+    /** How long the answers to two kinds of questions took. */
+    private record Beside(Histogram one, Histogram other) {}
+
+    /** Asks each for {@code duration} in all, in turns: so what else the machine does, and what the compilers learn, comes to both alike. */
+    private <One, Other> Beside inTurns(
+            Supplier<CompletionStage<One>> one, Supplier<CompletionStage<Other>> other, int inFlight, Duration duration)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        Beside both = new Beside(new Histogram(3), new Histogram(3));
+        for (int turn = 0; turn < TURNS; turn++) {
+            both.one().add(run(one, inFlight, duration.dividedBy(TURNS)));
+            both.other().add(run(other, inFlight, duration.dividedBy(TURNS)));
+        }
+        return both;
     }
 
     /** How long each answer took, in nanoseconds. */

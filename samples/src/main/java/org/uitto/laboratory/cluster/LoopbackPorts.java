@@ -33,7 +33,7 @@ public final class LoopbackPorts {
     }
 
     /** As many different ones as asked for, in no particular order. */
-    static synchronized Set<Integer> free(int count) {
+    public static synchronized Set<Integer> free(int count) {
         Set<Integer> ports = new TreeSet<>();
         if (GIVEN.size() + count > PART / 2) {
             GIVEN.clear(); // Those of long ago.

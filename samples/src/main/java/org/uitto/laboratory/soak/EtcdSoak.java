@@ -13,7 +13,9 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -41,10 +43,21 @@ final class EtcdSoak implements AutoCloseable {
      * What came of it.
      *
      * @param longestPause the longest time for which nothing at all was acknowledged
+     * @param longPauses those of more than 200 ms, in their order
      */
-    record Outcome(List<Sample> samples, Duration lasted, Histogram latencyNanos, long failed, Duration longestPause) {}
+    record Outcome(
+            List<Sample> samples,
+            Duration lasted,
+            Histogram latencyNanos,
+            long failed,
+            Duration longestPause,
+            List<Pause> longPauses) {}
+
+    /** For so long nothing was acknowledged, after so many puts. */
+    record Pause(Duration lasted, long afterPuts) {}
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration LONG_PAUSE = Duration.ofMillis(200);
     private static final int VALUE_BYTES = 100;
 
     private final Plan plan;
@@ -58,6 +71,7 @@ final class EtcdSoak implements AutoCloseable {
     private final AtomicLong toSend;
     private final AtomicLong lastNanos = new AtomicLong();
     private final AtomicLong longestPauseNanos = new AtomicLong();
+    private final Queue<Pause> longPauses = new ConcurrentLinkedQueue<>();
     private final CompletableFuture<Void> over = new CompletableFuture<>();
 
     EtcdSoak(Plan plan, Consumer<Sample> watcher) {
@@ -71,6 +85,7 @@ final class EtcdSoak implements AutoCloseable {
         this.channels = cluster.nodes().stream()
                 .map(node -> NettyChannelBuilder.forTarget(cluster.etcd(node))
                         .usePlaintext()
+                        .directExecutor()
                         .build())
                 .toList();
         this.nodes = channels.stream()
@@ -100,7 +115,15 @@ final class EtcdSoak implements AutoCloseable {
                 Duration.ofNanos(lastNanos.get() - startNanos),
                 latencies.getIntervalHistogram(),
                 failed.sum(),
-                Duration.ofNanos(longestPauseNanos.get()));
+                Duration.ofNanos(longestPauseNanos.get()),
+                List.copyOf(longPauses));
+    }
+
+    private void notePause(long nanos) {
+        longestPauseNanos.accumulateAndGet(nanos, Math::max);
+        if (nanos > LONG_PAUSE.toNanos()) {
+            longPauses.add(new Pause(Duration.ofNanos(nanos), acknowledged.sum()));
+        }
     }
 
     private PutRequest put() {
@@ -127,7 +150,7 @@ final class EtcdSoak implements AutoCloseable {
                         long now = System.nanoTime();
                         latencies.recordValue(now - sentNanos);
                         acknowledged.increment();
-                        longestPauseNanos.accumulateAndGet(now - lastNanos.getAndSet(now), Math::max);
+                        notePause(now - lastNanos.getAndSet(now));
                         next(node);
                     }
 

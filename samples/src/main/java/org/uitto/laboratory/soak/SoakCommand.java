@@ -120,6 +120,9 @@ public final class SoakCommand implements Callable<Integer> {
         try (EtcdSoak soak = new EtcdSoak(plan, sample -> print(out, mapper, sample))) {
             EtcdSoak.Outcome outcome = soak.run();
             out.println(inWords(new Soak.Phase("puts", outcome.lasted(), outcome.latencyNanos())));
+            outcome.longPauses()
+                    .forEach(pause -> out.println(
+                            "a pause of " + pause.lasted().toMillis() + " ms after " + pause.afterPuts() + " puts"));
             out.printf(
                     Locale.ROOT,
                     "verdict: %s failed=%d longest-pause-ms=%d disk-max-mib=%.1f memory-max-mib=%.1f%n",

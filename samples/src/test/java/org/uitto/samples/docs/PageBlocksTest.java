@@ -50,6 +50,7 @@ class PageBlocksTest {
             docs/BACKUP.md | Restored 1 group | BackupPageTest
             docs/BACKUP.md | Nothing was changed | BackupPageTest
             docs/BACKUP.md | --yes --config | BackupPageTest
+            docs/ENTITIES.md | bank --moves | BankTest
             docs/ETCD.md | etcd --port | EmbeddedEtcdTest
             docs/ETCD.md | put colour blue | SameAsEtcdTest
             docs/ETCD.md | etcd --config | EtcdClusterTest
@@ -81,6 +82,7 @@ class PageBlocksTest {
             docs/OPERATIONS.md | source <(config/uitto completion) | OperateTest
             docs/OPERATIONS.md | source <(uitto-samples completion) | OperateTest
             docs/OPERATIONS.md | is not that of the majority | needs memory that has gone bad; StateRepairTest has it simulated
+            docs/PERFORMANCE.md | bank --moves | BankTest
             docs/REDIS.md | redis --port | EmbeddedRedisTest
             docs/REDIS.md | set colour blue | EmbeddedRedisTest
             docs/REDIS.md | redis --config | RedisClusterTest
@@ -187,10 +189,12 @@ class PageBlocksTest {
     /** The same for a moment, and with less. */
     private static String brief(String measurement) {
         return measurement
+                .replaceAll("(bench --entities \\d+) --json", "$1 --seconds 1 --warmup 1 --json")
                 .replaceAll("(--(?:seconds|warmup|kill-every|overload)) \\d+", "$1 1")
                 .replaceAll("--minutes \\d+", "--minutes 0.1")
                 .replaceAll("(--(?:groups|state|seeds|entities)) \\d+", "$1 8")
                 .replaceAll(" soak ", " soak --additions 30000 ")
+                .replaceAll("--etcd-puts \\d+", "--etcd-puts 3000")
                 .replaceAll(" bench-journal\\b.*", " bench-journal --millis 20 --rounds 1 --warmup 1");
     }
 

@@ -1,0 +1,4 @@
+@NullMarked
+package org.uitto.laboratory.bench;
+
+import org.jspecify.annotations.NullMarked;

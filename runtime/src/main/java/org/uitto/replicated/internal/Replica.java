@@ -262,7 +262,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 .onMessage(GiveWay.class, stays(this::onGiveWay))
                 .onMessage(TimerRings.class, stays(this::onTimerRings))
                 .onMessage(StopReplica.class, stop -> onStop())
-                .onSignal(PostStop.class, stays(stopped -> snapshots.abandon()))
+                .onSignal(PostStop.class, stays(stopped -> snapshots.end()))
                 .build();
     }
 
@@ -314,7 +314,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     @Override
     public Behavior<ReplicaInput> onParticipationEnded(ParticipationEnded ended) {
-        snapshots.abandon();
+        snapshots.end();
         endLeadership();
         return this;
     }

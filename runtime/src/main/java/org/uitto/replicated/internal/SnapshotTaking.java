@@ -32,6 +32,8 @@ final class SnapshotTaking {
     /** A smaller state costs so little to write that the setting alone counts. */
     private static final long LARGE_STATE_BYTES = 1 << 20;
 
+    private static final String NO_PART = "this node takes no part in the group any more; its status says why";
+
     private final NodeId self;
     private final ReplicaSettings settings;
     private final Applied<?, ?> applied;
@@ -46,6 +48,7 @@ final class SnapshotTaking {
 
     private boolean isFit = true;
     private boolean isOfAnySize;
+    private boolean isOver;
     private @Nullable SnapshotDraft underWay;
     private long underWayIndex;
     private long latestIndex;
@@ -95,7 +98,7 @@ final class SnapshotTaking {
     /** Entries were applied. */
     void applied(long lengthBytes) {
         untakenBytes += lengthBytes;
-        if (isFit && !isUnderWay() && applied.hasState() && untakenBytes >= afterBytes() && !isLogNeeded()) {
+        if (isFit && !isOver && !isUnderWay() && applied.hasState() && untakenBytes >= afterBytes() && !isLogNeeded()) {
             if (!applied.gaps().isEmpty()) {
                 context.getLog()
                         .error(
@@ -146,7 +149,9 @@ final class SnapshotTaking {
 
     /** Takes one now, if there is anything new. */
     void ask(ActorRef<SnapshotOutcome> replyTo) {
-        if (!isFit) {
+        if (isOver) {
+            replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, Optional.of(NO_PART)));
+        } else if (!isFit) {
             Optional<String> trouble = Optional.of("its state is not that of the other nodes, and is being replaced");
             replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, trouble));
         } else if (isUnderWay()) {
@@ -174,8 +179,7 @@ final class SnapshotTaking {
         underWayIndex = applied.index();
         untakenBytes = 0;
         Runnable writing = writing(draft);
-        // Not before the log can go: whoever still needs it may need the thread too, which would wait here for the
-        // disk.
+        // Not before the log can go: whoever still needs it may need the very thread that would wait here.
         var unused = dispensable
                 .apply(underWayIndex)
                 .thenRunAsync(writing, aside())
@@ -254,7 +258,7 @@ final class SnapshotTaking {
             return;
         }
         Optional<String> why = draft.failure().map(this::unwritable).or(() -> trouble);
-        abandon();
+        draft.abandon();
         underWay = null;
         stateBytes = why.isEmpty() ? draft.lengthBytes() : Math.max(stateBytes, draft.lengthBytes());
         if (why.isEmpty()) {
@@ -277,10 +281,9 @@ final class SnapshotTaking {
         return "the state can't be turned to bytes: " + failure;
     }
 
-    /** Nothing more will be stored: a thread that waits for that goes free. */
-    void abandon() {
-        if (underWay != null) {
-            underWay.abandon();
-        }
+    /** Nothing more will be stored: nobody is to wait for that, neither a thread nor whoever has asked. */
+    void end() {
+        isOver = true;
+        onEnded(Optional.of(NO_PART));
     }
 }

@@ -1,6 +1,7 @@
 package org.uitto.replicated.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.replicated.internal.ReplicaBench.PATIENCE;
 
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
@@ -27,6 +29,7 @@ import org.uitto.replicated.internal.ReplicaInput.GetReplicaStatus;
 import org.uitto.replicated.internal.ReplicaInput.TakeSnapshot;
 import org.uitto.role.internal.RaftInput.GetStatus;
 import org.uitto.role.internal.RaftInput.SnapshotTaken;
+import org.uitto.role.internal.RaftNotice;
 import org.uitto.role.internal.RaftNotice.SnapshotEnded;
 import org.uitto.role.internal.RaftNotice.SnapshotRestored;
 
@@ -157,6 +160,21 @@ class ReplicaSnapshotTest {
 
         assertEquals(
                 new SnapshotOutcome(SnapshotOutcome.Result.UNDER_WAY, 1, Optional.empty()), asked(bench, () -> {}));
+    }
+
+    @Test
+    void nobodyWaitsForANodeThatTakesNoPartAnyMore() throws Exception {
+        bench.committed(bench.said(1, "one"));
+        SnapshotTaken underWay = taken();
+
+        bench.notices.tell(new RaftNotice.ParticipationEnded("its disk has failed"));
+        bench.committed(bench.said(1, "two"));
+        status();
+
+        assertThrows(CancellationException.class, () -> underWay.draft().add(ByteString.fromString("more")));
+        SnapshotOutcome outcome = asked(bench, () -> {});
+        assertEquals(SnapshotOutcome.Result.FAILED, outcome.result());
+        assertTrue(outcome.trouble().orElse("").contains("takes no part"), outcome::toString);
     }
 
     @Test

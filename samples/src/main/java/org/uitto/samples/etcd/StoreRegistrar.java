@@ -63,8 +63,12 @@ public final class StoreRegistrar implements KryoRegistrar {
         }
 
         M read(Input input) {
+            int length = limits.readLength(input);
+            if (length > limits.maxMessageBytes()) {
+                throw new KryoException("A message of " + length + " bytes can't be here.");
+            }
             try {
-                return parser.parseFrom(input.readBytes(limits.readLength(input)));
+                return parser.parseFrom(input.readBytes(length));
             } catch (InvalidProtocolBufferException e) {
                 throw new KryoException("This is no message of etcd's protocol", e);
             }

@@ -64,4 +64,15 @@ class ChaosCommandTest {
         JsonNode checks = JSON.readTree(run.out()).get("checks");
         assertEquals("watches are complete", checks.get(5).get("name").asText(), run.out());
     }
+
+    @Test
+    void keepsThemToClientsOfRedisToo() throws IOException {
+        CommandRun run =
+                CommandRun.of("chaos", "--redis", "--minutes", "0.2", "--nemesis", "kill", "--seed", "7", "--json");
+
+        assertEquals(0, run.exitCode(), run.err());
+        JsonNode queue = JSON.readTree(run.out()).get("checks").get(5);
+        assertEquals("queue is exact", queue.get("name").asText(), run.out());
+        assertTrue(queue.get("detail").asText().matches("added=[1-9].*"), run.out());
+    }
 }

@@ -69,6 +69,12 @@ public final class ChaosCommand implements Callable<Integer> {
     private boolean etcd;
 
     @Option(
+            names = "--redis",
+            description =
+                    "Test what serves Redis' clients instead of the keyed store: clients speak its protocol, and some work on a queue.")
+    private boolean redis;
+
+    @Option(
             names = "--seed",
             paramLabel = "S",
             description = "What the faults and the operations are drawn from. Default: drawn by chance, and printed.")
@@ -97,6 +103,8 @@ public final class ChaosCommand implements Callable<Integer> {
             throw refused("--minutes: " + minutes + " must be more than 0.");
         } else if (nodes != 3 && nodes != 5) {
             throw refused("--nodes: " + nodes + " must be 3 or 5.");
+        } else if (etcd && redis) {
+            throw refused("--etcd and --redis: a run tests one of them.");
         }
         checkFolder("--history", history);
         checkFolder("--report", report);
@@ -106,7 +114,7 @@ public final class ChaosCommand implements Callable<Integer> {
                 Duration.ofMillis((long) (minutes * 60_000)),
                 nemeses.stream().distinct().sorted().toList(),
                 nodes,
-                etcd ? SampleActor.ETCD : SampleActor.KV,
+                etcd ? SampleActor.ETCD : redis ? SampleActor.REDIS : SampleActor.KV,
                 Optional.ofNullable(seed)
                         .orElseGet(() -> ThreadLocalRandom.current().nextLong(1_000_000)));
         RunOutcome outcome = new ChaosRun(plan, line -> {

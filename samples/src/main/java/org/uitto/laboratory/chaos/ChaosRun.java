@@ -29,7 +29,7 @@ final class ChaosRun {
      * @param lasting how long faults go on
      * @param nemeses which
      * @param nodeCount of how many nodes
-     * @param store what is tested: the keyed store, or what speaks etcd's API
+     * @param store what is tested: the keyed store, or the service for etcd's clients or for Redis'
      * @param seed what the schedule and the clients' operations are drawn from
      */
     record Plan(Duration lasting, List<Nemesis> nemeses, int nodeCount, SampleActor store, long seed) {
@@ -45,6 +45,7 @@ final class ChaosRun {
             uitto.snapshot { after-log-bytes = 512 KiB, retained-log-bytes = 64 KiB }
             """;
 
+    private static final String FOR_REDIS = "include required(classpath(\"redis-node.conf\"))\n";
     private static final List<String> JAVA_OPTIONS = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
     private static final List<String> NODES = List.of("a", "b", "c", "d", "e");
     private static final Duration HEALTHY_WITHIN = Duration.ofMinutes(2);
@@ -57,7 +58,6 @@ final class ChaosRun {
     private final long startNanos = System.nanoTime();
     private Optional<Observer> observer = Optional.empty();
     private Optional<Operator> operator = Optional.empty();
-    private Optional<EtcdClients> etcd = Optional.empty();
     private Optional<String> stall = Optional.empty();
 
     /** @param out is told what happens, in lines */
@@ -72,27 +72,19 @@ final class ChaosRun {
      * @throws SettingsRefused if none of the nemeses can be had on this machine
      */
     RunOutcome run() throws InterruptedException {
-        LocalCluster.Options options = new LocalCluster.Options(SETTINGS, JAVA_OPTIONS);
+        LocalCluster.Options options = new LocalCluster.Options(
+                plan.store() == SampleActor.REDIS ? FOR_REDIS + SETTINGS : SETTINGS, JAVA_OPTIONS);
         List<SampleActor> actors = List.of(plan.store(), SampleActor.COUNTER);
         try (Testbed testbed = Testbed.open(
                 NODES.subList(0, plan.nodeCount()), EnumSet.copyOf(plan.nemeses()), actors, options, () -> operator)) {
             List<Nemesis> possible = possible(testbed);
             testbed.nodes().forEach(testbed::start);
-            try (EtcdClients clients = new EtcdClients(testbed.cluster());
-                    Load load = plan.store() == SampleActor.ETCD
-                            ? new Load(
-                                    testbed.cluster().clientConfig(),
-                                    startNanos,
-                                    system -> clients.access(Load.ANSWER_WITHIN))
-                            : new Load(testbed.cluster().clientConfig(), startNanos);
+            try (ServiceClients clients = ServiceClients.of(plan.store(), testbed.cluster());
+                    Load load = new Load(testbed.cluster().clientConfig(), startNanos, clients::access);
                     Observer looking = new Observer(actors, testbed.cluster(), load.system(), startNanos)) {
-                if (plan.store() == SampleActor.ETCD) {
-                    etcd = Optional.of(clients);
-                    clients.watch();
-                }
                 observer = Optional.of(looking);
                 operator = Optional.of(new GroupOperator(testbed.cluster(), load.system(), looking));
-                return run(testbed, load, looking, possible);
+                return run(testbed, clients, load, looking, possible);
             }
         }
     }
@@ -110,11 +102,13 @@ final class ChaosRun {
         return possible;
     }
 
-    private RunOutcome run(Testbed testbed, Load load, Observer looking, List<Nemesis> possible)
+    private RunOutcome run(Testbed testbed, ServiceClients clients, Load load, Observer looking, List<Nemesis> possible)
             throws InterruptedException {
         say("seed " + plan.seed() + ": " + testbed.nodes().size() + " nodes, " + possible);
         if (!await(testbed, HEALTHY_WITHIN, looking::isHealthy)) {
             stall = Optional.of("the nodes did not find a leader at the start: " + looking.words());
+        } else {
+            clients.start();
         }
         load.start(plan.seed());
         Schedule schedule = new Schedule(plan.seed(), possible);
@@ -125,7 +119,7 @@ final class ChaosRun {
         load.stop();
         long endNanos = now();
         say("the clients stop");
-        List<Check> checks = check(testbed, load, looking);
+        List<Check> checks = check(testbed, clients, load, looking);
         if (testbed.cluster().hasEnded()) {
             throw new InterruptedException("the run was ended from outside");
         } else if (!checks.stream().allMatch(Check::isOk)) {
@@ -143,9 +137,13 @@ final class ChaosRun {
                 checks);
     }
 
-    private List<Check> check(Testbed testbed, Load load, Observer looking) throws InterruptedException {
+    private List<Check> check(Testbed testbed, ServiceClients clients, Load load, Observer looking)
+            throws InterruptedException {
         stall = stall.or(() -> endedByItself(testbed));
-        boolean settled = await(testbed, HEALTHY_WITHIN, () -> looking.isHealthy() && looking.haveAppliedTheSame());
+        boolean healthy = await(testbed, HEALTHY_WITHIN, looking::isHealthy);
+        List<Check> ofService = healthy ? clients.checks() : List.of(); // From then on no client writes.
+        boolean settled =
+                healthy && await(testbed, HEALTHY_WITHIN, () -> looking.isHealthy() && looking.haveAppliedTheSame());
         load.readAllKeys();
         OptionalLong counter = load.readCounter();
         boolean alike = settled
@@ -159,9 +157,7 @@ final class ChaosRun {
                         alike,
                         alike ? "the same entries applied, equal checksums of both states" : looking.words()),
                 Checks.recovers(faults.size(), stall.or(() -> brokenRule(testbed)))));
-        if (etcd.isPresent()) {
-            checks.add(etcd.get().watchesAreComplete());
-        }
+        checks.addAll(ofService);
         return checks;
     }
 

@@ -161,7 +161,7 @@ final class Checks {
         return first;
     }
 
-    private static String shortened(List<String> wrong) {
+    static String shortened(List<String> wrong) {
         String rest = wrong.size() > SHOWN ? ", and " + (wrong.size() - SHOWN) + " more" : "";
         return String.join("; ", wrong.subList(0, Math.min(SHOWN, wrong.size()))) + rest;
     }

@@ -10,10 +10,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.laboratory.cluster.LocalCluster;
 
 /** Clients of the service that speaks etcd's API: those who read and write, and for each node one that watches. */
-final class EtcdClients implements AutoCloseable {
+final class EtcdClients implements ServiceClients {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final List<ManagedChannel> nodes;
@@ -28,20 +29,21 @@ final class EtcdClients implements AutoCloseable {
                 .toList();
     }
 
-    /** Begins to watch. */
-    void watch() {
+    @Override
+    public void start() {
         for (int i = 0; i < nodes.size(); i++) {
             watches.add(new EtcdWatch(nodes, i));
         }
     }
 
-    /** For one client of the store. */
-    StoreAccess access(Duration timeout) {
-        return new EtcdAccess(nodes, accesses++, timeout);
+    @Override
+    public StoreAccess access(ActorSystem<?> system) {
+        return new EtcdAccess(nodes, accesses++, Load.ANSWER_WITHIN);
     }
 
-    /** Waits until all who watch have seen all, and says whether they have; every node must be well. */
-    Check watchesAreComplete() throws InterruptedException {
+    /** Waits until all who watch have seen all, and says whether they have. */
+    @Override
+    public List<Check> checks() throws InterruptedException {
         long last = KVGrpc.newBlockingStub(nodes.get(0))
                 .withWaitForReady()
                 .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS)
@@ -56,7 +58,7 @@ final class EtcdClients implements AutoCloseable {
         }
         List<List<Event>> seen = new ArrayList<>();
         watches.forEach(watch -> seen.add(watch.events()));
-        return Checks.watchesAreComplete(seen, last);
+        return List.of(Checks.watchesAreComplete(seen, last));
     }
 
     @Override

@@ -1,6 +1,8 @@
 package org.uitto.laboratory.cluster;
 
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -44,13 +46,16 @@ public final class ReplicaWatch {
     }
 
     /**
-     * Begins to watch this node's replica of {@code group}.
+     * Begins to watch this node's replicas of {@code groups}: it is of no use without any of them.
      *
      * @param listening done when the node listens for clients
-     * @param ask asks the group something: the node serves once that is answered too
+     * @param ask asks the groups something: the node serves once that is answered too
      */
     public static ReplicaWatch of(
-            ActorSystem<?> system, String group, CompletionStage<?> listening, Supplier<CompletionStage<?>> ask) {
+            ActorSystem<?> system,
+            List<String> groups,
+            CompletionStage<?> listening,
+            Supplier<CompletionStage<?>> ask) {
         return new ReplicaWatch(
                 system,
                 () -> Raft.get(system)
@@ -58,10 +63,14 @@ public final class ReplicaWatch {
                         .statuses(ANSWER_WITHIN)
                         .thenApply(all -> all.groups().stream()
                                 .filter(replica ->
-                                        replica.group().group().value().equals(group))
-                                .findFirst()
+                                        groups.contains(replica.group().group().value()))
+                                .max(Comparator.comparing(replica -> troubleOf(replica.group())))
                                 .orElseThrow()),
                 listening.thenCompose(listens -> answered(system, ask)));
+    }
+
+    private static int troubleOf(GroupStatus replica) {
+        return replica.role() == GroupStatus.Role.HALTED ? 2 : replica.role() == GroupStatus.Role.RECOVERING ? 1 : 0;
     }
 
     private static CompletionStage<Object> answered(ActorSystem<?> system, Supplier<CompletionStage<?>> ask) {

@@ -1,7 +1,6 @@
 package org.uitto.laboratory.queue;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -42,10 +41,10 @@ final class Access implements AutoCloseable {
             }
             if (!(reply instanceof Refusal refusal)) {
                 return reply;
-            } else if (refusal.text().startsWith("MOVED ")) {
+            } else if (refusal.movedTo().isPresent()) {
                 disconnect();
-                connect(refusal.text().split(" ", 3)[2]);
-            } else if (refusal.text().matches("(CLUSTERDOWN|TRYAGAIN|UNBLOCKED) .*")) {
+                connect(refusal.movedTo().get());
+            } else if (refusal.isPassing()) {
                 disconnect();
                 pause();
             } else {
@@ -68,13 +67,8 @@ final class Access implements AutoCloseable {
     }
 
     private void disconnect() {
-        try {
-            if (connection != null) {
-                connection.close();
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } finally {
+        if (connection != null) {
+            connection.close();
             connection = null;
         }
     }

@@ -4,20 +4,22 @@ import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** A client's connection to one node, which speaks Redis' protocol as it has always been (RESP2). Used by one thread. */
-final class Connection implements AutoCloseable {
+public final class Connection implements AutoCloseable {
     private final Socket socket = new Socket();
     private final InputStream input;
 
     /** @param address {@code host:port} */
-    Connection(String address, Duration timeout) throws IOException {
+    public Connection(String address, Duration timeout) throws IOException {
         int colon = address.lastIndexOf(':');
         int timeoutMillis = (int) timeout.toMillis();
         try {
@@ -38,7 +40,7 @@ final class Connection implements AutoCloseable {
      *
      * @throws IOException if there is none: nobody can tell whether the command has had an effect
      */
-    Object call(List<String> words) throws IOException {
+    public Object call(List<String> words) throws IOException {
         StringBuilder command = new StringBuilder("*" + words.size() + "\r\n");
         for (String word : words) {
             command.append('$')
@@ -52,12 +54,22 @@ final class Connection implements AutoCloseable {
     }
 
     /** There is none of what was asked for. */
-    enum Nothing {
+    public enum Nothing {
         NOTHING
     }
 
     /** An error that the node has answered: the command has had no effect. */
-    record Refusal(String text) {}
+    public record Refusal(String text) {
+        /** Where to ask instead, as {@code host:port}, if it says so. */
+        public Optional<String> movedTo() {
+            return text.startsWith("MOVED ") ? Optional.of(text.split(" ", 3)[2]) : Optional.empty();
+        }
+
+        /** Whether it has to do with how the nodes are at the moment, not with the command. */
+        public boolean isPassing() {
+            return text.matches("(MOVED|CLUSTERDOWN|TRYAGAIN|UNBLOCKED) .*");
+        }
+    }
 
     private Object read() throws IOException {
         int type = input.read();
@@ -105,7 +117,11 @@ final class Connection implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
-        socket.close();
+    public void close() {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

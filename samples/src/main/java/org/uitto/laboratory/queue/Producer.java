@@ -1,42 +1,43 @@
 package org.uitto.laboratory.queue;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.uitto.laboratory.queue.QueueWitness.JobId;
 
 /** Adds one job after another until it is interrupted. */
 final class Producer implements Runnable {
-    private static final long PAUSE_MILLIS = 2;
-
     /** As many entries as are kept: many more than workers ever leave undone. */
     private static final String KEPT = "100000";
 
     private final Access access;
-    private final QueueWitness ledger;
+    private final Duration pause;
+    private final QueueWitness witness;
 
-    Producer(Access access, QueueWitness ledger) {
+    Producer(Access access, Duration pause, QueueWitness witness) {
         this.access = access;
-        this.ledger = ledger;
+        this.pause = pause;
+        this.witness = witness;
     }
 
     @Override
     public void run() {
         try (access) {
             for (int job = 0; ; job++) {
-                JobId before = ledger.lastAdded();
+                JobId before = witness.lastAdded();
                 try {
                     Object id = access.call(
-                            "XADD", QueueRun.STREAM, "MAXLEN", "~", KEPT, "*", "job", Integer.toString(job));
-                    ledger.added(JobId.of(id), before);
+                            "XADD", QueueClients.STREAM, "MAXLEN", "~", KEPT, "*", "job", Integer.toString(job));
+                    witness.added(JobId.of(id), before);
                 } catch (IOException e) {
-                    ledger.addedPerhaps();
+                    witness.addedPerhaps();
                 }
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                TimeUnit.NANOSECONDS.sleep(pause.toNanos());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // It ends.
         } catch (RuntimeException e) {
-            ledger.failed(e);
+            witness.failed(e);
         }
     }
 }

@@ -7,8 +7,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -29,7 +27,7 @@ final class QueueRun implements AutoCloseable {
      * @param violations what should not be; none if all is well
      * @param failovers from each kill until something new was added, the shortest first
      */
-    record Outcome(List<String> violations, QueueWitness ledger, List<Duration> failovers) {
+    record Outcome(List<String> violations, QueueWitness witness, List<Duration> failovers) {
         boolean isOk() {
             return violations.isEmpty();
         }
@@ -38,7 +36,7 @@ final class QueueRun implements AutoCloseable {
         @Override
         public String toString() {
             int count = failovers.size();
-            return "verdict: " + (isOk() ? "ok" : "VIOLATED") + " kills=" + count + " " + ledger
+            return "verdict: " + (isOk() ? "ok" : "VIOLATED") + " kills=" + count + " " + witness
                     + " failover-p50-ms="
                     + (count == 0 ? 0 : failovers.get(count / 2).toMillis())
                     + " failover-max-ms="
@@ -46,9 +44,7 @@ final class QueueRun implements AutoCloseable {
         }
     }
 
-    static final String STREAM = "jobs";
-    static final String GROUP = "workers";
-
+    private static final Duration BETWEEN_JOBS = Duration.ofMillis(2);
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(2);
     private static final long LOOK_EVERY_MILLIS = 25;
@@ -56,7 +52,6 @@ final class QueueRun implements AutoCloseable {
 
     private final Plan plan;
     private final Consumer<String> out;
-    private final QueueWitness ledger = new QueueWitness();
     private final LocalCluster cluster = LocalCluster.create(
             SampleActor.REDIS,
             new LocalCluster.Options("""
@@ -69,58 +64,41 @@ final class QueueRun implements AutoCloseable {
         this.out = out;
     }
 
-    private Access access() {
-        return new Access(cluster.nodes().stream().map(cluster::redis).toList());
-    }
-
     /** @throws TimeoutException if the queue stands still */
     Outcome run() throws InterruptedException, IOException, TimeoutException {
         cluster.startAll();
         await("the nodes did not find a leader", () -> leader().isPresent());
-        try (Access access = access()) {
-            access.call("XGROUP", "CREATE", STREAM, GROUP, "0", "MKSTREAM");
-        }
         List<Duration> failovers = new ArrayList<>();
-        ExecutorService producers = Executors.newCachedThreadPool();
-        ExecutorService workers = Executors.newCachedThreadPool();
-        try {
-            for (int i = 0; i < plan.producers(); i++) {
-                producers.execute(new Producer(access(), ledger));
-            }
-            for (int i = 0; i < plan.workers(); i++) {
-                workers.execute(new Worker(i, access(), ledger));
-            }
-            for (int i = 1; i <= plan.kills() && ledger.violations(false).isEmpty(); i++) {
-                failovers.add(kill());
+        try (QueueClients clients =
+                new QueueClients(cluster.nodes().stream().map(cluster::redis).toList())) {
+            QueueWitness witness = clients.witness();
+            clients.start(plan.producers(), BETWEEN_JOBS, plan.workers());
+            for (int i = 1; i <= plan.kills() && witness.violations(false).isEmpty(); i++) {
+                failovers.add(kill(witness));
                 if (i % SAY_EVERY == 0) {
-                    out.accept(i + " kills: " + ledger);
+                    out.accept(i + " kills: " + witness);
                 }
             }
-            end(producers);
-            await("some jobs are not done: " + ledger, ledger::isComplete);
+            Collections.sort(failovers);
+            return new Outcome(clients.finish(), witness, failovers);
         } catch (TimeoutException e) {
             out.accept(cluster.lastWords());
             throw e;
-        } finally {
-            end(producers);
-            end(workers);
         }
-        Collections.sort(failovers);
-        return new Outcome(ledger.violations(true), ledger, failovers);
     }
 
     /** Kills the leader, and brings it back when the others go on. Gives how long that took. */
-    private Duration kill() throws InterruptedException, TimeoutException {
+    private Duration kill(QueueWitness witness) throws InterruptedException, TimeoutException {
         await("the nodes did not find a leader", () -> leader().isPresent());
         String leader = leader().orElse(cluster.nodes().get(0));
         cluster.kill(leader);
         long killedAtNanos = System.nanoTime();
-        QueueWitness.JobId last = ledger.lastAdded();
-        long done = ledger.done();
-        await("nothing was added after a kill", () -> ledger.lastAdded().compareTo(last) > 0);
+        QueueWitness.JobId last = witness.lastAdded();
+        long done = witness.done();
+        await("nothing was added after a kill", () -> witness.lastAdded().compareTo(last) > 0);
         Duration took = Duration.ofNanos(System.nanoTime() - killedAtNanos);
         cluster.start(leader);
-        await("nothing was done after a kill", () -> ledger.done() > done);
+        await("nothing was done after a kill", () -> witness.done() > done);
         return took;
     }
 
@@ -152,13 +130,6 @@ final class QueueRun implements AutoCloseable {
                 throw new TimeoutException(otherwise + ", within " + PATIENCE.toMinutes() + " minutes");
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
-        }
-    }
-
-    private static void end(ExecutorService threads) throws InterruptedException {
-        threads.shutdownNow();
-        if (!threads.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-            throw new IllegalStateException("A client does not end");
         }
     }
 

@@ -19,13 +19,13 @@ final class Worker implements Runnable {
 
     private final String name;
     private final Access access;
-    private final QueueWitness ledger;
+    private final QueueWitness witness;
     private final Random random;
 
-    Worker(int number, Access access, QueueWitness ledger) {
+    Worker(int number, Access access, QueueWitness witness) {
         this.name = "worker-" + number;
         this.access = access;
-        this.ledger = ledger;
+        this.witness = witness;
         this.random = new Random(number);
     }
 
@@ -47,32 +47,32 @@ final class Worker implements Runnable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // It ends.
         } catch (RuntimeException e) {
-            ledger.failed(e);
+            witness.failed(e);
         }
     }
 
     /** Whether there was something to do. */
     private boolean work(boolean isResuming) throws IOException, InterruptedException {
-        JobId before = ledger.lastGiven();
+        JobId before = witness.lastGiven();
         long askedAtNanos = System.nanoTime();
         Object reply = access.call(
                 "XREADGROUP",
                 "GROUP",
-                QueueRun.GROUP,
+                QueueClients.GROUP,
                 name,
                 "COUNT",
                 "10",
                 "BLOCK",
                 "200",
                 "STREAMS",
-                QueueRun.STREAM,
+                QueueClients.STREAM,
                 isResuming ? "0" : NEW);
         List<JobId> jobs = reply instanceof List<?> streams ? idsOf(((List<?>) streams.get(0)).get(1)) : List.of();
         for (JobId job : jobs) {
             if (isResuming) {
-                ledger.givenAgain(job, askedAtNanos);
+                witness.givenAgain(job, askedAtNanos);
             } else {
-                ledger.given(job, before);
+                witness.given(job, before);
             }
         }
         acknowledge(jobs, !isResuming);
@@ -81,9 +81,9 @@ final class Worker implements Runnable {
 
     private void takeOver() throws IOException, InterruptedException {
         long askedAtNanos = System.nanoTime();
-        Object reply = access.call("XAUTOCLAIM", QueueRun.STREAM, QueueRun.GROUP, name, LEFT_FOR_MILLIS, "0");
+        Object reply = access.call("XAUTOCLAIM", QueueClients.STREAM, QueueClients.GROUP, name, LEFT_FOR_MILLIS, "0");
         List<JobId> jobs = idsOf(((List<?>) reply).get(1));
-        jobs.forEach(job -> ledger.givenAgain(job, askedAtNanos));
+        jobs.forEach(job -> witness.givenAgain(job, askedAtNanos));
         acknowledge(jobs, false);
     }
 
@@ -97,13 +97,13 @@ final class Worker implements Runnable {
                 .filter(job -> !mayForget || random.nextInt(FORGETS_ONE_OF) > 0)
                 .toList();
         if (!done.isEmpty()) {
-            List<String> command = new ArrayList<>(Arrays.asList("XACK", QueueRun.STREAM, QueueRun.GROUP));
+            List<String> command = new ArrayList<>(Arrays.asList("XACK", QueueClients.STREAM, QueueClients.GROUP));
             done.forEach(job -> command.add(job.toString()));
             boolean isAnswered = false;
             while (!isAnswered) {
                 isAnswered = say(command); // It does no harm to say it twice.
             }
-            done.forEach(ledger::acknowledged);
+            done.forEach(witness::acknowledged);
         }
     }
 

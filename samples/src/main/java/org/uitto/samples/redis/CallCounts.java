@@ -19,7 +19,7 @@ final class CallCounts {
     void ran(String command, Bytes reply) {
         Calls known = calls.computeIfAbsent(command, name -> new Calls());
         known.count++;
-        if (!reply.isEmpty() && reply.at(0) == '-') {
+        if (!reply.isEmpty() && Replies.isError(reply)) {
             known.failed++;
             count(reply.slice(1, Math.min(reply.length(), 64)).toString());
         }

@@ -2,14 +2,15 @@ package org.uitto.samples.redis;
 
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.apache.pekko.actor.ActorRef;
-import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 import org.jspecify.annotations.Nullable;
@@ -17,51 +18,22 @@ import org.jspecify.annotations.Nullable;
 /** A client's connection, with all that Redis keeps for one. Belongs to the {@link RedisServer}. */
 @SuppressWarnings("FutureReturnValueIgnored") // What can't be done ends the connection, and that is told.
 final class Client {
-    /** A question, in the order in which they came: its reply is sent when those of all before it have been. */
-    static final class Slot {
-        final Client client;
-        final @Nullable Request request;
-
-        /** Whether the client wants no reply. */
-        private final boolean isSilent;
-
-        @Nullable
-        Bytes reply;
-
-        /** When it gives up, by {@link System#nanoTime}, and who wakes it then. */
-        long untilNanos;
-
-        @Nullable
-        Cancellable timer;
-
-        /** The name of its command, if it is one by itself. */
-        String command = "";
-
-        /** How much its command holds. */
-        long bytes;
-
-        /** Whether somebody else has ended its wait, and wants that to be an error. */
-        boolean isUnblocked;
-
-        Slot(Client client, @Nullable Request request) {
-            this(client, request, client.isSilent || client.skippedReplies > 0);
-        }
-
-        private Slot(Client client, @Nullable Request request, boolean isSilent) {
-            this.client = client;
-            this.request = request;
-            this.isSilent = isSilent;
-        }
-    }
-
     /** What has been queued between {@code MULTI} and {@code EXEC}. */
     static final class Transaction {
         /** It becomes one event, see {@code redis-node.conf}. */
         static final long MOST_BYTES = 5 * 1024 * 1024;
 
         final List<List<Bytes>> commands = new ArrayList<>();
+
+        /** That of its keys, and of those that are watched. */
+        int slot;
+
         private long bytes;
         private boolean isRefused;
+
+        Transaction(int slot) {
+            this.slot = slot;
+        }
 
         /** Nothing is kept of one that will never run. */
         void add(List<Bytes> command) {
@@ -104,7 +76,7 @@ final class Client {
     final String ownAddress;
     final long sinceMillis;
     final CommandReader reader;
-    final Deque<Slot> slots = new ArrayDeque<>();
+    final Deque<Question> questions = new ArrayDeque<>();
 
     boolean isResp3;
     boolean isStranger;
@@ -124,7 +96,7 @@ final class Client {
 
     /** What must be answered before anything more is read: somebody waits, or a later command depends on it. */
     @Nullable
-    Slot stall;
+    Question stall;
 
     @Nullable
     Transaction transaction;
@@ -133,13 +105,11 @@ final class Client {
     final Set<Bytes> channels = new LinkedHashSet<>();
     final Set<Bytes> patterns = new LinkedHashSet<>();
 
-    /** In which round of the {@link Dispatch} it has asked last, and whether that only reads. */
-    long round;
-
-    boolean isReading;
+    /** The last of its questions that the first group of the store has not been handed, until it is answered. */
+    @Nullable
+    Question lastApart;
 
     private ByteStringBuilder output = new ByteStringBuilder();
-    private final ActorRef server;
     private boolean isWriting;
     private boolean isHeldUp;
     private long writingBytes;
@@ -147,19 +117,25 @@ final class Client {
     /** How much there is in questions under way. */
     long askedBytes;
 
-    Client(long id, Connections.Opened opened, ActorRef server, int maxRequestBytes, long nowMillis) {
-        this.server = server;
+    Client(long id, Channel connection, int maxRequestBytes, long nowMillis) {
         this.id = id;
-        this.connection = opened.connection();
-        this.address = text(opened.remote());
-        this.ownAddress = text(opened.own());
+        this.connection = connection;
+        this.address = text(connection.remoteAddress());
+        this.ownAddress = text(connection.localAddress());
         this.reader = new CommandReader(maxRequestBytes);
         this.sinceMillis = nowMillis;
         this.lastMillis = nowMillis;
     }
 
-    private static String text(java.net.InetSocketAddress address) {
-        return address.getAddress().getHostAddress() + ":" + address.getPort();
+    private static String text(@Nullable SocketAddress address) {
+        return address instanceof InetSocketAddress known
+                ? known.getAddress().getHostAddress() + ":" + known.getPort()
+                : "?:0"; // It has gone already.
+    }
+
+    /** The slot of the keys that it watches. */
+    int watchedSlot() {
+        return watched.isEmpty() ? Slots.NONE : Slots.of(watched.get(0).key());
     }
 
     int subscriptions() {
@@ -172,23 +148,25 @@ final class Client {
     }
 
     void reply(Reply reply) {
-        reply(new Slot(this, null), reply);
+        reply(new Question(this), reply);
     }
 
     /** The same for what comes also to those who want no replies: it is about what they listen to. */
     void replyEvenSo(Reply reply) {
-        reply(new Slot(this, null, false), reply);
+        Question question = new Question(this);
+        question.isSilent = false;
+        reply(question, reply);
     }
 
-    private void reply(Slot slot, Reply reply) {
-        slot.reply = ReplyWriter.write(reply, isResp3);
-        slots.add(slot);
+    private void reply(Question question, Reply reply) {
+        question.reply = ReplyWriter.write(reply, isResp3);
+        questions.add(question);
     }
 
     /** Sends what nobody has asked for, behind the replies that are ready. */
     void push(Reply message) {
         flushReplies();
-        if (isResp3 || slots.isEmpty()) {
+        if (isResp3 || questions.isEmpty()) {
             write(ReplyWriter.write(message, isResp3));
         } else {
             replyEvenSo(message); // In RESP2 it would be taken for one of those that are to come.
@@ -199,22 +177,34 @@ final class Client {
     void flush() {
         flushReplies();
         send();
-        boolean hasMany = slots.size() > MANY || askedBytes > MANY_BYTES;
+        boolean hasMany = questions.size() > MANY || askedBytes > MANY_BYTES;
         if (hasMany != isHeldUp) {
             isHeldUp = hasMany;
             connection.config().setAutoRead(!hasMany);
         }
-        if (isClosing && slots.isEmpty() && !isWriting) {
+        if (isClosing && questions.isEmpty() && !isWriting) {
             connection.close();
         }
     }
 
     private void flushReplies() {
-        while (!slots.isEmpty() && slots.element().reply != null) {
-            Slot slot = slots.remove();
-            askedBytes -= slot.bytes;
-            write(slot.isSilent ? null : slot.reply);
+        while (!questions.isEmpty() && isAnswered(questions.element())) {
+            Question question = questions.remove();
+            if (lastApart == question) {
+                lastApart = null;
+            }
+            askedBytes -= question.bytes;
+            write(question.isSilent ? null : question.reply);
         }
+    }
+
+    private static boolean isAnswered(Question first) {
+        Runnable due = first.atItsTurn;
+        if (due != null) {
+            first.atItsTurn = null;
+            due.run();
+        }
+        return first.reply != null;
     }
 
     private void write(@Nullable Bytes bytes) {
@@ -233,23 +223,20 @@ final class Client {
         return isWriting ? output.length() : 0;
     }
 
-    void written() {
-        isWriting = false;
-        writingBytes = 0;
-    }
-
     private void send() {
         if (!isWriting && !output.isEmpty()) {
             ByteString ready = output.result();
             output = new ByteStringBuilder();
-            isWriting = true;
-            writingBytes = ready.length();
-            connection
-                    .writeAndFlush(Unpooled.wrappedBuffer(ready.toArrayUnsafe()))
-                    .addListener(written -> server.tell(new Written(this), ActorRef.noSender()));
+            ChannelFuture written = connection.writeAndFlush(Unpooled.wrappedBuffer(ready.toArrayUnsafe()));
+            if (!written.isDone()) {
+                isWriting = true;
+                writingBytes = ready.length();
+                written.addListener(gone -> {
+                    isWriting = false;
+                    writingBytes = 0;
+                    flush();
+                });
+            }
         }
     }
-
-    /** What was sent last to a client has gone. */
-    record Written(Client client) {}
 }

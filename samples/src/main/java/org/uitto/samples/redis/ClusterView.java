@@ -7,106 +7,99 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.uitto.node.Contact;
 
 /**
- * The nodes as clients of a Redis Cluster see them: whoever leads has all slots, the others are its replicas.
+ * The nodes as clients of a Redis Cluster see them. One that leads groups is the master of their slots; those that lead none are replicas
+ * of the one that leads the first.
  *
  * <p>Belongs to the {@link RedisServer}.
  */
 final class ClusterView {
-    private static final int SLOTS = 16_384;
     private static final int ID_LETTERS = 40;
-    private static final long MISSING_NANOS = 15_000_000_000L;
 
     private final boolean isCluster;
     private final String cluster;
     private final String own;
     private final Map<String, Contact> addresses;
-    private Optional<String> leader = Optional.empty();
-    private String latestLeader;
-    private long term;
-    private String missing = "";
-    private long missingSinceNanos;
+    private final Slots slots;
+    private final List<Leadership> groups;
 
     /**
-     * @param isCluster whether clients are told to go to the leader
+     * @param isCluster whether clients are told to go to the leaders
      * @param addresses where each node serves clients
      */
-    ClusterView(boolean isCluster, String cluster, String own, Map<String, Contact> addresses) {
+    ClusterView(boolean isCluster, String cluster, String own, Map<String, Contact> addresses, Slots slots) {
         this.isCluster = isCluster;
         this.cluster = cluster;
         this.own = own;
         this.addresses = new TreeMap<>(addresses);
-        this.latestLeader = own;
+        this.slots = slots;
+        this.groups =
+                Stream.generate(() -> new Leadership(own)).limit(slots.groups()).toList();
     }
 
     boolean isCluster() {
         return isCluster;
     }
 
-    /** Notes who leads in {@code newTerm}, as far as that is known. */
-    void lead(long newTerm, Optional<String> newLeader) {
-        if (newTerm >= term) {
-            term = newTerm;
-            leader = newLeader;
-            if (newLeader.isPresent() && !latestLeader.equals(newLeader.get())) {
-                missing = latestLeader;
-                missingSinceNanos = System.nanoTime();
-            }
-            latestLeader = newLeader.orElse(latestLeader);
-        }
+    /** Who leads a group. */
+    Leadership of(int group) {
+        return groups.get(group);
     }
 
-    /** This node's leadership of {@code lostTerm} is over. */
-    void lost(long lostTerm) {
-        if (lostTerm >= term && leader.filter(own::equals).isPresent()) {
-            leader = Optional.empty();
-        }
+    /** Whether this node leads any. */
+    boolean isMaster() {
+        return groups.stream().anyMatch(Leadership::isOwn);
     }
 
-    boolean isLeaderKnown() {
-        return leader.isPresent();
+    boolean areLeadersKnown() {
+        return groups.stream().allMatch(Leadership::isKnown);
     }
 
-    boolean isLeader() {
-        return leader.filter(own::equals).isPresent();
+    /** Where the client must go for {@code slot}, if that is another node and it is known. */
+    Optional<Reply> moved(int slot) {
+        Leadership leadership = of(slots.groupOf(slot));
+        Contact address =
+                isCluster && slot != Slots.NONE && leadership.isAnothers() ? addresses.get(leadership.latest()) : null;
+        return address == null ? Optional.empty() : Optional.of(new Reply.Error("MOVED " + slot + " " + address));
     }
 
-    /** Where the client must go for {@code key}, if that is another node and it is known. */
-    Optional<Reply> moved(Bytes key) {
-        return !isCluster
-                ? Optional.empty()
-                : leader.filter(node -> !node.equals(own))
-                        .map(addresses::get)
-                        .map(address -> new Reply.Error("MOVED " + slotOf(key) + " " + address));
+    /** The groups whose keys clients expect to find at this node: those of all masters together are all. */
+    List<Integer> groupsHere() {
+        return groupsOf(masterOf(own));
     }
 
-    /** The slot of a key: of what is in its first pair of braces, if that is not empty. */
-    static int slotOf(Bytes key) {
-        int start = 0;
-        int end = key.length();
-        for (int open = 0; open < key.length(); open++) {
-            if (key.at(open) == '{') {
-                for (int close = open + 1; close < key.length(); close++) {
-                    if (key.at(close) == '}') {
-                        start = close == open + 1 ? 0 : open + 1;
-                        end = close == open + 1 ? key.length() : close;
-                        break;
-                    }
-                }
-                break;
-            }
-        }
-        int crc = 0;
-        for (int i = start; i < end; i++) {
-            crc ^= key.at(i) << 8;
-            for (int bit = 0; bit < 8; bit++) {
-                crc = (crc & 0x8000) == 0 ? crc << 1 : crc << 1 ^ 0x1021;
-            }
-            crc &= 0xffff;
-        }
-        return crc % SLOTS;
+    private List<Integer> groupsOf(String master) {
+        return IntStream.range(0, groups.size())
+                .filter(group -> of(group).latest().equals(master))
+                .boxed()
+                .toList();
+    }
+
+    private List<String> masters() {
+        return groups.stream().map(Leadership::latest).distinct().toList();
+    }
+
+    private String masterOf(String node) {
+        return masters().contains(node) ? node : of(0).latest();
+    }
+
+    /** A master, then its replicas. */
+    private List<String> shardOf(String master) {
+        return Stream.concat(
+                        Stream.of(master),
+                        addresses.keySet().stream()
+                                .filter(node ->
+                                        !node.equals(master) && masterOf(node).equals(master))
+                                .filter(node -> groups.stream().noneMatch(group -> group.misses(node))))
+                .toList();
+    }
+
+    private long epochOf(String master) {
+        return groupsOf(master).stream().mapToLong(group -> of(group).term()).sum();
     }
 
     private String idOf(String node) {
@@ -120,96 +113,94 @@ final class ClusterView {
         return idOf(own);
     }
 
-    /**
-     * The leader first. Who has just ceased to lead is left out for a while, since he may be lost: some clients, such as Lettuce, would wait
-     * for him with what they have to say, as long as he is in the list.
-     */
-    private List<String> nodes() {
-        List<String> nodes = new ArrayList<>(addresses.keySet());
-        nodes.remove(latestLeader);
-        if (!missing.equals(own) && System.nanoTime() - missingSinceNanos < MISSING_NANOS) {
-            nodes.remove(missing);
-        }
-        nodes.add(0, latestLeader);
-        return nodes;
-    }
-
     private Contact addressOf(String node) {
         return addresses.getOrDefault(node, new Contact("", 0));
     }
 
+    /** As {@code CLUSTER SLOTS} has them. */
     Reply slots() {
-        List<Reply> all = new ArrayList<>(List.of(Reply.ZERO, Reply.of(SLOTS - 1)));
-        for (String node : nodes()) {
-            Contact address = addressOf(node);
-            all.add(Reply.array(
-                    Reply.of(address.host()), Reply.of(address.port()), Reply.of(idOf(node)), Reply.EMPTY_ARRAY));
+        List<Reply> runs = new ArrayList<>();
+        for (int group = 0; group < groups.size(); group++) {
+            List<Reply> run = new ArrayList<>(bounds(group));
+            for (String node : shardOf(of(group).latest())) {
+                Contact address = addressOf(node);
+                run.add(Reply.array(
+                        Reply.of(address.host()), Reply.of(address.port()), Reply.of(idOf(node)), Reply.EMPTY_ARRAY));
+            }
+            runs.add(Reply.array(run));
         }
-        return Reply.array(Reply.array(all));
+        return Reply.array(runs);
     }
 
+    private List<Reply> bounds(int group) {
+        return List.of(Reply.of(slots.first(group)), Reply.of(slots.last(group)));
+    }
+
+    /** As {@code CLUSTER SHARDS} has them. */
     Reply shards() {
+        return Reply.array(masters().stream().map(this::shard).toList());
+    }
+
+    private Reply shard(String master) {
         List<Reply> nodes = new ArrayList<>();
-        for (String node : nodes()) {
+        for (String node : shardOf(master)) {
             Contact address = addressOf(node);
             nodes.add(new Reply.Map(List.of(
                     Reply.of("id"), Reply.of(idOf(node)),
                     Reply.of("port"), Reply.of(address.port()),
                     Reply.of("ip"), Reply.of(address.host()),
                     Reply.of("endpoint"), Reply.of(address.host()),
-                    Reply.of("role"), Reply.of(node.equals(latestLeader) ? "master" : "replica"),
-                    Reply.of("replication-offset"), Reply.of(term),
+                    Reply.of("role"), Reply.of(node.equals(master) ? "master" : "replica"),
+                    Reply.of("replication-offset"), Reply.of(epochOf(master)),
                     Reply.of("health"), Reply.of("online"))));
         }
-        return Reply.array(new Reply.Map(List.of(
-                Reply.of("slots"),
-                Reply.array(Reply.ZERO, Reply.of(SLOTS - 1)),
-                Reply.of("nodes"),
-                Reply.array(nodes))));
+        List<Reply> runs = groupsOf(master).stream()
+                .flatMap(group -> bounds(group).stream())
+                .toList();
+        return new Reply.Map(List.of(Reply.of("slots"), Reply.array(runs), Reply.of("nodes"), Reply.array(nodes)));
     }
 
     /** As {@code CLUSTER NODES} has them, a line each. */
     String lines() {
         StringBuilder lines = new StringBuilder();
-        for (String node : nodes()) {
-            boolean isMaster = node.equals(latestLeader);
-            Contact address = addressOf(node);
-            lines.append(idOf(node))
-                    .append(' ')
-                    .append(address)
-                    .append('@')
-                    .append(address.port())
-                    .append(node.equals(own) ? " myself," : " ")
-                    .append(isMaster ? "master - 0 0 " : "slave " + idOf(latestLeader) + " 0 0 ")
-                    .append(term)
-                    .append(isMaster ? " connected 0-" + (SLOTS - 1) : " connected")
-                    .append('\n');
+        for (String master : masters()) {
+            for (String node : shardOf(master)) {
+                Contact address = addressOf(node);
+                lines.append(idOf(node) + " " + address + "@" + address.port())
+                        .append(node.equals(own) ? " myself," : " ")
+                        .append(node.equals(master) ? "master -" : "slave " + idOf(master))
+                        .append(" 0 0 " + epochOf(master) + " connected");
+                groupsOf(node).forEach(group -> lines.append(" " + slots.first(group) + "-" + slots.last(group)));
+                lines.append('\n');
+            }
         }
         return lines.toString();
     }
 
+    /** What {@code CLUSTER INFO} says. */
     String info() {
         return String.join(
                         "\r\n",
-                        "cluster_state:" + (isLeaderKnown() ? "ok" : "fail"),
-                        "cluster_slots_assigned:" + SLOTS,
-                        "cluster_slots_ok:" + SLOTS,
+                        "cluster_state:" + (areLeadersKnown() ? "ok" : "fail"),
+                        "cluster_slots_assigned:" + Slots.COUNT,
+                        "cluster_slots_ok:" + Slots.COUNT,
                         "cluster_slots_pfail:0",
                         "cluster_slots_fail:0",
                         "cluster_known_nodes:" + addresses.size(),
-                        "cluster_size:1",
-                        "cluster_current_epoch:" + term,
-                        "cluster_my_epoch:" + term)
+                        "cluster_size:" + masters().size(),
+                        "cluster_current_epoch:"
+                                + groups.stream().mapToLong(Leadership::term).sum(),
+                        "cluster_my_epoch:" + epochOf(masterOf(own)))
                 + "\r\n";
     }
 
-    /** Where the nodes are that follow the leader. */
-    List<Contact> followers() {
-        return nodes().stream().skip(1).map(this::addressOf).toList();
+    /** Where the replicas of this node are, if it is a master. */
+    List<Contact> replicas() {
+        return shardOf(own).stream().skip(1).map(this::addressOf).toList();
     }
 
-    Contact leaderAddress() {
-        return addressOf(latestLeader);
+    Contact masterAddress() {
+        return addressOf(masterOf(own));
     }
 
     int ownPort() {
@@ -218,20 +209,20 @@ final class ClusterView {
 
     /** What {@code ROLE} says of this node. */
     Reply role(long offset) {
-        if (!isLeader()) {
+        if (!isMaster()) {
             return Reply.array(
                     Reply.of("slave"),
-                    Reply.of(leaderAddress().host()),
-                    Reply.of(leaderAddress().port()),
+                    Reply.of(masterAddress().host()),
+                    Reply.of(masterAddress().port()),
                     Reply.of("connected"),
                     Reply.of(offset));
         }
-        List<Reply> followers = new ArrayList<>();
-        for (Contact each : followers()) {
-            followers.add(
+        List<Reply> replicas = new ArrayList<>();
+        for (Contact each : replicas()) {
+            replicas.add(
                     Reply.array(Reply.of(each.host()), Reply.of(Bytes.of(each.port())), Reply.of(Bytes.of(offset))));
         }
-        return Reply.array(Reply.of("master"), Reply.of(offset), Reply.array(followers));
+        return Reply.array(Reply.of("master"), Reply.of(offset), Reply.array(replicas));
     }
 
     int size() {

@@ -115,7 +115,7 @@ final class ConnectionCommands {
                 Reply.of("proto"), Reply.of(version),
                 Reply.of("id"), Reply.of(client.id),
                 Reply.of("mode"), Reply.of(server.cluster().isCluster() ? "cluster" : "standalone"),
-                Reply.of("role"), Reply.of(server.cluster().isLeader() ? "master" : "replica"),
+                Reply.of("role"), Reply.of(server.cluster().isMaster() ? "master" : "replica"),
                 Reply.of("modules"), Reply.EMPTY_ARRAY));
     }
 

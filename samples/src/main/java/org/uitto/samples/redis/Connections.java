@@ -18,10 +18,10 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
-import org.apache.pekko.actor.ActorRef;
 
 /**
  * The connections of a node's clients, with or without TLS. One thread reads them all, in the order in which something has come: what one
@@ -32,29 +32,33 @@ final class Connections implements AutoCloseable {
     private static final int BACKLOG = 1024;
     private static final long PATIENCE_SECONDS = 2;
 
-    /** Somebody has connected. */
-    record Opened(Channel connection, InetSocketAddress remote, InetSocketAddress own) {}
+    /** Is told of all that happens, by the thread. */
+    interface Listener {
+        void opened(Channel connection);
 
-    record Received(Channel connection, Bytes bytes) {}
+        void received(Channel connection, byte[] bytes);
 
-    /** The client will send no more, but may still want answers. */
-    record SaidAll(Channel connection) {}
+        /** The client will send no more, but may still want answers. */
+        void saidAll(Channel connection);
 
-    record Closed(Channel connection) {}
+        void closed(Channel connection);
+    }
 
-    private final ActorRef server;
     private final Optional<Supplier<SSLEngine>> tls;
     private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("uitto-redis", true), NioIoHandler.newFactory());
 
-    /** @param server is told of all that happens */
-    Connections(ActorRef server, Optional<Supplier<SSLEngine>> tls) {
-        this.server = server;
+    Connections(Optional<Supplier<SSLEngine>> tls) {
         this.tls = tls;
     }
 
+    /** The thread, for all else that has to do with clients: so nothing is handed over between reading a command and answering it. */
+    ScheduledExecutorService thread() {
+        return thread.next();
+    }
+
     /** Gives where it listens. */
-    CompletableFuture<InetSocketAddress> listen(InetSocketAddress address) {
+    CompletableFuture<InetSocketAddress> listen(InetSocketAddress address, Listener listener) {
         CompletableFuture<InetSocketAddress> listening = new CompletableFuture<>();
         new ServerBootstrap()
                 .group(thread)
@@ -66,7 +70,7 @@ final class Connections implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel connection) {
                         tls.ifPresent(engine -> connection.pipeline().addLast(new SslHandler(engine.get())));
-                        connection.pipeline().addLast(new Ear());
+                        connection.pipeline().addLast(new Ear(listener));
                     }
                 })
                 .bind(address)
@@ -81,20 +85,16 @@ final class Connections implements AutoCloseable {
     }
 
     /** Hears what one client does. */
-    private final class Ear extends ChannelInboundHandlerAdapter {
-        private void tell(Object message) {
-            server.tell(message, ActorRef.noSender());
+    private static final class Ear extends ChannelInboundHandlerAdapter {
+        private final Listener listener;
+
+        Ear(Listener listener) {
+            this.listener = listener;
         }
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            Channel connection = context.channel();
-            if (connection.remoteAddress() instanceof InetSocketAddress remote
-                    && connection.localAddress() instanceof InetSocketAddress own) {
-                tell(new Opened(connection, remote, own));
-            } else {
-                connection.close(); // It has gone already.
-            }
+            listener.opened(context.channel());
         }
 
         @Override
@@ -103,19 +103,19 @@ final class Connections implements AutoCloseable {
             byte[] bytes = new byte[buffer.readableBytes()];
             buffer.readBytes(bytes);
             buffer.release();
-            tell(new Received(context.channel(), Bytes.wrap(bytes)));
+            listener.received(context.channel(), bytes);
         }
 
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof ChannelInputShutdownEvent) {
-                tell(new SaidAll(context.channel()));
+                listener.saidAll(context.channel());
             }
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            tell(new Closed(context.channel()));
+            listener.closed(context.channel());
         }
 
         @Override

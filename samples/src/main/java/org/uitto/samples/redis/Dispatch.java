@@ -1,20 +1,21 @@
 package org.uitto.samples.redis;
 
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import org.apache.pekko.actor.ActorRef;
-import org.apache.pekko.actor.typed.Scheduler;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.uitto.samples.redis.Client.Slot;
 import org.uitto.samples.redis.ReplicatedRedis.Answers;
 
 /**
- * Brings what many clients want to the store, a few messages at a time: what comes meanwhile gathers for the next. So there is one event,
+ * Brings what many clients want to one group of the store, a few messages at a time: what comes meanwhile gathers for the next. So there is one event,
  * and one reply, for hundreds of commands. What only reads goes by itself, since its replies need not be in the log; the requests of each
  * client stay in order.
  *
@@ -26,12 +27,18 @@ final class Dispatch {
     /** They are answered so soon that more would only mean smaller ones. */
     private static final int MOST_READS = 1;
 
+    /**
+     * So many go at once if they can, while others are still read. Else all clients come to move in step, and the store and the server
+     * wait for each other in turns.
+     */
+    private static final int ENOUGH_REQUESTS = 64;
+
     private static final int MOST_REQUESTS = 2048;
     private static final int MOST_BYTES = 256 * 1024;
 
     /** Requests that go together. */
     static final class Batch {
-        final List<Slot> slots = new ArrayList<>();
+        final List<Question> questions = new ArrayList<>();
         private final boolean isReading;
         private long bytes;
 
@@ -40,7 +47,7 @@ final class Dispatch {
         }
 
         private boolean isFull() {
-            return bytes > MOST_BYTES || slots.size() >= MOST_REQUESTS;
+            return bytes > MOST_BYTES || questions.size() >= MOST_REQUESTS;
         }
     }
 
@@ -50,97 +57,109 @@ final class Dispatch {
             @Nullable Answers answers,
             @Nullable Throwable failure) {}
 
-    /** All that has come by now is to be sent. */
-    enum Flush {
-        INSTANCE
-    }
-
-    private final org.apache.pekko.actor.typed.ActorRef<ReplicatedRedis.Task> store;
-    private final String node;
-    private final Duration patience;
-    private final Scheduler scheduler;
-    private final ActorRef server;
+    private final Executor later;
+    private final Consumer<Answered> listener;
     private final BooleanSupplier isFollowing;
     private final Deque<Batch> ready = new ArrayDeque<>();
+    private @Nullable Function<List<Request>, CompletionStage<Answers>> group;
     private Batch reads = new Batch(true);
     private Batch writes = new Batch(false);
-    private long round = 1;
+
+    /** Who has something in one of these two, and whether his last is with the reads. */
+    private Map<Client, Boolean> round = new HashMap<>();
+
     private int readsUnderWay;
     private int writesUnderWay;
     private boolean isFlushing;
 
     /**
-     * @param patience how long to wait for a leader
-     * @param server is told what comes of it, and when to {@link #flush}
+     * Sends nothing until it is {@link #open}.
+     *
+     * @param later does something on the server's thread, behind all that has come by now
+     * @param listener is told there what comes of a batch
      * @param isFollowing whether another node leads: its replies come with its events, so that there may be too much of them together
      */
-    Dispatch(
-            org.apache.pekko.actor.typed.ActorRef<ReplicatedRedis.Task> store,
-            String node,
-            Duration patience,
-            Scheduler scheduler,
-            ActorRef server,
-            BooleanSupplier isFollowing) {
-        this.store = store;
-        this.node = node;
-        this.patience = patience;
-        this.scheduler = scheduler;
-        this.server = server;
+    Dispatch(Executor later, Consumer<Answered> listener, BooleanSupplier isFollowing) {
+        this.later = later;
+        this.listener = listener;
         this.isFollowing = isFollowing;
     }
 
-    void add(Slot slot, Request request, boolean isReading) {
-        Client client = slot.client;
-        if (client.round == round && client.isReading && !isReading) {
+    /** @param ask asks the group */
+    void open(Function<List<Request>, CompletionStage<Answers>> ask) {
+        group = ask;
+        sendAll();
+    }
+
+    /** Gives up all that has not been sent. */
+    void refuse(Throwable reason) {
+        endRound();
+        for (Batch batch : ready) {
+            count(batch, 1);
+            later.execute(() -> listener.accept(new Answered(batch, null, reason)));
+        }
+        ready.clear();
+    }
+
+    void add(Question question, Request request, boolean isReading) {
+        Client client = question.client;
+        Boolean wasWithReads = round.get(client);
+        if (!isReading && wasWithReads != null && wasWithReads) {
             endRound(); // Else this would come before what the client has asked already.
         }
-        boolean isWithReads = isReading && (client.round < round || client.isReading);
-        client.round = round;
-        client.isReading = isWithReads;
+        boolean isWithReads = isReading && (wasWithReads == null || wasWithReads);
+        round.put(client, isWithReads);
         Batch batch = isWithReads ? reads : writes;
-        batch.slots.add(slot);
-        if (slot.bytes == 0) { // Else it was asked before, of another leader.
+        batch.questions.add(question);
+        if (question.bytes == 0) { // Else it was asked before, of another leader.
             for (List<Bytes> command : request.commands()) {
                 for (Bytes argument : command) {
-                    slot.bytes += argument.length();
+                    question.bytes += argument.length();
                 }
             }
-            client.askedBytes += slot.bytes;
+            client.askedBytes += question.bytes;
         }
-        batch.bytes += slot.bytes;
+        batch.bytes += question.bytes;
         if (batch.isFull()) {
             endRound();
         }
+        if (batch.questions.size() == ENOUGH_REQUESTS) {
+            sendAll();
+        }
         if (!isFlushing) {
             isFlushing = true;
-            server.tell(Flush.INSTANCE, server); // Behind all that has come by now.
+            later.execute(this::flush);
         }
     }
 
     private void endRound() {
-        if (!writes.slots.isEmpty()) {
+        if (!writes.questions.isEmpty()) {
             ready.add(writes);
             writes = new Batch(false);
         }
-        if (!reads.slots.isEmpty()) {
+        if (!reads.questions.isEmpty()) {
             ready.add(reads);
             reads = new Batch(true);
         }
-        round++;
+        round = new HashMap<>();
     }
 
-    void flush() {
+    private void flush() {
         isFlushing = false;
-        while (hasNext()) {
-            send(ready.remove());
+        sendAll();
+    }
+
+    private void sendAll() {
+        while (group != null && hasNext()) {
+            send(ready.remove(), group);
         }
     }
 
     /** Whether something can be sent. What has come since is gathered until it can: else a few of it would take the place of many. */
     private boolean hasNext() {
         if (ready.isEmpty()) {
-            Batch next = writes.slots.isEmpty() ? reads : writes;
-            if (next.slots.isEmpty() || !hasRoomFor(next)) {
+            Batch next = writes.questions.isEmpty() ? reads : writes;
+            if (next.questions.isEmpty() || !hasRoomFor(next)) {
                 return false;
             }
             endRound();
@@ -163,36 +182,36 @@ final class Dispatch {
         }
     }
 
-    private void send(Batch batch) {
+    private void send(Batch batch, Function<List<Request>, CompletionStage<Answers>> ask) {
         // What a client has asked who has gone meanwhile, he has asked somebody else again.
-        batch.slots.removeIf(
-                slot -> slot.client.isGone && slot.request != null && slot.request.kind() != Request.Kind.GIVE_UP);
-        if (batch.slots.isEmpty()) {
+        batch.questions.removeIf(question ->
+                question.client.isGone && question.request != null && question.request.kind() != Request.Kind.GIVE_UP);
+        if (batch.questions.isEmpty()) {
             return;
         }
         count(batch, 1);
-        List<Request> requests = new ArrayList<>(batch.slots.size());
-        for (Slot slot : batch.slots) {
-            if (slot.request != null) {
-                requests.add(slot.request);
+        List<Request> requests = new ArrayList<>(batch.questions.size());
+        for (Question question : batch.questions) {
+            if (question.request != null) {
+                requests.add(question.request);
             }
         }
-        AskPattern.<ReplicatedRedis.Task, Answers>ask(
-                        store, replyTo -> new ReplicatedRedis.Execute(node, requests, replyTo), patience, scheduler)
-                .whenComplete((answers, failure) -> server.tell(new Answered(batch, answers, failure), server));
+        // Without an executor each answer of an ask would get a thread of its own where there are two cores or fewer.
+        ask.apply(requests)
+                .whenCompleteAsync((answers, failure) -> listener.accept(new Answered(batch, answers, failure)), later);
     }
 
     /** One batch is no longer under way. */
     void answered(Batch batch) {
         count(batch, -1);
-        flush();
+        sendAll();
     }
 
     /** Sends those of a batch that was refused as a whole again, each by itself. */
     void sendSingly(Batch refused) {
-        for (int i = refused.slots.size() - 1; i >= 0; i--) {
+        for (int i = refused.questions.size() - 1; i >= 0; i--) {
             Batch single = new Batch(refused.isReading);
-            single.slots.add(refused.slots.get(i));
+            single.questions.add(refused.questions.get(i));
             ready.addFirst(single);
         }
     }

@@ -54,7 +54,7 @@ public final class EmbeddedRedis implements AutoCloseable {
         InetSocketAddress address = new InetSocketAddress(host, port == 0 ? LoopbackPorts.one() : port);
         String scheme = own.tls().isPresent() ? "rediss://" : "redis://";
         return new EmbeddedRedis(
-                ServingNode.start("a Redis", all, scheme, address, system -> RedisServer.start(system, own, address)));
+                ServingNode.start("a Redis", all, scheme, address, system -> RedisNode.start(system, own, address)));
     }
 
     /**
@@ -71,7 +71,7 @@ public final class EmbeddedRedis implements AutoCloseable {
             throw new SettingsRefused("uitto-redis.addresses does not say where node " + node
                     + " serves clients. Write it as " + node + " = \"127.0.0.1:6379\".");
         }
-        RedisServer.start(system, own, new InetSocketAddress(address.host(), address.port()));
+        RedisNode.start(system, own, new InetSocketAddress(address.host(), address.port()));
     }
 
     /** Where clients find it, such as {@code redis://127.0.0.1:6379}. */

@@ -88,8 +88,8 @@ final class Info {
 
     private String memory() {
         Runtime runtime = Runtime.getRuntime();
-        long used = server.latest().bytes();
-        long most = server.latest().maxBytes(settings.storeBytes());
+        long used = server.store().bytes();
+        long most = server.store().maxBytes();
         return """
                 used_memory:%s
                 used_memory_human:%s
@@ -128,7 +128,7 @@ final class Info {
     }
 
     private String statistics() {
-        RedisServer.Statistics statistics = server.statistics();
+        Statistics statistics = server.statistics();
         return """
                 total_connections_received:%s
                 total_commands_processed:%s
@@ -152,10 +152,10 @@ final class Info {
 
     private String replication() {
         ClusterView cluster = server.cluster();
-        long offset = server.latest().changes();
+        long offset = server.store().changes();
         StringBuilder lines = new StringBuilder();
-        if (cluster.isLeader()) {
-            List<Contact> followers = cluster.followers();
+        if (cluster.isMaster()) {
+            List<Contact> followers = cluster.replicas();
             lines.append("role:master\nconnected_slaves:" + followers.size() + "\n");
             for (int i = 0; i < followers.size(); i++) {
                 lines.append("slave%s:ip=%s,port=%s,state=online,offset=%s,lag=0\n"
@@ -164,9 +164,9 @@ final class Info {
         } else {
             lines.append("role:slave\nmaster_host:%s\nmaster_port:%s\nmaster_link_status:%s\nconnected_slaves:0\n"
                     .formatted(
-                            cluster.leaderAddress().host(),
-                            cluster.leaderAddress().port(),
-                            cluster.isLeaderKnown() ? "up" : "down"));
+                            cluster.masterAddress().host(),
+                            cluster.masterAddress().port(),
+                            cluster.areLeadersKnown() ? "up" : "down"));
         }
         return lines.append("master_replid:" + cluster.ownId() + "\nmaster_repl_offset:" + offset + "\n")
                 .toString();
@@ -184,9 +184,13 @@ final class Info {
     }
 
     private String keyspace() {
-        Keyspace keys = server.latest();
-        return keys.entries().isEmpty()
-                ? ""
-                : "db0:keys=" + keys.entries().size() + ",expires=" + keys.expiring() + ",avg_ttl=0\n";
+        long keys = 0;
+        long expiring = 0;
+        for (int group : server.cluster().groupsHere()) {
+            Keyspace state = server.store().latest(group);
+            keys += state.entries().size();
+            expiring += state.expiring();
+        }
+        return keys == 0 ? "" : "db0:keys=" + keys + ",expires=" + expiring + ",avg_ttl=0\n";
     }
 }

@@ -8,10 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
-import org.apache.pekko.actor.Cancellable;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.samples.redis.Client.Slot;
 import org.uitto.samples.redis.Dispatch.Answered;
 
 /**
@@ -32,21 +29,10 @@ final class Questions {
     /** As good as for ever, and few enough nanoseconds. */
     private static final long CENTURY_MILLIS = TimeUnit.DAYS.toMillis(36_500);
 
-    /** Nothing has come for {@code slot} in the time that its client would wait. */
-    record TimedOut(Slot slot) {}
-
-    /** See {@link ReplicatedRedis.Listener#served}. */
-    record Served(Map<Long, Bytes> replies) {}
-
-    /** See {@link ReplicatedRedis.Listener#leadershipLost}. */
-    record Lost(long term, List<Long> waiting, List<Long> unknown) {}
-
     private final RedisServer server;
-    private final Dispatch dispatch;
-    private final BiFunction<TimedOut, Duration, Cancellable> later;
 
     /** Those whose reply comes later, by their numbers, and replies that came before that was known. */
-    private final Map<Long, Slot> awaited = new HashMap<>();
+    private final Map<Long, Question> awaited = new HashMap<>();
 
     private final Map<Long, Bytes> early = new HashMap<>();
 
@@ -54,199 +40,223 @@ final class Questions {
     private final Map<Long, Boolean> lostEarly = new HashMap<>();
 
     /** Those who have waited on this node, and must wait elsewhere when it is known where. */
-    private final Set<Slot> displaced = new LinkedHashSet<>();
+    private final Set<Question> displaced = new LinkedHashSet<>();
 
     private long nextNumber = 1;
 
-    /** @param later tells the server something after a time */
-    Questions(RedisServer server, Dispatch dispatch, BiFunction<TimedOut, Duration, Cancellable> later) {
+    Questions(RedisServer server) {
         this.server = server;
-        this.dispatch = dispatch;
-        this.later = later;
     }
 
-    /** Asks the store. The reply goes to the client when its turn has come. */
-    Slot ask(
+    /** Asks a group of the store. The reply goes to the client when its turn has come. */
+    Question ask(
             Client client,
+            int group,
             Request.Kind kind,
             List<List<Bytes>> requested,
             List<Request.Watched> watched,
             boolean isReading) {
         Request request = new Request(nextNumber++, client.isResp3, kind, requested, watched);
-        Slot slot = new Slot(client, request);
-        client.slots.add(slot);
-        dispatch.add(slot, request, isReading);
-        return slot;
+        Question question = new Question(client, request, group);
+        client.questions.add(question);
+        if (group != 0) {
+            client.lastApart = question;
+        }
+        dispatchOf(group).add(question, request, isReading);
+        return question;
     }
 
-    void onAnswered(Answered answered) {
-        List<Slot> slots = answered.batch().slots;
+    /** Has the first group run a command once all is done that the client has asked before, of whichever group. */
+    Question askInTurn(Client client, List<Bytes> arguments) {
+        if (client.lastApart == null) {
+            return ask(client, 0, Request.Kind.COMMAND, List.of(arguments), List.of(), false);
+        }
+        Request request = Request.command(nextNumber++, client.isResp3, arguments);
+        Question question = new Question(client, request, 0);
+        question.atItsTurn = () -> dispatchOf(0).add(question, request, false);
+        client.questions.add(question);
+        client.lastApart = question;
+        return question;
+    }
+
+    private Dispatch dispatchOf(int group) {
+        return server.store().dispatch(group);
+    }
+
+    void onAnswered(int group, Answered answered) {
+        List<Question> questions = answered.batch().questions;
         Set<Client> changed = new LinkedHashSet<>();
         if (answered.answers() == null) {
-            onUnanswered(answered);
+            onUnanswered(group, answered);
         } else {
-            for (int i = 0; i < slots.size(); i++) {
-                Slot slot = slots.get(i);
+            for (int i = 0; i < questions.size(); i++) {
+                Question question = questions.get(i);
                 try {
-                    onAnswer(slot, answered.answers().answers().get(i));
+                    onAnswer(question, answered.answers().answers().get(i));
                 } catch (RuntimeException e) {
-                    server.failed(slot.client, e);
+                    server.failed(question.client, e);
                 }
-                changed.add(slot.client);
+                changed.add(question.client);
             }
         }
-        dispatch.answered(answered.batch());
+        dispatchOf(group).answered(answered.batch());
         changed.forEach(server::goOn);
     }
 
-    private void onAnswer(Slot slot, Answer answer) {
-        Request request = slot.request;
+    private void onAnswer(Question question, Answer answer) {
+        Request request = question.request;
         if (request == null) {
             return;
         } else if (!answer.reply().isEmpty()) {
             if (request.kind() == Request.Kind.GIVE_UP) {
                 onGivenUp(request.number(), answer.reply());
             } else {
-                complete(slot, answer.reply());
+                complete(question, answer.reply());
             }
         } else if (request.kind() != Request.Kind.GIVE_UP) {
             Bytes reply = early.remove(request.number());
             if (reply != null) {
-                complete(slot, reply);
+                complete(question, reply);
                 return;
             }
             Boolean isKnown = lostEarly.remove(request.number());
             if (isKnown != null && !isKnown) {
-                server.close(slot.client);
+                server.close(question.client);
             } else if (isKnown != null || answer.waitMillis() == Answer.ELSEWHERE) {
-                limit(slot, answer.waitMillis());
-                displace(slot, isKnown != null);
+                limit(question, answer.waitMillis());
+                displace(question, isKnown != null);
                 release();
             } else {
-                await(slot, request, answer.waitMillis());
+                await(question, request, answer.waitMillis());
             }
         } else if (answer.waitMillis() == Answer.ELSEWHERE && awaited.remove(request.number()) != null) {
-            server.close(slot.client); // The leader knows nothing of it: another has answered, or lost it.
+            server.close(question.client); // The leader knows nothing of it: another has answered, or lost it.
         }
     }
 
     private void onGivenUp(long number, Bytes reply) {
-        Slot slot = awaited.remove(number);
-        if (slot != null) {
-            complete(slot, slot.isUnblocked ? ReplyWriter.write(UNBLOCKED, slot.client.isResp3) : reply);
+        Question question = awaited.remove(number);
+        if (question != null) {
+            complete(question, question.isUnblocked ? ReplyWriter.write(UNBLOCKED, question.client.isResp3) : reply);
         }
     }
 
-    private void await(Slot slot, Request request, long waitMillis) {
-        awaited.put(request.number(), slot);
-        if (slot.client.isGone) {
-            giveUp(slot);
+    private void await(Question question, Request request, long waitMillis) {
+        awaited.put(request.number(), question);
+        if (question.client.isGone) {
+            giveUp(question);
         } else if (waitMillis != Keyspace.NEVER) {
-            limit(slot, waitMillis);
-            onTimer(slot);
+            limit(question, waitMillis);
+            onTimer(question);
         }
     }
 
-    private static void limit(Slot slot, long waitMillis) {
+    private static void limit(Question question, long waitMillis) {
         boolean isLimited = waitMillis != Keyspace.NEVER && waitMillis != Answer.ELSEWHERE;
-        if (isLimited && slot.untilNanos == 0) { // Else it has waited before, for another leader.
-            slot.untilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(waitMillis, CENTURY_MILLIS));
+        if (isLimited && question.untilNanos == 0) { // Else it has waited before, for another leader.
+            question.untilNanos =
+                    System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(waitMillis, CENTURY_MILLIS));
         }
     }
 
     /** Its time is over, or it is time to look again: no timer runs for longer than a day. */
-    void onTimer(Slot slot) {
-        long leftNanos = slot.untilNanos - System.nanoTime();
+    private void onTimer(Question question) {
+        long leftNanos = question.untilNanos - System.nanoTime();
         if (leftNanos <= 0) {
-            giveUp(slot);
-        } else if (slot.reply == null) {
-            if (slot.timer != null) {
-                slot.timer.cancel();
+            giveUp(question);
+        } else if (question.reply == null) {
+            if (question.timer != null) {
+                question.timer.cancel(false);
             }
-            slot.timer = later.apply(new TimedOut(slot), Duration.ofNanos(Math.min(leftNanos, DAY_NANOS)));
+            question.timer = server.after(Duration.ofNanos(Math.min(leftNanos, DAY_NANOS)), () -> onTimer(question));
         }
     }
 
-    /** Ends the wait for {@code slot}, unless it has its reply already. */
-    void giveUp(Slot slot) {
-        if (displaced.remove(slot)) { // No node leads that could be told.
-            onServed(slot, ReplyWriter.write(slot.isUnblocked ? UNBLOCKED : Reply.NULL_ARRAY, slot.client.isResp3));
-        } else if (slot.request != null && awaited.containsKey(slot.request.number())) {
-            Request request = Request.giveUp(slot.request.number(), slot.request.isResp3());
-            dispatch.add(new Slot(slot.client, request), request, false);
+    /** Ends the wait for {@code question}, unless it has its reply already. */
+    void giveUp(Question question) {
+        if (displaced.remove(question)) { // No node leads that could be told.
+            onServed(
+                    question,
+                    ReplyWriter.write(question.isUnblocked ? UNBLOCKED : Reply.NULL_ARRAY, question.client.isResp3));
+        } else if (question.request != null && awaited.containsKey(question.request.number())) {
+            Request request = Request.giveUp(question.request.number(), question.request.isResp3());
+            dispatchOf(question.group).add(new Question(question.client, request, question.group), request, false);
         }
     }
 
-    private void complete(Slot slot, Bytes reply) {
-        Client client = slot.client;
-        if (slot.request != null && slot.request.kind() == Request.Kind.WATCH) {
-            slot.reply = ReplyWriter.write(TransactionCommands.watched(client, slot.request, reply), client.isResp3);
+    private void complete(Question question, Bytes reply) {
+        Client client = question.client;
+        if (question.request != null && question.request.kind() == Request.Kind.WATCH) {
+            question.reply =
+                    ReplyWriter.write(TransactionCommands.watched(client, question.request, reply), client.isResp3);
         } else {
-            slot.reply = reply;
-            if (!slot.command.isEmpty()) {
-                server.statistics().calls.ran(slot.command, reply);
+            question.reply = reply;
+            if (!question.command.isEmpty()) {
+                server.statistics().calls.ran(question.command, reply);
             }
         }
-        if (slot.timer != null) {
-            slot.timer.cancel();
+        if (question.timer != null) {
+            question.timer.cancel(false);
         }
-        if (client.stall == slot) {
+        if (client.stall == question) {
             client.stall = null;
         }
     }
 
-    void onServed(Served served) {
-        served.replies.forEach(this::onServed);
+    /** See {@link ReplicatedRedis.Listener#served}. */
+    void onServed(Map<Long, Bytes> replies) {
+        replies.forEach(this::onServed);
     }
 
     private void onServed(long number, Bytes reply) {
-        Slot slot = awaited.remove(number);
-        if (slot == null) {
+        Question question = awaited.remove(number);
+        if (question == null) {
             early.put(number, reply);
         } else {
-            onServed(slot, reply);
+            onServed(question, reply);
         }
     }
 
-    private void onServed(Slot slot, Bytes reply) {
-        complete(slot, reply);
-        server.goOn(slot.client);
+    private void onServed(Question question, Bytes reply) {
+        complete(question, reply);
+        server.goOn(question.client);
     }
 
-    private void onUnanswered(Answered answered) {
-        List<Slot> slots = answered.batch().slots;
+    private void onUnanswered(int group, Answered answered) {
+        List<Question> questions = answered.batch().questions;
         Throwable failure = answered.failure() instanceof CompletionException wrapper && wrapper.getCause() != null
                 ? wrapper.getCause()
                 : answered.failure();
-        if (failure instanceof ReplicationException.Rejected && slots.size() > 1) {
-            dispatch.sendSingly(answered.batch());
+        if (failure instanceof ReplicationException.Rejected && questions.size() > 1) {
+            dispatchOf(group).sendSingly(answered.batch());
             return;
         }
-        for (Slot slot : slots) {
-            boolean isGivingUp = slot.request != null && slot.request.kind() == Request.Kind.GIVE_UP;
-            Bytes served = slot.request == null || isGivingUp ? null : early.remove(slot.request.number());
+        for (Question question : questions) {
+            boolean isGivingUp = question.request != null && question.request.kind() == Request.Kind.GIVE_UP;
+            Bytes served = question.request == null || isGivingUp ? null : early.remove(question.request.number());
             if (served != null) {
-                onServed(slot, served);
-            } else if (slot.request != null && isGivingUp) {
-                Slot asked = awaited.get(slot.request.number());
+                onServed(question, served);
+            } else if (question.request != null && isGivingUp) {
+                Question asked = awaited.get(question.request.number());
                 if (asked != null) {
-                    asked.timer = later.apply(new TimedOut(asked), Duration.ofSeconds(1)); // Once more.
+                    asked.timer = server.after(Duration.ofSeconds(1), () -> onTimer(asked)); // Once more.
                 }
             } else if (failure instanceof ReplicationException reason && reason.isWithoutEffect()) {
-                complete(slot, ReplyWriter.write(inWords(reason), slot.client.isResp3));
-                server.goOn(slot.client);
+                complete(question, ReplyWriter.write(inWords(reason), question.client.isResp3));
+                server.goOn(question.client);
             } else {
-                server.close(slot.client); // It may have happened, or may yet: that is what a lost connection means.
-                forsake(slot);
+                server.close(
+                        question.client); // It may have happened, or may yet: that is what a lost connection means.
+                forsake(question);
             }
         }
     }
 
     /** Nobody is there any more for what comes of it: it must not take what others wait for, nor its reply stay here. */
-    private void forsake(Slot slot) {
-        if (slot.request != null) {
-            Request request = Request.giveUp(slot.request.number(), slot.request.isResp3());
-            Slot rest = new Slot(slot.client, request);
+    private void forsake(Question question) {
+        if (question.request != null) {
+            Request request = Request.giveUp(question.request.number(), question.request.isResp3());
+            Question rest = new Question(question.client, request, question.group);
             rest.untilNanos = System.nanoTime();
             awaited.put(request.number(), rest);
             giveUp(rest);
@@ -260,22 +270,23 @@ final class Questions {
         return new Reply.Error(code + failure.getMessage());
     }
 
-    void onLost(Lost lost) {
-        server.cluster().lost(lost.term());
-        for (long number : lost.waiting()) {
-            Slot slot = awaited.remove(number);
-            if (slot == null) {
+    /** See {@link ReplicatedRedis.Listener#leadershipLost}. */
+    void onLost(int group, long term, List<Long> waiting, List<Long> unknown) {
+        server.cluster().of(group).lost(term);
+        for (long number : waiting) {
+            Question question = awaited.remove(number);
+            if (question == null) {
                 lostEarly.put(number, true);
             } else {
-                displace(slot, true);
+                displace(question, true);
             }
         }
-        for (long number : lost.unknown()) {
-            Slot slot = awaited.remove(number);
-            if (slot == null) {
+        for (long number : unknown) {
+            Question question = awaited.remove(number);
+            if (question == null) {
                 lostEarly.put(number, false);
             } else {
-                server.close(slot.client);
+                server.close(question.client);
             }
         }
         release();
@@ -286,42 +297,36 @@ final class Questions {
      *
      * @param hasWaited whether it has here
      */
-    private void displace(Slot slot, boolean hasWaited) {
-        if (slot.client.isGone || slot.request == null) {
+    private void displace(Question question, boolean hasWaited) {
+        if (question.client.isGone || question.request == null) {
             return;
         }
-        List<Bytes> arguments = slot.request.commands().get(0);
+        List<Bytes> arguments = question.request.commands().get(0);
         if (hasWaited && arguments.get(0).is("XREAD") && arguments.contains(LATEST)) {
-            onServed(slot, ReplyWriter.write(DISPLACED, slot.client.isResp3));
+            onServed(question, ReplyWriter.write(DISPLACED, question.client.isResp3));
             return;
         }
-        displaced.add(slot);
-        if (slot.untilNanos != 0) {
-            onTimer(slot);
+        displaced.add(question);
+        if (question.untilNanos != 0) {
+            onTimer(question);
         }
     }
 
     /** Sends those on who waited here, if it is known where to. */
     void release() {
-        if (!server.cluster().isLeaderKnown()) {
-            return;
-        }
-        List<Slot> all = List.copyOf(displaced);
-        displaced.clear();
-        for (Slot slot : all) {
-            Request request = slot.request;
-            if (slot.client.isGone) {
-
-            } else if (request != null && server.cluster().isLeader()) {
-                dispatch.add(slot, request, false);
-            } else if (request != null) {
+        for (Question question : List.copyOf(displaced)) {
+            Leadership leadership = server.cluster().of(question.group);
+            Request request = question.request;
+            if (!leadership.isKnown() || !displaced.remove(question) || question.client.isGone || request == null) {
+                continue;
+            }
+            if (leadership.isOwn()) {
+                dispatchOf(question.group).add(question, request, false);
+            } else {
                 List<Bytes> arguments = request.commands().get(0);
-                Reply moved = server.commands().of(arguments).keys(arguments).stream()
-                        .findFirst()
-                        .flatMap(server.cluster()::moved)
-                        .orElse(DISPLACED);
-                complete(slot, ReplyWriter.write(moved, slot.client.isResp3));
-                server.goOn(slot.client);
+                int slot = server.store().slots().of(server.commands().of(arguments), arguments);
+                Reply moved = server.cluster().moved(slot).orElse(DISPLACED);
+                onServed(question, ReplyWriter.write(moved, question.client.isResp3));
             }
         }
     }

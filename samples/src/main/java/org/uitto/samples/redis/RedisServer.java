@@ -10,212 +10,91 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.actor.AbstractActor;
-import org.apache.pekko.actor.ActorRef;
-import org.apache.pekko.actor.Cancellable;
-import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.Props;
-import org.apache.pekko.actor.Status;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.uitto.Raft;
-import org.uitto.ReplicatedActor;
 import org.uitto.RoleChanged;
-import org.uitto.laboratory.cluster.ReplicaWatch;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.Consistency;
-import org.uitto.samples.redis.Dispatch.Answered;
-import org.uitto.tools.commandline.ServingNode;
-import scala.PartialFunction;
-import scala.runtime.BoxedUnit;
 
 /**
- * Serves all clients of one node. One actor for them all, as Redis has one thread for them: so what one does to another, with {@code
- * CLIENT KILL} or a published message, is simple, and what they want of the store goes there together.
+ * Serves all clients of one node, on the one thread that reads their connections, as Redis does: so what one does to another, with {@code
+ * CLIENT KILL} or a published message, is simple, and what they want of the store goes there together. Other threads come in by {@link
+ * #later}.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A connection that is closed tells when it is.
-final class RedisServer extends AbstractActor {
-    /** How long a command waits for a leader, as in etcd's sample: two elections, and some time more. */
-    private static final Duration PATIENCE = Duration.ofSeconds(7);
-
-    private record Published(List<Bulletin.Message> messages) {}
+final class RedisServer implements Connections.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(RedisServer.class);
 
     private final RedisSettings settings;
     private final InetSocketAddress address;
-    private final CompletableFuture<InetSocketAddress> listening;
     private final ClusterView cluster;
-    private final Dispatch dispatch;
-    private final Questions questions;
+    private final Store store;
     private final Router router;
+    private final Connections connections;
+    private final ServerClock clock = new ServerClock();
+    private final Questions questions = new Questions(this);
     private final Commands commands = Commands.ofKeyspace();
     private final ChannelCommands channels = new ChannelCommands();
-    private final Connections connections;
     private final Map<Channel, Client> clients = new LinkedHashMap<>();
     private final Statistics statistics = new Statistics();
 
-    private volatile Keyspace latest = Keyspace.EMPTY;
-
-    private RedisServer(
-            RedisSettings settings, InetSocketAddress address, CompletableFuture<InetSocketAddress> listening) {
+    RedisServer(ActorSystem<?> system, RedisSettings settings, InetSocketAddress address) {
+        String node = Raft.get(system).node().map(NodeId::value).orElseThrow();
         this.settings = settings;
         this.address = address;
-        this.listening = listening;
-        ActorSystem<Void> system = Adapter.toTyped(getContext().getSystem());
-        Raft raft = Raft.get(system);
-        String node = raft.node().map(NodeId::value).orElseThrow();
         this.cluster = settings.view(system.settings().config(), node, address);
-        ServerClock clock = new ServerClock();
-        ActorRef self = getSelf();
-        getContext().getSystem().eventStream().subscribe(self, RoleChanged.class); // Before there is any.
-        this.dispatch = new Dispatch(
-                raft.start(ReplicatedActor.of(
-                        ReplicatedRedis.NAME,
-                        () -> new ReplicatedRedis(node, settings.storeBytes(), clock, new Ear(self)))),
-                node,
-                PATIENCE,
-                system.scheduler(),
-                self,
-                () -> cluster.isLeaderKnown() && !cluster.isLeader());
-        this.questions = new Questions(this, dispatch, this::tellLater);
+        this.store = new Store(system, this, settings, node);
+        this.connections = new Connections(settings.tls());
         LocalCommands local = new LocalCommands(commands);
-        this.router = new Router(
-                commands,
-                local,
-                cluster,
-                channels,
-                questions,
-                statistics.calls,
-                () -> latest.bytes() > latest.maxBytes(settings.storeBytes()));
+        this.router = new Router(this, local);
         ConnectionCommands.addTo(local, this, settings);
         TransactionCommands.addTo(local, this);
         channels.addTo(local);
         ServerCommands.addTo(local, this, clock, settings);
-        this.connections = new Connections(self, settings.tls());
-        connections.listen(address).whenComplete((bound, failure) -> {
-            if (bound == null) {
-                self.tell(new Status.Failure(failure), self);
-            } else {
-                listening.complete(bound);
-            }
-        });
     }
 
-    @Override
-    public void postStop() {
+    /** Starts this node's replicas; done when it listens. Requests wait until the store is {@linkplain Store#open open}. */
+    CompletableFuture<?> start() {
+        store.start(clock);
+        return connections.listen(address, this);
+    }
+
+    /** Ends all connections, and listens no more. */
+    void stop() {
         connections.close();
     }
 
-    /** Starts this node's replica and listens at {@code address}; requests wait until there is a leader. */
-    static ReplicaWatch start(ActorSystem<?> system, RedisSettings settings, InetSocketAddress address) {
-        Raft raft = Raft.get(system);
-        CompletableFuture<InetSocketAddress> listening = new CompletableFuture<>();
-        Props server = Props.create(RedisServer.class, () -> {
-            try {
-                return new RedisServer(settings, address, listening);
-            } catch (RuntimeException e) {
-                listening.completeExceptionally(e);
-                throw e;
-            }
-        });
-        raft.dependOn(Adapter.toTyped(
-                ((ExtendedActorSystem) Adapter.toClassic(system)).systemActorOf(server, ReplicatedRedis.NAME)));
-        return ReplicaWatch.of(
-                system,
-                ReplicatedRedis.NAME,
-                listening,
-                () -> raft.<ReplicatedRedis.Task, ReplicatedRedis.Answers>read(
-                        ReplicatedRedis.NAME,
-                        Consistency.linearizable(),
-                        replyTo -> new ReplicatedRedis.Execute("", List.of(), replyTo),
-                        PATIENCE));
+    /** Has the server's thread do something, behind all that has come by now. */
+    void later(Runnable task) {
+        try {
+            connections.thread().execute(task);
+        } catch (RejectedExecutionException e) {
+            // It has stopped: no client is left to care.
+        }
     }
 
-    /** Hands on what the replica says. */
-    private final class Ear implements ReplicatedRedis.Listener {
-        private final ActorRef self;
-        private long seen;
-
-        Ear(ActorRef self) {
-            this.self = self;
-        }
-
-        @Override
-        public void recovered(Keyspace state) {
-            latest = state;
-            seen = state.bulletin().count();
-        }
-
-        @Override
-        public void moved(Keyspace state) {
-            latest = state;
-            long published = state.bulletin().count();
-            if (published != seen) {
-                self.tell(new Published(state.bulletin().after(seen)), self);
-                seen = published;
-            }
-        }
-
-        @Override
-        public void served(Map<Long, Bytes> replies) {
-            self.tell(new Questions.Served(replies), self);
-        }
-
-        @Override
-        public void leadershipLost(long term, List<Long> waiting, List<Long> unknown) {
-            self.tell(new Questions.Lost(term, waiting, unknown), self);
-        }
+    /** The same after a time. */
+    Future<?> after(Duration delay, Runnable task) {
+        return connections.thread().schedule(() -> later(task), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** A fault in what is done for one client is not to end what is done for all: it costs that client its connection. */
-    @Override
-    public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
-        try {
-            super.aroundReceive(receive, message);
-        } catch (RuntimeException e) {
-            failed(message instanceof Connections.Received received ? clients.get(received.connection()) : null, e);
-        }
-    }
-
-    void failed(@Nullable Client client, RuntimeException failure) {
-        getContext().getSystem().log().error(failure, "A client could not be served");
-        if (client != null) {
-            close(client);
-        }
+    void failed(Client client, RuntimeException failure) {
+        LOG.error("The client at {} could not be served", client.address, failure);
+        close(client);
     }
 
     @Override
-    public Receive createReceive() {
-        return receiveBuilder()
-                .match(Connections.Received.class, this::onReceived)
-                .match(Client.Written.class, written -> {
-                    written.client().written();
-                    written.client().flush();
-                })
-                .match(Answered.class, questions::onAnswered)
-                .match(Dispatch.Flush.class, flush -> dispatch.flush())
-                .match(Questions.Served.class, questions::onServed)
-                .match(Questions.TimedOut.class, late -> questions.onTimer(late.slot()))
-                .match(Published.class, this::onPublished)
-                .match(Connections.Opened.class, this::onOpened)
-                .match(Connections.SaidAll.class, end -> onSaidAll(clients.get(end.connection())))
-                .match(Connections.Closed.class, closed -> forget(clients.get(closed.connection())))
-                .match(RoleChanged.class, this::onRoleChanged)
-                .match(Questions.Lost.class, questions::onLost)
-                .match(Status.Failure.class, failure -> cannotListen(failure.cause()))
-                .build();
-    }
-
-    private void cannotListen(Throwable failure) {
-        listening.completeExceptionally(ServingNode.cannotListen("a Redis", address, failure));
-        getContext().stop(getSelf());
-    }
-
-    private void onOpened(Connections.Opened opened) {
+    public void opened(Channel connection) {
         Client client = new Client(
-                ++statistics.connections, opened, getSelf(), settings.maxRequestBytes(), System.currentTimeMillis());
+                ++statistics.connections, connection, settings.maxRequestBytes(), System.currentTimeMillis());
         client.isStranger = !settings.password().isEmpty();
-        clients.put(opened.connection(), client);
+        clients.put(connection, client);
         if (clients.size() > settings.maxClients()) {
             statistics.refusedConnections++;
             client.reply(new Reply.Error("ERR max number of clients reached"));
@@ -224,11 +103,16 @@ final class RedisServer extends AbstractActor {
         }
     }
 
-    private void onReceived(Connections.Received received) {
-        Client client = clients.get(received.connection());
+    @Override
+    public void received(Channel connection, byte[] bytes) {
+        Client client = clients.get(connection);
         if (client != null && !client.isClosing) {
-            client.reader.add(received.bytes().shared());
-            read(client);
+            try {
+                client.reader.add(bytes);
+                read(client);
+            } catch (RuntimeException e) {
+                failed(client, e);
+            }
         }
     }
 
@@ -271,34 +155,36 @@ final class RedisServer extends AbstractActor {
         closeIfDeaf(client);
     }
 
-    private Cancellable tellLater(Object message, Duration delay) {
-        return getContext()
-                .getSystem()
-                .scheduler()
-                .scheduleOnce(delay, getSelf(), message, getContext().getDispatcher(), getSelf());
-    }
-
-    private void onPublished(Published published) {
+    /** Hands what was published to those who listen. */
+    void deliver(List<Bulletin.Message> messages) {
         Set<Client> receivers = new LinkedHashSet<>();
-        published.messages.forEach(message -> receivers.addAll(channels.deliver(message)));
+        messages.forEach(message -> receivers.addAll(channels.deliver(message)));
         receivers.forEach(this::goOn);
     }
 
-    private void onRoleChanged(RoleChanged changed) {
-        if (changed.group().value().equals(ReplicatedRedis.NAME)) {
-            cluster.lead(changed.term(), changed.leader().map(NodeId::value));
-            questions.release();
+    void onRoleChanged(RoleChanged changed) {
+        for (int group = 0; group < store.slots().groups(); group++) {
+            if (changed.group().value().equals(Slots.nameOf(group))) {
+                cluster.of(group).lead(changed.term(), changed.leader().map(NodeId::value));
+                questions.release();
+            }
         }
     }
 
-    /** Who has said all may still want the answers. */
-    private void onSaidAll(@Nullable Client client) {
+    @Override
+    public void saidAll(Channel connection) {
+        Client client = clients.get(connection);
         if (client != null && questions.isBlocked(client)) {
             close(client);
         } else if (client != null) {
             client.isClosing = true;
             client.flush();
         }
+    }
+
+    @Override
+    public void closed(Channel connection) {
+        forget(clients.get(connection));
     }
 
     void close(Client client) {
@@ -345,40 +231,7 @@ final class RedisServer extends AbstractActor {
         return statistics;
     }
 
-    /** The state as this node has it. */
-    Keyspace latest() {
-        return latest;
-    }
-
-    /** What {@code INFO} counts. */
-    static final class Statistics {
-        long connections;
-        long refusedConnections;
-        long commands;
-        final CallCounts calls = new CallCounts();
-        private long second;
-        private long inThisSecond;
-        private long inLastSecond;
-
-        /** A command has come. */
-        void count(long nowMillis) {
-            commands++;
-            goOn(nowMillis / 1000);
-            inThisSecond++;
-        }
-
-        private void goOn(long now) {
-            if (now != second) {
-                inLastSecond = now == second + 1 ? inThisSecond : 0;
-                inThisSecond = 0;
-                second = now;
-            }
-        }
-
-        /** How many commands came in the second before this one. */
-        long perSecond(long nowMillis) {
-            goOn(nowMillis / 1000);
-            return inLastSecond;
-        }
+    Store store() {
+        return store;
     }
 }

@@ -20,12 +20,14 @@ import org.uitto.tools.commandline.SettingsRefused;
  * The block {@code uitto-redis} of a node's settings, explained in {@code application.conf}.
  *
  * @param addresses where each node serves clients, as far as that is said
+ * @param slots over how many groups the keys are spread
  * @param cluster {@code on}, {@code off}, or {@code auto}
  * @param password what clients must say; "" for nothing
  * @param tls makes what clients must speak, if anything
  */
 record RedisSettings(
         Map<String, Contact> addresses,
+        Slots slots,
         String cluster,
         String password,
         int maxClients,
@@ -35,6 +37,7 @@ record RedisSettings(
         Optional<Supplier<SSLEngine>> tls) {
     private static final String ROOT = "uitto-redis";
     private static final long MIB = 1024 * 1024;
+    private static final int MOST_GROUPS = 64;
 
     /** How much memory there must be for a byte that {@link Keyspace#bytes} counts: at worst it takes four, and eight while a state is read anew. */
     private static final int HEAP_PER_BYTE = 10;
@@ -47,6 +50,7 @@ record RedisSettings(
         ServiceSettings all = new ServiceSettings(settings, ROOT);
         return all.read(() -> new RedisSettings(
                 all.addresses(),
+                new Slots((int) all.number("groups", 1, MOST_GROUPS)),
                 cluster(all),
                 settings.getString(all.path("password")),
                 (int) all.number("max-clients", 1, 1_000_000),
@@ -63,6 +67,9 @@ record RedisSettings(
         if (!cluster.matches("on|off|auto|true|false")) {
             throw new SettingsRefused(
                     all.place(all.path("cluster")) + "\"" + cluster + "\" is neither on, off nor auto.");
+        } else if (cluster.matches("off|false") && all.settings().getLong(all.path("groups")) > 1) {
+            throw new SettingsRefused(all.place(all.path("cluster")) + "it can't be off while " + all.path("groups")
+                    + " is more than 1: only clients of a cluster find the leaders of several groups.");
         }
         return cluster;
     }
@@ -85,7 +92,8 @@ record RedisSettings(
     ClusterView view(Config settings, String own, InetSocketAddress listening) {
         Map<String, Contact> known = new TreeMap<>(addresses);
         known.putIfAbsent(own, new Contact(listening.getHostString(), listening.getPort()));
-        boolean isCluster = cluster.equals("auto") ? known.size() > 1 : cluster.matches("on|true");
-        return new ClusterView(isCluster, settings.getString("uitto.cluster"), own, known);
+        boolean isCluster =
+                cluster.equals("auto") ? known.size() > 1 || slots.groups() > 1 : cluster.matches("on|true");
+        return new ClusterView(isCluster, settings.getString("uitto.cluster"), own, known, slots);
     }
 }

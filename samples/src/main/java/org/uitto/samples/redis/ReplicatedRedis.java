@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializable;
@@ -28,7 +29,7 @@ import org.uitto.replicated.Timers;
  */
 @SuppressWarnings("ReferenceEquality") // What has changed is another object.
 final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Happened, Keyspace> {
-    /** The name of the actor on every node. */
+    /** The name of the actor on every node; of the first, if there are several. */
     static final String NAME = "redis";
 
     /** How exactly keys are removed that have expired; nobody sees them in the meantime. */
@@ -95,18 +96,18 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Hap
     private Set<Long> promised = Set.of();
     private boolean isRecovered;
     private final String node;
-    private final long maxBytes;
+    private final Predicate<Keyspace> isFull;
     private final LongUnaryOperator clock;
     private final Listener listener;
 
     /**
      * @param node this one
-     * @param maxBytes how much may be stored
+     * @param isFull whether nothing more may be stored in a state
      * @param clock gives the time in milliseconds since 1970, but none before its argument
      */
-    ReplicatedRedis(String node, long maxBytes, LongUnaryOperator clock, Listener listener) {
+    ReplicatedRedis(String node, Predicate<Keyspace> isFull, LongUnaryOperator clock, Listener listener) {
         this.node = node;
-        this.maxBytes = maxBytes;
+        this.isFull = isFull;
         this.clock = clock;
         this.listener = listener;
     }
@@ -260,7 +261,7 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Hap
         }
 
         private boolean isFull() {
-            return turn.state().bytes() > turn.state().maxBytes(maxBytes);
+            return isFull.test(turn.state());
         }
 
         private Reply transact(Request request) {

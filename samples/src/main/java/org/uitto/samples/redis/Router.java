@@ -2,13 +2,12 @@ package org.uitto.samples.redis;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.uitto.samples.redis.Client.Slot;
 
 /** Decides what becomes of a command: it is refused, queued, answered here or by another node, or brought to the store. */
 final class Router {
     private static final Reply NO_PASSWORD = new Reply.Error("NOAUTH Authentication required.");
+    private static final Reply QUEUED = new Reply.Simple("QUEUED");
 
     private final Commands commands;
     private final LocalCommands local;
@@ -16,24 +15,18 @@ final class Router {
     private final ChannelCommands channels;
     private final Questions questions;
     private final CallCounts calls;
-    private final BooleanSupplier isFull;
+    private final Store store;
+    private final Gathering gathering;
 
-    /** @param isFull whether nothing more can be stored */
-    Router(
-            Commands commands,
-            LocalCommands local,
-            ClusterView cluster,
-            ChannelCommands channels,
-            Questions questions,
-            CallCounts calls,
-            BooleanSupplier isFull) {
-        this.commands = commands;
+    Router(RedisServer server, LocalCommands local) {
+        this.commands = server.commands();
         this.local = local;
-        this.cluster = cluster;
-        this.channels = channels;
-        this.questions = questions;
-        this.calls = calls;
-        this.isFull = isFull;
+        this.cluster = server.cluster();
+        this.channels = server.channels();
+        this.questions = server.questions();
+        this.calls = server.statistics().calls;
+        this.store = server.store();
+        this.gathering = new Gathering(store.slots(), cluster, questions);
     }
 
     void take(Client client, List<Bytes> arguments) {
@@ -58,19 +51,18 @@ final class Router {
             if (client.transaction != null && command.has(Command.Flag.NO_MULTI)) {
                 throw new RedisError("ERR Command not allowed inside a transaction");
             }
-            Optional<Reply> moved = movedTo(client, command, arguments);
+            int slot = cluster.isCluster() ? store.slots().of(command, arguments) : Slots.NONE;
+            boolean isAnywhere = client.isReadOnly && command.has(Command.Flag.READONLY);
+            Optional<Reply> moved = isAnywhere ? Optional.empty() : cluster.moved(slot);
             if (moved.isPresent()) {
                 refuseTransaction(client);
                 client.reply(moved.get());
             } else if (client.transaction != null && !ConnectionCommands.endsOrBeginsTransaction(command)) {
-                if (command.has(Command.Flag.DENYOOM) && isFull.getAsBoolean()) {
-                    throw RedisError.outOfMemory();
-                }
-                client.transaction.add(arguments);
-                client.reply(new Reply.Simple("QUEUED"));
+                queue(client.transaction, command, arguments, slot);
+                client.reply(QUEUED);
             } else {
                 running = command;
-                run(client, command, arguments);
+                run(client, command, arguments, store.slots().groupOf(slot));
             }
         } catch (RedisError refusal) {
             client.reply(refusal.reply());
@@ -92,14 +84,17 @@ final class Router {
         }
     }
 
-    private Optional<Reply> movedTo(Client client, Command command, List<Bytes> arguments) {
-        if (!cluster.isCluster() || (client.isReadOnly && command.has(Command.Flag.READONLY))) {
-            return Optional.empty();
+    private void queue(Client.Transaction transaction, Command command, List<Bytes> arguments, int slot) {
+        if (command.has(Command.Flag.DENYOOM) && store.bytes() > store.maxBytes()) {
+            throw RedisError.outOfMemory();
+        } else if (gathering.isFor(command)) {
+            throw new RedisError("ERR Command not allowed inside a transaction: it is about several groups");
         }
-        return command.keys(arguments).stream().findFirst().flatMap(cluster::moved);
+        transaction.slot = store.slots().together(transaction.slot, slot);
+        transaction.add(arguments);
     }
 
-    private void run(Client client, Command command, List<Bytes> arguments) {
+    private void run(Client client, Command command, List<Bytes> arguments, int group) {
         List<Bytes> stored = forStore(client, command, arguments);
         LocalCommands.Body body = local.find(command);
         if (stored == null && body != null) {
@@ -110,15 +105,21 @@ final class Router {
             } else if (reply != null) {
                 client.reply(reply);
             }
+        } else if (stored != null && gathering.isFor(command)) {
+            gathering.ask(client, command, stored);
+            calls.ran(command.name(), Bytes.EMPTY);
+        } else if (stored != null && command.name().equals(StoreCommands.PUBLISH)) {
+            questions.askInTurn(client, stored).command = command.name(); // Who hears it finds what it tells of.
         } else if (stored != null) {
             boolean isBlocking = command.has(Command.Flag.BLOCKING)
                     && (!command.name().startsWith("xread")
                             || arguments.stream().anyMatch(word -> word.is("BLOCK")));
             boolean isReading = command.has(Command.Flag.READONLY) && !isBlocking;
-            Slot slot = questions.ask(client, Request.Kind.COMMAND, List.of(stored), List.of(), isReading);
-            slot.command = command.name();
+            Question question =
+                    questions.ask(client, group, Request.Kind.COMMAND, List.of(stored), List.of(), isReading);
+            question.command = command.name();
             if (isBlocking) {
-                client.stall = slot;
+                client.stall = question;
             }
         }
     }

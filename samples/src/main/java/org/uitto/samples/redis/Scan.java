@@ -25,11 +25,7 @@ final class Scan {
      * @param cursorAt which argument is the cursor
      */
     Scan(Call call, int cursorAt) {
-        try {
-            cursor = Long.parseUnsignedLong(call.arg(cursorAt).toString());
-        } catch (NumberFormatException e) {
-            throw new RedisError("ERR invalid cursor");
-        }
+        cursor = cursor(call.arg(cursorAt));
         for (int i = cursorAt + 1; i < call.count(); i += 2) {
             if (i + 1 == call.count()) {
                 throw RedisError.syntax();
@@ -45,6 +41,14 @@ final class Scan {
         }
         if (count < 1) {
             throw RedisError.syntax();
+        }
+    }
+
+    static long cursor(Bytes text) {
+        try {
+            return Long.parseUnsignedLong(text.toString());
+        } catch (NumberFormatException e) {
+            throw new RedisError("ERR invalid cursor");
         }
     }
 

@@ -60,7 +60,8 @@ final class ServerCommands {
                 "config",
                 "get",
                 -3,
-                (client, arguments) -> parameters.get(arguments.subList(2, arguments.size()), server.latest()));
+                (client, arguments) -> parameters.get(
+                        arguments.subList(2, arguments.size()), server.store().latest(0)));
         all.addSubcommand(
                 "config", "set", -4, (client, arguments) -> parameters.set(arguments.subList(2, arguments.size())));
         all.addSubcommand("config", "rewrite", 2, (client, arguments) -> {
@@ -87,14 +88,13 @@ final class ServerCommands {
     }
 
     private Reply role() {
-        return server.cluster().role(server.latest().changes());
+        return server.cluster().role(server.store().changes());
     }
 
     private void addCluster(LocalCommands all) {
         ClusterView cluster = server.cluster();
         all.addContainer("cluster", "loading stale");
-        all.addSubcommand(
-                "cluster", "keyslot", 3, (client, arguments) -> Reply.of(ClusterView.slotOf(arguments.get(2))));
+        all.addSubcommand("cluster", "keyslot", 3, (client, arguments) -> Reply.of(Slots.of(arguments.get(2))));
         Map<String, Supplier<Reply>> answers = Map.of(
                 "slots", cluster::slots,
                 "shards", cluster::shards,
@@ -184,21 +184,23 @@ final class ServerCommands {
         all.addContainer("debug", "admin noscript loading stale");
         all.addSubcommand("debug", "digest", 2, (client, arguments) -> {
             Hasher hasher = Hashing.sha256().newHasher();
-            server.latest().entries().forEach(each -> {
-                hasher.putBytes(each.getKey().shared());
-                hasher.putBytes(digest(each.getValue()).getBytes(StandardCharsets.US_ASCII));
-            });
+            for (Keyspace group : server.store().latest()) {
+                group.entries().forEach(each -> {
+                    hasher.putBytes(each.getKey().shared());
+                    hasher.putBytes(digest(each.getValue()).getBytes(StandardCharsets.US_ASCII));
+                });
+            }
             return new Reply.Simple(hasher.hash().toString().substring(0, DIGEST_LETTERS));
         });
         all.addSubcommand("debug", "digest-value", -2, (client, arguments) -> {
             List<Reply> digests = new ArrayList<>();
             for (Bytes key : arguments.subList(2, arguments.size())) {
-                digests.add(new Reply.Simple(digest(server.latest().entries().get(key))));
+                digests.add(new Reply.Simple(digest(server.store().entry(key))));
             }
             return Reply.array(digests);
         });
         all.addSubcommand("debug", "object", -3, (client, arguments) -> {
-            Keyspace.Entry entry = server.latest().entries().get(arguments.get(2));
+            Keyspace.Entry entry = server.store().entry(arguments.get(2));
             if (entry == null) {
                 throw new RedisError("ERR no such key");
             }

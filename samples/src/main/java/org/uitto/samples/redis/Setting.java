@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * {@code CONFIG SET} changes it on all replicas at once.
  */
 enum Setting {
+    /** Over how many groups the keys are spread; 0: that is not written down. Not for clients. */
+    GROUPS(0),
     HASH_MAX_LISTPACK_ENTRIES(512),
     HASH_MAX_LISTPACK_VALUE(64),
     /** How much may be stored, if that is less than the nodes' own settings say; 0: as much as they do. */
@@ -52,8 +54,13 @@ enum Setting {
         return standard;
     }
 
-    /** The one with this name, or with its older one, in which a listpack is a ziplist; null if there is none. */
+    /** The one that clients know by this name, or by its older one, in which a listpack is a ziplist; null if there is none. */
     static @Nullable Setting named(Bytes name) {
+        Setting setting = stored(name);
+        return setting == GROUPS ? null : setting;
+    }
+
+    private static @Nullable Setting stored(Bytes name) {
         String wanted = name.toString().toLowerCase(Locale.ROOT).replace("ziplist", "listpack");
         for (Setting each : values()) {
             if (each.toString().equals(wanted)) {
@@ -105,7 +112,7 @@ enum Setting {
     static Map<Setting, Long> read(Input input) {
         Map<Setting, Long> settings = new EnumMap<>(Setting.class);
         for (int left = Layout.readCount(input); left > 0; left--) {
-            Setting setting = named(Layout.read(input));
+            Setting setting = stored(Layout.read(input));
             long value = input.readVarLong(true);
             if (setting != null) {
                 settings.put(setting, value);

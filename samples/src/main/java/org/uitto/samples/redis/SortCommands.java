@@ -28,6 +28,19 @@ final class SortCommands {
         all.add("sort_ro", -2, "readonly movablekeys", call -> new SortCommands(call, false).run());
     }
 
+    /** @throws RedisError if it is a {@code SORT} that finds further keys by a pattern: they may be in any slot */
+    static void checkNamesAllKeys(Command command, List<Bytes> arguments) {
+        for (int i = 2; command.name().startsWith("sort") && i + 1 < arguments.size(); i++) {
+            Bytes option = arguments.get(i);
+            if (option.is("STORE")) {
+                i++;
+            } else if ((option.is("BY") || option.is("GET")) && placeOf(arguments.get(++i)) >= 0) {
+                throw new RedisError(
+                        "ERR " + (option.is("BY") ? "BY" : "GET") + " option of SORT denied in Cluster mode.");
+            }
+        }
+    }
+
     private SortCommands(Call call, boolean canStore) {
         this.call = call;
         for (int i = 2; i < call.count(); i++) {

@@ -16,6 +16,7 @@ final class StoreCommands {
     private static final Bytes PUBLISH_COUNTED = Bytes.of(PREFIX + PUBLISH);
     private static final Bytes SET = Bytes.of(PREFIX + "config");
     private static final Bytes ANSWER = Bytes.of(PREFIX + "answer");
+    private static final Bytes GROUPS = Bytes.of(PREFIX + "groups");
 
     /** Removes keys that have expired. */
     static final List<Bytes> EXPIRE = List.of(Bytes.of(PREFIX + "expire"));
@@ -34,6 +35,23 @@ final class StoreCommands {
             return Reply.OK;
         });
         all.add(ANSWER.toString(), 2, "noscript", 0, 0, 0, call -> new Reply.Encoded(call.arg(1)));
+        all.add(GROUPS.toString(), 2, "write", 0, 0, 0, StoreCommands::groups);
+    }
+
+    /** Answers over how many groups the keys are spread: over {@code wanted} from now on, if the store is new. */
+    static List<Bytes> groups(int wanted) {
+        return List.of(GROUPS, Bytes.of(wanted));
+    }
+
+    private static Reply groups(Call call) {
+        Long stored = call.keyspace().settings().get(Setting.GROUPS);
+        if (stored != null) {
+            return Reply.of(stored);
+        } else if (call.keyspace().changes() > 0) {
+            return Reply.ONE; // It is older than this command.
+        }
+        call.set(Setting.GROUPS, call.integer(1));
+        return Reply.of(call.integer(1));
     }
 
     private static Reply publish(Call call, long receivers) {

@@ -45,7 +45,7 @@ final class TransactionCommands {
         if (client.transaction != null) {
             throw new RedisError("ERR MULTI calls can not be nested");
         }
-        client.transaction = new Client.Transaction();
+        client.transaction = new Client.Transaction(client.watchedSlot());
         return Reply.OK;
     }
 
@@ -71,7 +71,8 @@ final class TransactionCommands {
             isReading &= command.has(Command.Flag.READONLY);
             server.statistics().calls.ran(command.name(), Bytes.EMPTY);
         }
-        server.questions().ask(client, Request.Kind.TRANSACTION, commands, watched, isReading);
+        int group = server.store().slots().groupOf(transaction.slot);
+        server.questions().ask(client, group, Request.Kind.TRANSACTION, commands, watched, isReading);
         return null;
     }
 
@@ -80,14 +81,16 @@ final class TransactionCommands {
             throw new RedisError("ERR WATCH inside MULTI is not allowed");
         }
         List<Bytes> keys = arguments.subList(1, arguments.size());
+        Slots slots = server.store().slots();
+        int group = slots.groupOf(slots.together(client.watchedSlot(), Slots.of(keys.get(0))));
         // Its answer is for EXEC, which must not be read before.
-        client.stall = server.questions().ask(client, Request.Kind.WATCH, List.of(keys), List.of(), true);
+        client.stall = server.questions().ask(client, group, Request.Kind.WATCH, List.of(keys), List.of(), true);
         return null;
     }
 
     /** Notes which versions the keys had, and gives what the client is told. */
     static Reply watched(Client client, Request request, Bytes versions) {
-        if (versions.at(0) == '-') {
+        if (Replies.isError(versions)) {
             return new Reply.Encoded(versions); // The store has refused to tell.
         }
         List<Request.Watched> all = new ArrayList<>(client.watched);

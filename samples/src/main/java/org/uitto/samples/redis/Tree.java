@@ -217,7 +217,7 @@ final class Tree<K, V> implements Iterable<Map.Entry<K, V>> {
         }
         int compared = order.compare(key, node.key);
         if (compared == 0) {
-            return node(key, value, node.left, node.right);
+            return new Node<>(key, value, node.size, node.left, node.right);
         }
         if (compared < 0) {
             Node<K, V> left = plus(node.left, key, value);

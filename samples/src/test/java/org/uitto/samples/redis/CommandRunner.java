@@ -9,6 +9,7 @@ import com.esotericsoftware.kryo.io.Output;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -33,6 +34,7 @@ final class CommandRunner {
             reply = Optional.empty();
             Turn turn = begin();
             Reply answer = turn.run(command);
+            checkNamesItsKeys(command, answer);
             if (answer instanceof Reply.Waiting question) {
                 waiters.add(this, question);
             } else {
@@ -56,6 +58,28 @@ final class CommandRunner {
 
     private Turn begin() {
         return new Turn(commands, state, timeMillis, seed++);
+    }
+
+    /** A command goes to the group of the keys that it names: so it must come to the same without any other. */
+    private void checkNamesItsKeys(List<Bytes> arguments, Reply answer) {
+        List<Bytes> keys;
+        try {
+            Command command = commands.of(arguments);
+            SortCommands.checkNamesAllKeys(command, arguments);
+            if (Gathering.COMMANDS.contains(command.name()) || command.name().startsWith(StoreCommands.PREFIX)) {
+                return;
+            }
+            keys = command.keys(arguments);
+        } catch (RedisError refused) {
+            return;
+        }
+        Keyspace few = state;
+        for (Map.Entry<Bytes, Keyspace.Entry> each : state.entries()) {
+            few = keys.contains(each.getKey()) ? few : few.without(each.getKey());
+        }
+        Turn alone = new Turn(commands, few, timeMillis, seed - 1);
+        assertEquals(answer, alone.run(arguments), () -> arguments + " needs other keys than " + keys);
+        assertTrue(keys.containsAll(alone.takeTouched()), () -> arguments + " changes other keys than " + keys);
     }
 
     private void end(Turn turn) {

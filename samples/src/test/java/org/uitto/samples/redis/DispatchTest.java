@@ -1,103 +1,100 @@
 package org.uitto.samples.redis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 
-import com.typesafe.config.ConfigFactory;
-import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.junit.jupiter.api.AfterEach;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.uitto.samples.redis.Dispatch.Answered;
 import org.uitto.samples.redis.ReplicatedRedis.Answers;
-import org.uitto.samples.redis.ReplicatedRedis.Execute;
 
-@Timeout(60)
 class DispatchTest {
-    private final BlockingQueue<Object> heard = new LinkedBlockingQueue<>();
+    private final Queue<Runnable> later = new ArrayDeque<>();
+    private final List<Answered> heard = new ArrayList<>();
 
-    /** The store, and the server as well. */
-    private final ActorSystem<Object> system = ActorSystem.create(
-            Behaviors.receiveMessage(message -> {
-                heard.add(message);
-                return Behaviors.same();
-            }),
-            "dispatch",
-            ConfigFactory.parseString("pekko.actor.provider = local").withFallback(ConfigFactory.defaultReference()));
+    /** The numbers of the requests in each message to the store, and its answer. */
+    private final List<List<Long>> asked = new ArrayList<>();
 
+    private final List<CompletableFuture<Answers>> answers = new ArrayList<>();
+    private boolean isFollowing;
+    private final Dispatch dispatch = new Dispatch(later::add, heard::add, () -> isFollowing);
     private long number;
 
-    @AfterEach
-    void stop() {
-        system.terminate();
+    private void open() {
+        dispatch.open(requests -> {
+            asked.add(requests.stream().map(Request::number).toList());
+            answers.add(new CompletableFuture<>());
+            return answers.get(answers.size() - 1);
+        });
     }
 
-    private Dispatch dispatch(boolean isFollowing) {
-        return new Dispatch(
-                system.narrow(),
-                "a",
-                Duration.ofSeconds(30),
-                system.scheduler(),
-                Adapter.toClassic(system.<Object>narrow()),
-                () -> isFollowing);
+    private void add(Client client, boolean isReading) {
+        Request request = Request.command(++number, false, List.of(Bytes.of(isReading ? "DBSIZE" : "FLUSHALL")));
+        dispatch.add(new Question(client, request, 0), request, isReading);
     }
 
-    private void write(Dispatch dispatch) {
+    private void write() {
+        add(QuestionsTest.client(), false);
+        goOn();
+    }
+
+    private void goOn() {
+        while (!later.isEmpty()) {
+            later.remove().run();
+        }
+    }
+
+    @Test
+    void letsNothingOvertakeWhatAnotherNodeMayRefuse() {
+        isFollowing = true;
+        open();
+        write();
+        write();
+        assertEquals(List.of(List.of(1L)), asked);
+
+        answers.get(0).complete(new Answers(List.of()));
+        goOn();
+        dispatch.answered(heard.get(0).batch());
+
+        assertEquals(List.of(List.of(1L), List.of(2L)), asked);
+    }
+
+    @Test
+    void asksSeveralTimesAtOnceWhereItsOwnNodeLeads() {
+        open();
+        write();
+        write();
+
+        assertEquals(List.of(List.of(1L), List.of(2L)), asked);
+    }
+
+    @Test
+    void keepsWhatOneClientReadsAndWritesInItsOrder() {
+        open();
         Client client = QuestionsTest.client();
-        Request request = Request.command(++number, false, List.of(Bytes.of("FLUSHALL")));
-        dispatch.add(new Client.Slot(client, request), request, false);
-        dispatch.flush();
-    }
+        add(client, true);
+        add(client, false);
+        add(client, true);
+        goOn();
 
-    /** What the store has been asked by now. */
-    private List<Execute> asked() throws InterruptedException {
-        system.tell("end");
-        List<Execute> asked = new ArrayList<>();
-        for (Object message = heard.take(); !message.equals("end"); message = heard.take()) {
-            if (message instanceof Execute execute) {
-                asked.add(execute);
-            }
-        }
-        return asked;
+        assertEquals(List.of(List.of(1L), List.of(2L, 3L)), asked);
     }
 
     @Test
-    void letsNothingOvertakeWhatAnotherNodeMayRefuse() throws InterruptedException {
-        Dispatch dispatch = dispatch(true);
-        write(dispatch);
-        write(dispatch);
-        List<Execute> first = asked();
-        assertEquals(List.of(1L), numbers(first));
+    void sendsNothingUntilItIsOpenAndNeverWhatItHasRefused() {
+        RuntimeException reason = new IllegalStateException("Nobody leads");
+        write();
+        dispatch.refuse(reason);
+        write();
+        assertEquals(List.of(), asked);
 
-        first.get(0).replyTo().tell(new Answers(List.of()));
-        Object answered = heard.take();
-        while (!(answered instanceof Answered)) {
-            answered = heard.take();
-        }
-        dispatch.answered(((Answered) answered).batch());
+        open();
 
-        assertEquals(List.of(2L), numbers(asked()));
-    }
-
-    @Test
-    void asksSeveralTimesAtOnceWhereItsOwnNodeLeads() throws InterruptedException {
-        Dispatch dispatch = dispatch(false);
-        write(dispatch);
-        write(dispatch);
-
-        assertEquals(List.of(1L, 2L), numbers(asked()));
-    }
-
-    private static List<Long> numbers(List<Execute> asked) {
-        return asked.stream()
-                .flatMap(execute -> execute.requests().stream())
-                .map(Request::number)
-                .toList();
+        assertSame(reason, heard.get(0).failure());
+        assertEquals(List.of(List.of(2L)), asked);
     }
 }

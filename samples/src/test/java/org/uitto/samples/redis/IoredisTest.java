@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,29 +18,34 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("thorough")
 class IoredisTest {
-    private record Said(int exitCode, String text) {}
+    /** Starts one of the scripts beside this class; a test that can't have it is skipped. */
+    static Process start(String script, List<String> arguments) throws Exception {
+        assumeTrue(isThere(), "Needs Node.js, and npm's package ioredis in a folder that NODE_PATH names");
+        List<String> command = new ArrayList<>(List.of("node"));
+        command.add(Path.of(Objects.requireNonNull(IoredisTest.class.getResource(script))
+                        .toURI())
+                .toString());
+        command.addAll(arguments);
+        return new ProcessBuilder(command).redirectErrorStream(true).start();
+    }
 
-    private static Said run(String... command) throws InterruptedException {
+    private static boolean isThere() throws InterruptedException {
         try {
-            Process process =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
-            String text = new String(process.getInputStream().readAllBytes(), UTF_8);
-            return new Said(process.waitFor(), text);
+            return new ProcessBuilder("node", "-e", "require('ioredis')")
+                            .redirectError(ProcessBuilder.Redirect.DISCARD)
+                            .start()
+                            .waitFor()
+                    == 0;
         } catch (IOException e) {
-            return new Said(-1, e.toString()); // There is no such program.
+            return false; // There is no such program.
         }
     }
 
     @Test
     void findsWhatItExpectsOfRedis(@TempDir Path folder) throws Exception {
-        assumeTrue(
-                run("node", "-e", "require('ioredis')").exitCode() == 0,
-                "Needs Node.js, and npm's package ioredis in a folder that NODE_PATH names");
-        String script = Path.of(Objects.requireNonNull(IoredisTest.class.getResource("client.js"))
-                        .toURI())
-                .toString();
         try (EmbeddedRedis redis = EmbeddedRedis.start(folder)) {
-            Said said = run("node", script, String.valueOf(redis.uri().getPort()));
+            Process client =
+                    start("client.js", List.of(String.valueOf(redis.uri().getPort())));
             assertEquals("""
                     set: "OK"
                     again: null
@@ -51,7 +58,7 @@ class IoredisTest {
                     pending: [0,null,null,null]
                     heard: ["news","good"]
                     scan: ["colour","count","fruit","jobs"]
-                    """, said.text());
+                    """, new String(client.getInputStream().readAllBytes(), UTF_8));
         }
     }
 }

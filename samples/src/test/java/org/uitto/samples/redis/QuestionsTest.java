@@ -5,26 +5,31 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.typesafe.config.Config;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.Raft;
+import org.uitto.laboratory.cluster.LoopbackPorts;
+import org.uitto.laboratory.cluster.ReplicaWatch;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ServiceSettings;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 
@@ -34,36 +39,43 @@ import redis.clients.jedis.Protocol;
 class QuestionsTest {
     private static final int PATIENCE_MILLIS = 60_000;
 
-    private EmbeddedRedis redis;
+    private ActorSystem<Void> system;
+    private RedisServer server;
+    private URI uri;
 
+    /** A server that hears nothing of who leads. */
     @BeforeEach
     void start(@TempDir Path data) {
-        redis = EmbeddedRedis.start(data);
+        Config settings = EmbeddedRedis.single(data);
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), LoopbackPorts.one());
+        uri = URI.create("redis://" + ServiceSettings.contact(address));
+        system = SampleSystem.start(settings, Behaviors.empty());
+        server = new RedisServer(system, RedisSettings.of(settings), address);
+        server.start().join();
+        ReplicaWatch.of(
+                        system,
+                        List.of(ReplicatedRedis.NAME),
+                        CompletableFuture.completedFuture(address),
+                        server.store()::answers)
+                .ready()
+                .join();
+        server.later(server.store()::open);
     }
 
     @AfterEach
     void stop() {
-        redis.close();
-    }
-
-    private ActorSystem<Void> system() {
-        return redis.node().system();
-    }
-
-    private void tellServer(Object message) {
-        Adapter.toClassic(system()).actorSelection("/system/redis").tell(message, ActorRef.noSender());
+        server.stop();
+        SampleSystem.stop(system);
     }
 
     /** Somebody whose connection is none. */
     static Client client() {
-        InetSocketAddress nowhere = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
-        return new Client(
-                0, new Connections.Opened(new EmbeddedChannel(), nowhere, nowhere), ActorRef.noSender(), 1024, 0);
+        return new Client(0, new EmbeddedChannel(), 1024, 0);
     }
 
     private CompletableFuture<Object> ask(Protocol.Command command, String... arguments) {
         return CompletableFuture.supplyAsync(() -> {
-            try (Jedis client = new Jedis(redis.uri(), PATIENCE_MILLIS)) {
+            try (Jedis client = new Jedis(uri, PATIENCE_MILLIS)) {
                 client.getConnection().setTimeoutInfinite();
                 return client.sendCommand(command, arguments);
             }
@@ -72,13 +84,13 @@ class QuestionsTest {
 
     @Test
     void whoWaitsIsAnsweredInTimeAlsoWhileNobodyLeads() throws InterruptedException {
-        try (Jedis client = new Jedis(redis.uri(), PATIENCE_MILLIS)) {
+        try (Jedis client = new Jedis(uri, PATIENCE_MILLIS)) {
             CompletableFuture<Object> popping = ask(Protocol.Command.BLPOP, "jobs", "3");
             awaitBlocked(client, 1);
             CompletableFuture<Object> reading = ask(Protocol.Command.XREAD, "BLOCK", "0", "STREAMS", "news", "$");
             awaitBlocked(client, 2);
 
-            tellServer(new Questions.Lost(Long.MAX_VALUE, List.of(1L, 2L), List.of()));
+            server.later(() -> server.questions().onLost(0, Long.MAX_VALUE, List.of(1L, 2L), List.of()));
 
             CompletionException refused = assertThrows(CompletionException.class, reading::join);
             assertTrue(String.valueOf(refused.getMessage()).contains("UNBLOCKED force unblock"), refused::toString);
@@ -96,7 +108,7 @@ class QuestionsTest {
     void whoHasGoneTakesNothingFromThoseWhoAreThere() {
         Request request =
                 Request.command(1_000_000, false, List.of(Bytes.of("BLPOP"), Bytes.of("jobs"), Bytes.of("0")));
-        Raft.get(system())
+        Raft.get(system)
                 .<ReplicatedRedis.Task, ReplicatedRedis.Answers>read(
                         ReplicatedRedis.NAME,
                         Consistency.linearizable(),
@@ -105,11 +117,12 @@ class QuestionsTest {
                 .toCompletableFuture()
                 .join();
         Dispatch.Batch batch = new Dispatch.Batch(false);
-        batch.slots.add(new Client.Slot(client(), request));
+        batch.questions.add(new Question(client(), request, 0));
 
-        tellServer(new Dispatch.Answered(batch, null, new ReplicationException.UnknownOutcome("It took too long")));
+        Throwable late = new ReplicationException.UnknownOutcome("It took too long");
+        server.later(() -> server.questions().onAnswered(0, new Dispatch.Answered(batch, null, late)));
 
-        try (Jedis client = new Jedis(redis.uri(), PATIENCE_MILLIS)) {
+        try (Jedis client = new Jedis(uri, PATIENCE_MILLIS)) {
             client.rpush("jobs", "this");
             assertEquals(List.of("this"), client.lrange("jobs", 0, -1));
         }

@@ -1,5 +1,6 @@
 package org.uitto.samples.redis;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +9,7 @@ import io.lettuce.core.SetArgs;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.cluster.api.sync.RedisAdvancedClusterCommands;
+import java.io.BufferedReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,13 +40,20 @@ import redis.clients.jedis.exceptions.JedisException;
 class RedisClusterTest {
     private static final int WRITES = 60;
 
-    private LocalCluster cluster;
+    LocalCluster cluster;
+
+    /** Over how many groups the keys are spread. */
+    int groups() {
+        return 1;
+    }
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.create(
-                SampleActor.REDIS,
-                new LocalCluster.Options("include required(classpath(\"redis-node.conf\"))", List.of()));
+        cluster = LocalCluster.create(SampleActor.REDIS, new LocalCluster.Options("""
+                include required(classpath("redis-node.conf"))
+                uitto-redis.groups = %d
+                uitto.leaders.settle-after = 2 s
+                """.formatted(groups()), List.of()));
         cluster.startAll();
         for (String node : LocalCluster.NODES) {
             awaitAnswer(node);
@@ -56,11 +65,11 @@ class RedisClusterTest {
         cluster.close();
     }
 
-    private HostAndPort addressOf(String node) {
+    HostAndPort addressOf(String node) {
         return HostAndPort.from(cluster.redis(node));
     }
 
-    /** Who leads, as {@code node} says; it answers once there is a leader. */
+    /** Who leads the first group, as {@code node} says; it answers once there is a leader. */
     private String awaitAnswer(String node) {
         while (true) {
             try (Jedis client = new Jedis(addressOf(node))) {
@@ -90,7 +99,7 @@ class RedisClusterTest {
         cluster.start(leader);
     }
 
-    private RedisClusterClient client() {
+    RedisClusterClient client() {
         return RedisClusterClient.builder()
                 .nodes(LocalCluster.NODES.stream().map(this::addressOf).collect(Collectors.toSet()))
                 .maxAttempts(100)
@@ -105,10 +114,29 @@ class RedisClusterTest {
                 if (i == WRITES / 2) {
                     loseTheLeader();
                 }
-                client.sadd("jedis", "member-" + i);
+                client.set("jedis-" + i, "value-" + i);
             }
 
-            assertEquals(WRITES, client.scard("jedis"));
+            for (int i = 0; i < WRITES; i++) {
+                assertEquals("value-" + i, client.get("jedis-" + i));
+            }
+        }
+    }
+
+    @Test
+    void ioredisGoesOnWithTheNextLeader() throws Exception {
+        Process client = IoredisTest.start(
+                "cluster.js", LocalCluster.NODES.stream().map(cluster::redis).toList());
+        try (BufferedReader said = client.inputReader(UTF_8)) {
+            assertEquals("half is written", said.readLine());
+            loseTheLeader();
+            client.getOutputStream().close();
+
+            assertEquals(
+                    List.of("60 of 60 keys are there", "jobs: 60, pending: 0"),
+                    said.lines().toList());
+        } finally {
+            client.destroyForcibly();
         }
     }
 
@@ -124,7 +152,10 @@ class RedisClusterTest {
 
             Raft.get(operator)
                     .operations()
-                    .transferLeadership(ReplicatedRedis.NAME, Optional.empty(), Duration.ofSeconds(30))
+                    .transferLeadership(
+                            Slots.nameOf(new Slots(groups()).groupOf(Slots.of(Bytes.of("jobs")))),
+                            Optional.empty(),
+                            Duration.ofSeconds(30))
                     .toCompletableFuture()
                     .get();
             client.rpush("jobs", "this");
@@ -160,10 +191,12 @@ class RedisClusterTest {
                 if (i == WRITES / 2) {
                     loseTheLeader();
                 }
-                commands.sadd("lettuce", "member-" + i);
+                commands.set("lettuce-" + i, "value-" + i);
             }
 
-            assertEquals(WRITES, commands.scard("lettuce"));
+            for (int i = 0; i < WRITES; i++) {
+                assertEquals("value-" + i, commands.get("lettuce-" + i));
+            }
             assertTrue(commands.pttl("lock") > 0, "a lock is held also when its leader is lost");
         } finally {
             client.shutdown(Duration.ZERO, Duration.ofSeconds(5));

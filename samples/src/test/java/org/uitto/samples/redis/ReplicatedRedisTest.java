@@ -13,8 +13,8 @@ import org.uitto.samples.redis.ReplicatedRedis.Execute;
 class ReplicatedRedisTest {
     private static final Answer ELSEWHERE = new Answer(Bytes.EMPTY, Answer.ELSEWHERE);
 
-    private final Rehearsal<ReplicatedRedis.Task, Happened, Keyspace> store =
-            Rehearsal.of(new ReplicatedRedis("a", 1_000_000, least -> Math.max(least, 1), new Deaf()));
+    private final Rehearsal<ReplicatedRedis.Task, Happened, Keyspace> store = Rehearsal.of(
+            new ReplicatedRedis("a", state -> state.bytes() > 1_000_000, least -> Math.max(least, 1), new Deaf()));
 
     private static final class Deaf implements ReplicatedRedis.Listener {
         @Override

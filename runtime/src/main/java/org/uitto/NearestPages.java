@@ -187,11 +187,13 @@ final class NearestPages implements EventPages {
     private CompletionStage<EventPage> ask(String contact, long index) {
         Optional<ActorRef<ReplicaInput>> own = setup.own().get();
         if (own.isPresent() && setup.ownContact().equals(Optional.of(contact))) {
-            return AskPattern.ask(
-                    own.get(),
-                    answer -> new GetEvents(index, answer),
-                    PATIENCE,
-                    setup.system().scheduler());
+            return AskPattern.<ReplicaInput, EventPage>ask(
+                            own.get(),
+                            answer -> new GetEvents(index, answer),
+                            PATIENCE,
+                            setup.system().scheduler())
+                    // Else each page would get a thread of its own where there are two cores or fewer.
+                    .thenApplyAsync(page -> page, setup.system().executionContext());
         }
         return PatientAsk.ask(
                 setup.system(), setup.replicas().apply(contact), answer -> new GetEvents(index, answer), PATIENCE);

@@ -41,7 +41,7 @@ public final class PatientAsk {
                             return question.apply(asker.join());
                         },
                         most)
-                .thenApply(told -> (T) told)
+                .thenApplyAsync(told -> (T) told, system.executionContext())
                 .toCompletableFuture();
         new PatientAsk(system, patience).giveUpLater(answer, asker.join());
         return answer;

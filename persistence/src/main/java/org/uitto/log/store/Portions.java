@@ -42,11 +42,14 @@ final class Portions {
     }
 
     private static long bytesOf(LogMutation mutation) {
-        return mutation instanceof EntriesAppended appended
-                ? appended.batches().stream()
-                        .mapToLong(batch -> HEADER_BYTES + batch.lengthBytes())
-                        .sum()
-                : OTHER_BYTES;
+        if (!(mutation instanceof EntriesAppended appended)) {
+            return OTHER_BYTES;
+        }
+        long bytes = 0;
+        for (EntryBatch batch : appended.batches()) {
+            bytes += HEADER_BYTES + batch.lengthBytes();
+        }
+        return bytes;
     }
 
     private boolean isSmallEnough(EntriesAppended appended) {

@@ -127,8 +127,9 @@ final class Commands {
                     isLocal ? Optional.of(packer.local(waiting)) : packer.serialized(waiting, largest);
             if (packed.isPresent()) {
                 List<PendingCommand> commands = packed.get().commands();
-                boolean again = commands.stream().anyMatch(PendingCommand::isInDoubt);
+                boolean again = false;
                 for (PendingCommand command : commands) {
+                    again |= command.isInDoubt();
                     if (!command.hasNumber()) {
                         command.number(nextNumber++);
                     }

@@ -98,7 +98,7 @@ final class SnapshotTaking {
     /** Entries were applied. */
     void applied(long lengthBytes) {
         untakenBytes += lengthBytes;
-        if (isFit && !isOver && !isUnderWay() && applied.hasState() && untakenBytes >= afterBytes() && !isLogNeeded()) {
+        if (isFit && !isOver && !isUnderWay() && applied.hasState() && isDue() && !isLogNeeded()) {
             if (!applied.gaps().isEmpty()) {
                 context.getLog()
                         .error(
@@ -134,10 +134,14 @@ final class SnapshotTaking {
     }
 
     /** Not all replicas at once: each has a threshold of its own, another each time. */
-    private long afterBytes() {
+    private boolean isDue() {
         long bound = usualBytes();
+        if (untakenBytes < bound / 2) {
+            return false; // As after most commits: no lot is drawn for them.
+        }
         int lot = Math.floorMod((self + " " + applied.index() / 1024).hashCode(), 256);
-        return bound - (long) (bound / 4.0 * lot / 256); // In whole numbers a bound that means never would overflow.
+        // In whole numbers a bound that means never would overflow.
+        return untakenBytes >= bound - (long) (bound / 4.0 * lot / 256);
     }
 
     /** The state was taken over from a snapshot of this index. */

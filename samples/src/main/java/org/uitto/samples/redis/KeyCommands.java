@@ -128,7 +128,8 @@ final class KeyCommands {
         Scan scan = new Scan(call, 1);
         String type = scan.type().map(Bytes::toString).orElse("");
         return scan.of(
-                call.keyspace().entries(),
+                call.keyspace().entries().size(),
+                call.keyspace().entries()::from,
                 (key, entry) -> entry.expiresAtMillis() > call.nowMillis()
                                 && (type.isEmpty() || typeOf(entry).equalsIgnoreCase(type))
                         ? List.of(Reply.of(key))
@@ -136,10 +137,10 @@ final class KeyCommands {
     }
 
     private static Reply randomKey(Call call) {
-        Tree<Bytes, Keyspace.Entry> entries = call.keyspace().entries();
+        Table<Keyspace.Entry> entries = call.keyspace().entries();
         Random random = call.random();
         for (int tries = 0; tries < 100 && !entries.isEmpty(); tries++) {
-            Bytes key = entries.at(random.nextInt(entries.size())).getKey();
+            Bytes key = entries.from(random.nextInt(entries.size())).next().getKey();
             if (call.exists(key)) {
                 return Reply.of(key);
             }

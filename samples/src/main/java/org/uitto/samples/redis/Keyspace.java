@@ -45,20 +45,16 @@ final class Keyspace implements KryoSerializable {
     private record Surroundings(long timeMillis, Bulletin bulletin, Map<Setting, Long> settings) {}
 
     static final Keyspace EMPTY = new Keyspace(
-            Tree.empty(Bytes.BY_HASH),
-            Tree.empty(Deadline.ORDER),
-            0,
-            EMPTY_BYTES,
-            new Surroundings(0, Bulletin.EMPTY, Map.of()));
+            Table.empty(), Tree.empty(Deadline.ORDER), 0, EMPTY_BYTES, new Surroundings(0, Bulletin.EMPTY, Map.of()));
 
-    private final Tree<Bytes, Entry> entries;
+    private final Table<Entry> entries;
     private final Tree<Deadline, Boolean> deadlines;
     private final long changes;
     private final long bytes;
     private final Surroundings surroundings;
 
     private Keyspace(
-            Tree<Bytes, Entry> entries,
+            Table<Entry> entries,
             Tree<Deadline, Boolean> deadlines,
             long changes,
             long bytes,
@@ -71,7 +67,7 @@ final class Keyspace implements KryoSerializable {
     }
 
     /** All of them, also those that have expired and are yet to be removed. Ordered by {@link Bytes#BY_HASH}. */
-    Tree<Bytes, Entry> entries() {
+    Table<Entry> entries() {
         return entries;
     }
 
@@ -227,7 +223,7 @@ final class Keyspace implements KryoSerializable {
         long changes = input.readVarLong(true);
         Surroundings surroundings =
                 new Surroundings(input.readVarLong(true), Bulletin.read(input), Setting.read(input));
-        List<Map.Entry<Bytes, Entry>> entries = new ArrayList<>();
+        Table<Entry> entries = Table.empty();
         TreeMap<Deadline, Boolean> deadlines = new TreeMap<>(Deadline.ORDER);
         long bytes = EMPTY_BYTES;
         for (int left = Layout.readCount(input); left > 0; left--) {
@@ -235,7 +231,7 @@ final class Keyspace implements KryoSerializable {
             long expiresAt = input.readVarLong(true);
             long version = input.readVarLong(true);
             Entry entry = new Entry(Kind.of(input.readByte()).read(input), expiresAt == 0 ? NEVER : expiresAt, version);
-            entries.add(Map.entry(key, entry));
+            entries = entries.plus(key, entry);
             bytes += bytesOf(key, entry);
             if (expiresAt != 0) {
                 deadlines.put(new Deadline(expiresAt, key), true);
@@ -243,7 +239,7 @@ final class Keyspace implements KryoSerializable {
         }
         Layout.readEnd(input);
         return new Keyspace(
-                Tree.ofSorted(Bytes.BY_HASH, entries),
+                entries,
                 Tree.ofSorted(Deadline.ORDER, List.copyOf(deadlines.entrySet())),
                 changes,
                 bytes,

@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 
 /**
- * {@code SCAN} and the like: a part of a tree that goes by {@link Bytes#BY_HASH}. The cursor is the hash at which the next part begins,
+ * {@code SCAN} and the like: a part of what is in the order of {@link Bytes#BY_HASH}. The cursor is the hash at which the next part begins,
  * so whatever is there all the time is seen exactly once, however much changes meanwhile.
  */
 final class Scan {
@@ -59,8 +60,13 @@ final class Scan {
 
     /** @param shown what the client sees of an element; nothing if it is left out */
     <V> Reply of(Tree<Bytes, V> tree, BiFunction<Bytes, V, List<Reply>> shown) {
+        return of(tree.size(), tree::from, shown);
+    }
+
+    /** @param from gives the elements from a position on */
+    <V> Reply of(int size, IntFunction<Iterator<Map.Entry<Bytes, V>>> from, BiFunction<Bytes, V, List<Reply>> shown) {
         List<Reply> part = new ArrayList<>();
-        Iterator<Map.Entry<Bytes, V>> rest = tree.from(beginning(tree));
+        Iterator<Map.Entry<Bytes, V>> rest = from.apply(beginning(size, from));
         long left = count;
         long next = 0;
         while (rest.hasNext()) {
@@ -83,13 +89,15 @@ final class Scan {
     }
 
     /** The position of the first one whose hash is the cursor or more. */
-    private <V> int beginning(Tree<Bytes, V> tree) {
+    private <V> int beginning(int size, IntFunction<Iterator<Map.Entry<Bytes, V>>> from) {
         int low = 0;
-        int high = cursor == 0 ? 0 : tree.size();
+        int high = cursor == 0 ? 0 : size;
         while (low < high) {
             int middle = (low + high) >>> 1;
             if (Long.compareUnsigned(
-                            Integer.toUnsignedLong(tree.at(middle).getKey().hash()), cursor)
+                            Integer.toUnsignedLong(
+                                    from.apply(middle).next().getKey().hash()),
+                            cursor)
                     < 0) {
                 low = middle + 1;
             } else {

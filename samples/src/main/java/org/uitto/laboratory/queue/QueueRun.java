@@ -57,6 +57,9 @@ final class QueueRun implements AutoCloseable {
             new LocalCluster.Options("""
                     include required(classpath("redis-node.conf"))
                     uitto.snapshot { after-log-bytes = 1 MiB, retained-log-bytes = 256 KiB }
+                    # Without pages a node starts with much less work.
+                    uitto-web.addresses = null
+                    uitto-web.addresses {}
                     """, List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")));
 
     QueueRun(Plan plan, Consumer<String> out) {

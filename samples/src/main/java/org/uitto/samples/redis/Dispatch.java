@@ -68,6 +68,7 @@ final class Dispatch {
     /** Who has something in one of these two, and whether his last is with the reads. */
     private Map<Client, Boolean> round = new HashMap<>();
 
+    private boolean areReadsFirst;
     private int readsUnderWay;
     private int writesUnderWay;
     private boolean isFlushing;
@@ -108,6 +109,9 @@ final class Dispatch {
             endRound(); // Else this would come before what the client has asked already.
         }
         boolean isWithReads = isReading && (wasWithReads == null || wasWithReads);
+        if (round.isEmpty()) {
+            areReadsFirst = isWithReads;
+        }
         round.put(client, isWithReads);
         Batch batch = isWithReads ? reads : writes;
         batch.questions.add(question);
@@ -133,14 +137,13 @@ final class Dispatch {
     }
 
     private void endRound() {
-        if (!writes.questions.isEmpty()) {
-            ready.add(writes);
-            writes = new Batch(false);
+        for (Batch batch : areReadsFirst ? List.of(reads, writes) : List.of(writes, reads)) {
+            if (!batch.questions.isEmpty()) {
+                ready.add(batch);
+            }
         }
-        if (!reads.questions.isEmpty()) {
-            ready.add(reads);
-            reads = new Batch(true);
-        }
+        reads = new Batch(true);
+        writes = new Batch(false);
         round = new HashMap<>();
     }
 
@@ -158,8 +161,7 @@ final class Dispatch {
     /** Whether something can be sent. What has come since is gathered until it can: else a few of it would take the place of many. */
     private boolean hasNext() {
         if (ready.isEmpty()) {
-            Batch next = writes.questions.isEmpty() ? reads : writes;
-            if (next.questions.isEmpty() || !hasRoomFor(next)) {
+            if (round.isEmpty() || !hasRoomFor(areReadsFirst ? reads : writes)) {
                 return false;
             }
             endRound();
@@ -198,7 +200,10 @@ final class Dispatch {
         }
         // Without an executor each answer of an ask would get a thread of its own where there are two cores or fewer.
         ask.apply(requests)
-                .whenCompleteAsync((answers, failure) -> listener.accept(new Answered(batch, answers, failure)), later);
+                .whenCompleteAsync(
+                        (answers, failure) ->
+                                later.execute(() -> listener.accept(new Answered(batch, answers, failure))),
+                        Runnable::run);
     }
 
     /** One batch is no longer under way. */

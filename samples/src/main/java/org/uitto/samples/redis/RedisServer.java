@@ -107,12 +107,8 @@ final class RedisServer implements Connections.Listener {
     public void received(Channel connection, byte[] bytes) {
         Client client = clients.get(connection);
         if (client != null && !client.isClosing) {
-            try {
-                client.reader.add(bytes);
-                read(client);
-            } catch (RuntimeException e) {
-                failed(client, e);
-            }
+            client.reader.add(bytes);
+            read(client);
         }
     }
 
@@ -134,6 +130,8 @@ final class RedisServer implements Connections.Listener {
         } catch (ProtocolError e) {
             client.reply(new Reply.Error(String.valueOf(e.getMessage())));
             client.isClosing = true;
+        } catch (RuntimeException e) {
+            failed(client, e);
         }
         client.flush();
         closeIfDeaf(client);

@@ -52,7 +52,10 @@ final class Store {
     /** Asks in how many groups the keys are. In a new store they are in as many as this node has, from then on. */
     CompletionStage<Long> countGroups() {
         return ask(0, "", List.of(Request.command(0, false, StoreCommands.groups(groups.size()))))
-                .thenApply(all -> Replies.number(all.answers().get(0).reply()));
+                .thenApply(all -> all.answers().get(0).reply())
+                .thenApply(reply -> Replies.isError(reply)
+                        ? 1
+                        : Replies.number(reply)); // A leader that knows of no groups has one.
     }
 
     /** Done if each group has a leader that answers. */

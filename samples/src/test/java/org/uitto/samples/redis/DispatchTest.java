@@ -85,6 +85,15 @@ class DispatchTest {
     }
 
     @Test
+    void sendsAReadThatCameFirstBeforeAnothersWrite() {
+        open();
+        add(QuestionsTest.client(), true);
+        write();
+
+        assertEquals(List.of(List.of(1L), List.of(2L)), asked);
+    }
+
+    @Test
     void sendsNothingUntilItIsOpenAndNeverWhatItHasRefused() {
         RuntimeException reason = new IllegalStateException("Nobody leads");
         write();

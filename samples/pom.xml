@@ -313,7 +313,7 @@
       <!-- mvn -pl samples -am -Pversus verify -DskipTests: this module's etcd beside Debian's. See docs/PERFORMANCE.md. -->
       <id>versus</id>
       <properties>
-        <!-- Or org.uitto.laboratory.bench.BesideSharding, which says what its arguments are. -->
+        <!-- Or BesideRedis, BesideSharding, BesideRelease, with their packages: each says what its arguments are. -->
         <versus.program>org.uitto.samples.etcd.BesideEtcd</versus.program>
         <!-- Seconds of warm-up, windows of each, their seconds, puts in flight, killed leaders. -->
         <versus.args>105 3 4 256 3</versus.args>

@@ -92,7 +92,6 @@ class PageBlocksTest {
             docs/REDIS.md | redis-cli -c | RedisClusterTest
             docs/REDIS.md | --cert-file | RedisTlsTest
             docs/REDIS.md | runtest | needs the source of Redis
-            docs/REDIS.md | redis-benchmark | a measurement of minutes, beside Debian's redis
             docs/SECURITY.md | --renew | CertificatesPageTest
             docs/SECURITY.md | config/make-certificates tls-new | CertificatesPageTest
             docs/SECURITY.md | keytool | CertificatesPageTest

@@ -2,6 +2,7 @@ package org.uitto.samples.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.io.MoreFiles;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -176,17 +176,9 @@ final class BesideEtcd {
             }
             both.forEach(each -> System.out.println(each.row()));
         } finally {
-            delete(folder);
+            MoreFiles.deleteRecursively(folder);
         }
         System.exit(0); // jetcd's threads would stay.
-    }
-
-    private static void delete(Path folder) throws IOException {
-        try (var files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
     }
 
     /** Who leads, by the place in {@code endpoints}; waits until all of them are there and say the same. */

@@ -1,0 +1,132 @@
+package org.uitto.laboratory.bench;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import org.uitto.laboratory.cluster.LocalCluster;
+import org.uitto.laboratory.cluster.SampleActor;
+
+/**
+ * Measures one version beside another: of each, three nodes of the counter and a client, all from its own jar and with its own settings.
+ * They write in short turns, so that what the machine does meanwhile hits both alike. A program, see the profile {@code versus}.
+ */
+final class BesideRelease {
+    private static final List<Integer> IN_FLIGHT = List.of(1, 16, 256, 1024);
+    private static final Duration TURN = Duration.ofMillis(500);
+
+    /** @param cpuMicros of all four processes, for each write */
+    private record Turn(double perSecond, double cpuMicros) {}
+
+    /** The processes of one version. */
+    private static final class Version implements AutoCloseable {
+        private final LocalCluster nodes = LocalCluster.create(SampleActor.COUNTER);
+        private final Process client;
+        private final PrintWriter orders;
+
+        Version(Path jar) throws Exception {
+            try (FileSystem files = FileSystems.newFileSystem(jar)) {
+                Files.copy(
+                        files.getPath("config/cluster.conf"),
+                        nodes.clientConfig().resolveSibling("cluster.conf"),
+                        StandardCopyOption.REPLACE_EXISTING);
+            }
+            nodes.nodes().forEach(node -> nodes.runFrom(node, jar.toString()));
+            nodes.startAll();
+            Path writer = Path.of(CounterWriter.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toURI());
+            client = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-cp",
+                            jar + File.pathSeparator + writer,
+                            CounterWriter.class.getName(),
+                            nodes.clientConfig().toString())
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start();
+            orders = new PrintWriter(client.outputWriter(UTF_8), true);
+        }
+
+        Turn write(int inFlight) throws IOException {
+            Duration before = cpuTime();
+            orders.println(inFlight + " " + TURN.toMillis());
+            long writes = Long.parseLong(client.inputReader(UTF_8).readLine());
+            return new Turn(
+                    writes * 1e9 / TURN.toNanos(), cpuTime().minus(before).toNanos() / 1e3 / writes);
+        }
+
+        private Duration cpuTime() {
+            return nodes.cpuTime().plus(client.info().totalCpuDuration().orElseThrow());
+        }
+
+        @Override
+        public void close() {
+            client.destroyForcibly();
+            nodes.close();
+        }
+    }
+
+    private BesideRelease() {}
+
+    /** Arguments: the older jar, the newer one, rounds to warm up, rounds to measure. A round takes 4 s. */
+    public static void main(String[] arguments) throws Exception {
+        try (Version older = new Version(Path.of(arguments[0]).toAbsolutePath());
+                Version newer = new Version(Path.of(arguments[1]).toAbsolutePath())) {
+            List<List<Turn[]>> pairs = IN_FLIGHT.stream()
+                    .<List<Turn[]>>map(level -> new ArrayList<>())
+                    .toList();
+            for (int round = -Integer.parseInt(arguments[2]); round < Integer.parseInt(arguments[3]); round++) {
+                for (int level = 0; level < IN_FLIGHT.size(); level++) {
+                    Turn[] pair = new Turn[2];
+                    for (int each : round % 2 == 0 ? List.of(0, 1) : List.of(1, 0)) {
+                        pair[each] = (each == 0 ? older : newer).write(IN_FLIGHT.get(level));
+                    }
+                    if (round >= 0) {
+                        pairs.get(level).add(pair);
+                    }
+                }
+            }
+            System.out.println(
+                    "in flight | writes a second: older, newer, ratio (quartiles) | us of processor time for each: the same");
+            IntStream.range(0, IN_FLIGHT.size())
+                    .forEach(level -> System.out.println(IN_FLIGHT.get(level) + " | "
+                            + compared(pairs.get(level), Turn::perSecond) + " | "
+                            + compared(pairs.get(level), Turn::cpuMicros)));
+        }
+    }
+
+    /** Medians; the ratio is that of each pair of turns. */
+    private static String compared(List<Turn[]> pairs, ToDoubleFunction<Turn> figure) {
+        double[] older = sorted(pairs, pair -> figure.applyAsDouble(pair[0]));
+        double[] newer = sorted(pairs, pair -> figure.applyAsDouble(pair[1]));
+        double[] ratios = sorted(pairs, pair -> figure.applyAsDouble(pair[1]) / figure.applyAsDouble(pair[0]));
+        int count = pairs.size();
+        return String.format(
+                Locale.ROOT,
+                "%,.1f, %,.1f, %.2f (%.2f to %.2f)",
+                older[count / 2],
+                newer[count / 2],
+                ratios[count / 2],
+                ratios[count / 4],
+                ratios[count * 3 / 4]);
+    }
+
+    private static double[] sorted(List<Turn[]> pairs, ToDoubleFunction<Turn[]> figure) {
+        return pairs.stream().mapToDouble(figure).sorted().toArray();
+    }
+}

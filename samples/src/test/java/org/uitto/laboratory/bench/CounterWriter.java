@@ -1,0 +1,73 @@
+package org.uitto.laboratory.bench;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.InputStreamReader;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.uitto.Raft;
+import org.uitto.samples.counter.Counter;
+
+/**
+ * The client of {@link BesideRelease}, a process. It uses nothing that the first release lacks, so it runs on the jar of any version. For
+ * each line "writes in flight, milliseconds" of its input it says how many were answered.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // Their ends are counted.
+final class CounterWriter {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private final ActorSystem<Void> system;
+    private final ActorRef<Counter.Command> counter;
+    private final LongAdder answered = new LongAdder();
+
+    private CounterWriter(Config settings) {
+        this.system = ActorSystem.create(Behaviors.empty(), "uitto", settings);
+        this.counter = Raft.get(system).ref(Counter.Command.class, Counter.NAME);
+    }
+
+    /** The argument is the file of its settings. */
+    public static void main(String[] arguments) throws Exception {
+        CounterWriter writer = new CounterWriter(ConfigFactory.load(ConfigFactory.parseFile(new File(arguments[0]))
+                .withFallback(ConfigFactory.parseResources("application.conf"))));
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            String[] words = line.split(" ", 2);
+            System.out.println(writer.write(Integer.parseInt(words[0]), Duration.ofMillis(Long.parseLong(words[1]))));
+        }
+        writer.system.terminate();
+    }
+
+    private long write(int inFlight, Duration lasting) throws InterruptedException {
+        CountDownLatch over = new CountDownLatch(inFlight);
+        long endNanos = System.nanoTime() + lasting.toNanos();
+        for (int i = 0; i < inFlight; i++) {
+            next(endNanos, over);
+        }
+        over.await();
+        return answered.sumThenReset();
+    }
+
+    private void next(long endNanos, CountDownLatch over) {
+        AskPattern.<Counter.Command, Counter.Value>ask(
+                        counter, replyTo -> new Counter.Add(1, replyTo), PATIENCE, system.scheduler())
+                .whenCompleteAsync(
+                        (value, failure) -> {
+                            if (System.nanoTime() - endNanos > 0) {
+                                over.countDown();
+                            } else {
+                                answered.add(value == null ? 0 : 1);
+                                next(endNanos, over);
+                            }
+                        },
+                        system.executionContext());
+    }
+}

@@ -220,7 +220,11 @@ public record Configuration(
     }
 
     private static long reachedByMajority(Set<NodeId> all, ToLongFunction<NodeId> reached) {
-        long[] values = all.stream().mapToLong(reached).toArray();
+        long[] values = new long[all.size()];
+        int place = 0;
+        for (NodeId node : all) {
+            values[place++] = reached.applyAsLong(node);
+        }
         Arrays.sort(values);
         return values.length == 0 ? 0 : values[(values.length - 1) / 2];
     }

@@ -154,10 +154,24 @@ public final class LeaderRules extends Rules<Leader> {
                 : Transition.to(state.withProgress(progress)).sendNow(messages);
     }
 
+    /** Whether {@link #replicate} would send anything. */
+    public boolean mayReplicate() {
+        for (Progress progress : state.progress().values()) {
+            if (isToBeSentTo(progress)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isToBeSentTo(Progress progress) {
+        return progress.hasQuestion(node.log().last().index()) && progress.hasRoom(node.limits());
+    }
+
     private Progress replicateTo(NodeId peer, Progress known, List<Outbound> messages) {
         Progress progress = known;
         long lastIndex = node.log().last().index();
-        while (progress.hasQuestion(lastIndex) && progress.hasRoom(node.limits())) {
+        while (isToBeSentTo(progress)) {
             if (progress.nextIndex() <= node.log().base().index()) {
                 return offerSnapshot(peer, progress, messages);
             }
@@ -167,9 +181,7 @@ public final class LeaderRules extends Rules<Leader> {
             List<EntryBatch> batches = found.subList(0, Math.min(found.size(), MAX_BATCHES));
             AppendEntries request = new AppendEntries(state.term(), node.self(), prev, batches, state.commitIndex());
             messages.add(new Outbound(peer, request));
-            long lengthBytes =
-                    batches.stream().mapToLong(EntryBatch::lengthBytes).sum();
-            progress = progress.sent(request.lastIndex(), lengthBytes, nowNanos);
+            progress = progress.sent(request.lastIndex(), EntryBatch.lengthBytesOf(batches), nowNanos);
         }
         return progress;
     }

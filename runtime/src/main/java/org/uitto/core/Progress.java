@@ -90,7 +90,7 @@ public record Progress(
 
     /** After the follower has acknowledged something as one whose word counts. A forgetful one does so until it shows another storage. */
     Progress acknowledged() {
-        return trust == Trust.FORGETFUL ? this : trust(Trust.COUNTS);
+        return trust == Trust.FORGETFUL || trust == Trust.COUNTS ? this : trust(Trust.COUNTS);
     }
 
     /** From now on with this standing. */
@@ -135,8 +135,8 @@ public record Progress(
     /** After the follower has proved that it holds everything up to {@code index}. */
     Progress matched(long index) {
         long match = Math.max(matchIndex, index);
-        List<InFlight> unanswered =
-                inFlight.stream().filter(sent -> sent.lastIndex() > match).toList();
+        List<InFlight> unanswered = new ArrayList<>(inFlight);
+        unanswered.removeIf(sent -> sent.lastIndex() <= match);
         long next = Math.max(nextIndex, match + 1);
         long steadySince = mode == Mode.REPLICATE ? steadySinceNanos : heardAtNanos;
         return new Progress(match, next, Mode.REPLICATE, unanswered, heardAtNanos, roundAnswered, trust, steadySince);

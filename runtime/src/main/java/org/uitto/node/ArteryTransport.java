@@ -119,7 +119,10 @@ public final class ArteryTransport implements PeerTransport {
         } else if (address.isExact() && envelope.message() instanceof AppendEntries entries) {
             // What follows on a large one would only be refused before it.
             messages.tellUrgently(
-                    peers.computeIfAbsent(address, this::peerAt), envelope, lengthBytes(entries), entries.lastIndex());
+                    peers.computeIfAbsent(address, this::peerAt),
+                    envelope,
+                    Math.toIntExact(EntryBatch.lengthBytesOf(entries.batches())),
+                    entries.lastIndex());
         } else if (address.isExact()) {
             peers.computeIfAbsent(address, this::peerAt).tell(envelope);
         } else {
@@ -143,14 +146,6 @@ public final class ArteryTransport implements PeerTransport {
         Heartbeat withoutCommit = new Heartbeat(beat.term(), beat.from(), 0, beat.round(), beat.awaited());
         return new PeerEnvelope(
                 envelope.group(), envelope.start(), envelope.contact(), withoutCommit, envelope.allegiance());
-    }
-
-    private static int lengthBytes(AppendEntries entries) {
-        int lengthBytes = 0;
-        for (EntryBatch batch : entries.batches()) {
-            lengthBytes += batch.lengthBytes();
-        }
-        return lengthBytes;
     }
 
     /** Whether neither a command nor an election waits for {@code message}. */

@@ -6,8 +6,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -189,8 +191,9 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
     /** The way to the hubs of {@code members} and of whoever else is in the cluster. */
     public static Link link(ActorSystem<?> system, Members members) {
         // By selection: the other hub has the same name in each process, and may not be there yet, see ReplicaAddress.
-        return (to, message) -> Adapter.toClassic(system)
-                .actorSelection(members.hubPath(to))
+        Map<Contact, ActorSelection> hubs = new ConcurrentHashMap<>();
+        return (to, message) -> hubs.computeIfAbsent(
+                        to, added -> Adapter.toClassic(system).actorSelection(members.hubPath(added)))
                 .tell(message, org.apache.pekko.actor.ActorRef.noSender());
     }
 

@@ -1,5 +1,6 @@
 package org.uitto.log.internal;
 
+import java.util.List;
 import org.uitto.log.LogPosition;
 
 /**
@@ -54,6 +55,15 @@ public record EntryBatch(LogPosition first, Payloads payloads) {
         return index == lastIndex()
                 ? this
                 : new EntryBatch(first, payloads.first(Math.toIntExact(index - first.index() + 1)));
+    }
+
+    /** How many bytes all of {@code batches} have. */
+    public static long lengthBytesOf(List<EntryBatch> batches) {
+        long lengthBytes = 0;
+        for (EntryBatch batch : batches) {
+            lengthBytes += batch.lengthBytes();
+        }
+        return lengthBytes;
     }
 
     @Override

@@ -93,7 +93,9 @@ public final class LogWindow implements LogView {
             throw new IllegalStateException(
                     "Entries after " + mutation.prev() + " do not fit a log that ends with " + last);
         }
-        cutAfter(mutation.prev().index());
+        if (mutation.prev().index() < last.index()) {
+            cutAfter(mutation.prev().index());
+        }
         for (EntryBatch batch : mutation.batches()) {
             batches.add(batch);
             lengthBytes += batch.lengthBytes();
@@ -311,8 +313,14 @@ public final class LogWindow implements LogView {
             throw new IndexOutOfBoundsException(
                     "No entry at " + index + " in a log from behind " + base + " to " + last);
         }
-        int low = 0;
         int high = batches.size() - 1;
+        int low = high;
+        // From the end, in ever longer steps: nearly all that is asked for is there, and the rest far from the
+        // processor.
+        for (int step = 1; batches.get(low).firstIndex() > index; step *= 2) {
+            high = low - 1;
+            low = Math.max(0, low - step);
+        }
         while (low < high) {
             int middle = (low + high + 1) >>> 1;
             if (batches.get(middle).firstIndex() <= index) {

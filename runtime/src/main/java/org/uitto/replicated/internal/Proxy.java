@@ -100,6 +100,7 @@ public final class Proxy extends AbstractBehavior<Object> {
         return newReceiveBuilder()
                 .onMessage(Object.class, Proxy::isCommand, this::onCommand) // First, for there are the most of them.
                 .onMessage(Answers.class, this::onAnswers)
+                .onMessageEquals(Flush.INSTANCE, this::onFlush)
                 .onMessage(LeaderIs.class, this::onLeaderIs)
                 .onMessage(SessionOpened.class, this::onSessionOpened)
                 .onMessage(Read.class, read -> onRead(read, Asker.of(read.command())))
@@ -109,7 +110,6 @@ public final class Proxy extends AbstractBehavior<Object> {
                 .onMessage(GetToken.class, this::onGetToken)
                 .onMessage(SessionUnknown.class, this::onSessionUnknown)
                 .onMessage(FollowedCommand.class, this::onFollowedCommand)
-                .onMessageEquals(Flush.INSTANCE, this::onFlush)
                 .onMessageEquals(Tick.INSTANCE, this::onTick)
                 .onMessageEquals(AskAround.INSTANCE, this::onAskAround)
                 .build();

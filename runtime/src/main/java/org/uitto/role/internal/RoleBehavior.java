@@ -100,12 +100,14 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
     public final Receive<RaftInput> createReceive() {
         return newReceiveBuilder()
                 .onMessage(PeerEnvelope.class, this::onPeer)
+                .onMessage(LogChanged.class, this::onLog)
+                .onMessage(Propose.class, this::onPropose)
+                .onMessage(ConfirmReads.class, this::onConfirmReads)
                 .onMessage(
                         LeaderQuiescent.class,
                         quiescent -> decide(rules -> rules.onLeaderQuiescent(quiescent.leader())))
                 .onMessageEquals(Wake.INSTANCE, () -> decide(Rules::onWake))
                 .onMessage(PeerCrashed.class, this::onPeerCrashed)
-                .onMessage(LogChanged.class, this::onLog)
                 .onMessage(
                         SnapshotTaken.class,
                         taken -> same(() -> node.snapshots().save(taken)))
@@ -114,8 +116,6 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
                 .onMessage(
                         ReplaceState.class,
                         request -> same(() -> node.snapshots().fetchState(request)))
-                .onMessage(Propose.class, this::onPropose)
-                .onMessage(ConfirmReads.class, this::onConfirmReads)
                 .onMessageEquals(ElectionTimerFired.INSTANCE, this::onElectionTimer)
                 .onMessageEquals(HeartbeatTick.INSTANCE, this::onHeartbeatTick)
                 .onMessage(StateMachineFailed.class, this::onStateMachineFailed)

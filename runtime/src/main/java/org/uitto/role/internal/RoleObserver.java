@@ -72,6 +72,6 @@ public interface RoleObserver {
 
     /** This observer and then {@code other}. */
     default RoleObserver and(RoleObserver other) {
-        return new ObserverPair(this, other);
+        return new Observers(this, other);
     }
 }

@@ -36,6 +36,30 @@ public final class RestingValue {
         return kryo.readClassAndObject(input);
     }
 
+    /**
+     * One that was {@linkplain #copyTo copied} to {@code array}, in this process.
+     *
+     * @param shapes those that it had
+     */
+    public static RestingValue copyOf(byte[] array, int from, int to, ClassShapes shapes) {
+        return new RestingValue(Arrays.copyOfRange(array, from, to), shapes);
+    }
+
+    /** Puts its bytes into {@code array}, from {@code offset} on: for whoever keeps very many without an object for each. */
+    public void copyTo(byte[] array, int offset) {
+        System.arraycopy(bytes, 0, array, offset, bytes.length);
+    }
+
+    /** How many bytes it has. */
+    public int lengthBytes() {
+        return bytes.length;
+    }
+
+    /** The shapes of its classes. */
+    public ClassShapes shapes() {
+        return shapes;
+    }
+
     /** Writes it as a part of what {@code kryo} is writing, in a hand-written layout. */
     public void write(Kryo kryo, Output output) {
         ((UittoKryo) kryo).notes().note(shapes);

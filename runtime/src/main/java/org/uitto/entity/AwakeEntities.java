@@ -21,12 +21,22 @@ final class AwakeEntities<Command> {
      * @param cell null if it has had no event yet
      * @param hasChanged whether it has had an event since it was woken
      */
-    record Awake<Command>(@Nullable Cell cell, Object state, Life<Command> life, boolean hasChanged) {}
+    record Awake<Command>(@Nullable Cell cell, Object state, Life<Command> life, boolean hasChanged) {
+        /** Whether its state is that of {@code other}. */
+        boolean isOf(@Nullable Cell other) {
+            return cell == null ? other == null : cell.isSameAs(other);
+        }
+    }
 
     private final EntityTypeKey<Command> key;
     private final Function<String, ReplicatedBehavior<Command, ?, ?>> behaviors;
     private final KryoCodec codec;
     private final @Nullable Awake<Command>[] awake;
+
+    // Of each place. Whoever is there is mostly another, and far from the processor: these tell without fetching it.
+    private final int[] hashes;
+    private final boolean[] isToBePutToRest;
+
     private boolean hasSaidSleepless;
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // There are no arrays of generic types.
@@ -39,12 +49,20 @@ final class AwakeEntities<Command> {
         this.behaviors = behaviors;
         this.codec = codec;
         this.awake = new Awake[count];
+        this.hashes = new int[count];
+        this.isToBePutToRest = new boolean[count];
     }
 
     private int placeOf(String id) {
         int hash =
                 id.hashCode() * 0x9E3779B9; // Ids that differ in their last characters only have hashes side by side.
         return (int) ((Integer.toUnsignedLong(hash) * awake.length) >>> 32);
+    }
+
+    private @Nullable Awake<Command> find(String id) {
+        int place = placeOf(id);
+        Awake<Command> known = hashes[place] == id.hashCode() ? awake[place] : null;
+        return known != null && known.life.isOf(id) ? known : null;
     }
 
     /**
@@ -54,12 +72,12 @@ final class AwakeEntities<Command> {
      * same life, and the one ahead keeps its place.
      */
     Awake<Command> wake(@Nullable Cell cell, String id) {
-        Awake<Command> known = awake[placeOf(id)];
-        if (known != null && known.cell == cell && (cell != null || known.life.isOf(id))) {
+        Awake<Command> known = find(id);
+        if (known != null && known.isOf(cell)) {
             return known;
         }
         Awake<Command> woken;
-        if (known != null && known.life.isOf(id)) {
+        if (known != null) {
             woken = wakeWith(known.life, cell);
             if (known.hasChanged) {
                 return woken;
@@ -85,8 +103,7 @@ final class AwakeEntities<Command> {
 
     /** The entity has ended: one that begins under its id has a life of its own. */
     void forget(String id) {
-        Awake<Command> known = awake[placeOf(id)];
-        if (known != null && known.life.isOf(id)) {
+        if (find(id) != null) {
             awake[placeOf(id)] = null;
         }
     }
@@ -107,9 +124,9 @@ final class AwakeEntities<Command> {
     /** What takes the place of {@code cell} when its timers are set. Nobody is woken for that. */
     Cell withTimes(String id, Cell cell, long[] times) {
         Cell next = cell.withTimes(times);
-        Awake<Command> known = awake[placeOf(id)];
-        if (known != null && known.cell == cell) {
-            awake[placeOf(id)] = new Awake<>(next, known.state, known.life, known.hasChanged);
+        Awake<Command> known = find(id);
+        if (known != null && known.isOf(cell)) {
+            put(id, new Awake<>(next, known.state, known.life, known.hasChanged));
         }
         return next;
     }
@@ -117,10 +134,12 @@ final class AwakeEntities<Command> {
     private void put(String id, Awake<Command> next) {
         int place = placeOf(id);
         Awake<Command> last = awake[place];
-        awake[place] = next;
-        if (last != null && last.life != next.life && last.cell != null) {
+        if (isToBePutToRest[place] && last != null && last.life != next.life && last.cell != null) {
             rest(last.cell);
         }
+        awake[place] = next;
+        hashes[place] = id.hashCode();
+        isToBePutToRest[place] = next.cell != null && !next.cell.isAtRest();
     }
 
     private void rest(Cell cell) {

@@ -2,6 +2,7 @@ package org.uitto.entity;
 
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.io.Output;
+import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
@@ -38,6 +39,21 @@ class Cell {
 
     final boolean isAtRest() {
         return form instanceof RestingValue;
+    }
+
+    /** Its state as bytes, if it is at rest and there is no more to it; else null. */
+    final @Nullable RestingValue bytesAlone() {
+        return form instanceof RestingValue resting && times().length == 0 ? resting : null;
+    }
+
+    /** Whether {@code other} stands for the same as this, as far as that is seen without waking either. */
+    final boolean isSameAs(@Nullable Cell other) {
+        if (this == other) {
+            return true;
+        }
+        RestingValue own = bytesAlone();
+        RestingValue theirs = other == null ? null : other.bytesAlone();
+        return own != null && theirs != null && own.hasBytesOf(theirs);
     }
 
     /** Its state, made anew of the bytes if it is at rest. */

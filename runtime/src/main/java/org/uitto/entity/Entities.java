@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,8 @@ import scala.math.Ordering$;
  * a few nodes with the one before.
  */
 public final class Entities implements KryoSerializable {
-    static final Entities NONE = new Entities(Slots.empty(), noAlarms(), Slots.empty(), null, null);
+    static final Entities NONE =
+            new Entities(Slots.empty(Shelf.EMPTY), noAlarms(), Slots.empty(IdTree.empty()), null, null);
 
     /** The characters of a page's ids, about. */
     private static final int PAGE_LENGTH = 30_000;
@@ -81,6 +83,15 @@ public final class Entities implements KryoSerializable {
     /** In how many groups the type is; 0 as long as nothing has happened that says so. */
     int groups() {
         return part == null ? 0 : part.groups();
+    }
+
+    /** Has these entities come into the processor's cache. Returns what {@link Shelf#fetch} does. */
+    int fetch(EntityTypeKey<?> key, List<String> ids) {
+        List<Shelf> shelves = new ArrayList<>(ids.size());
+        for (String id : ids) {
+            shelves.add((Shelf) cells.slot(key.slotOf(id)));
+        }
+        return Shelf.fetch(shelves, ids);
     }
 
     /** How many there are. */
@@ -151,9 +162,9 @@ public final class Entities implements KryoSerializable {
         return next;
     }
 
-    /** The ids of the entities in a slot, in order. */
-    String[] idsIn(int slot) {
-        return cells.idsIn(slot);
+    /** The entities in a slot, in the order of their ids. */
+    List<Map.Entry<String, Cell>> in(int slot) {
+        return cells.slot(slot).inOrder();
     }
 
     /**
@@ -166,7 +177,8 @@ public final class Entities implements KryoSerializable {
         List<String> page = new ArrayList<>();
         int length = 0;
         for (int slot = firstSlot; slot < EntityTypeKey.SLOTS; slot++) {
-            for (String id : idsIn(slot)) {
+            for (Map.Entry<String, Cell> entity : in(slot)) {
+                String id = entity.getKey();
                 boolean isPast = slot > firstSlot || after.isEmpty() || id.compareTo(after.get()) > 0;
                 if (isPast && (page.size() == limit || length >= PAGE_LENGTH)) {
                     return new EntityPage(page, Optional.of(page.get(page.size() - 1)));

@@ -6,7 +6,8 @@ import com.esotericsoftware.kryo.Registration;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
-import java.util.Objects;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoLimits;
@@ -45,11 +46,11 @@ final class EntitiesLayout extends ImmutableSerializer<Entities> {
             output.writeVarInt(part.groups(), true);
         }
         for (int slot = first; slot < end; slot++) {
-            String[] ids = entities.idsIn(slot);
-            limits.writeCount(output, ids.length);
-            for (String id : ids) {
-                output.writeString(id);
-                Objects.requireNonNull(entities.find(slot, id)).write(kryo, output);
+            List<Map.Entry<String, Cell>> cells = entities.in(slot);
+            limits.writeCount(output, cells.size());
+            for (Map.Entry<String, Cell> cell : cells) {
+                output.writeString(cell.getKey());
+                cell.getValue().write(kryo, output);
             }
         }
         if (isImported) {
@@ -64,11 +65,11 @@ final class EntitiesLayout extends ImmutableSerializer<Entities> {
     private void writeImports(Output output, Slots<ImportMark> imports, int first, int end) {
         String source = null;
         for (int slot = first; slot < end; slot++) {
-            String[] ids = imports.idsIn(slot);
-            limits.writeCount(output, ids.length);
-            for (String id : ids) {
-                ImportMark mark = Objects.requireNonNull(imports.find(slot, id));
-                output.writeString(id);
+            List<Map.Entry<String, ImportMark>> marks = imports.slot(slot).inOrder();
+            limits.writeCount(output, marks.size());
+            for (Map.Entry<String, ImportMark> each : marks) {
+                ImportMark mark = each.getValue();
+                output.writeString(each.getKey());
                 output.writeString(mark.source().equals(source) ? null : mark.source());
                 output.writeVarLong(2 * mark.upTo() + (mark.isOver() ? 1 : 0), true);
                 source = mark.source();

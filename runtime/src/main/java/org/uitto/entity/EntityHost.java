@@ -84,6 +84,10 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     /** What the events of the last command come to, in their order: they are about to happen, and need not be applied twice. */
     private final Queue<Foreseen> foreseen = new ArrayDeque<>();
 
+    /** See {@link Shelf#fetch}. */
+    @SuppressWarnings("UnusedVariable")
+    private int fetched;
+
     private boolean hasSaidStop;
     private boolean hasSaidPart;
 
@@ -113,6 +117,19 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     @Override
     public void goBy(LongSupplier replicasClock) {
         clock = replicasClock;
+    }
+
+    @Override
+    public void expect(Object state, List<?> coming) {
+        List<String> ids = new ArrayList<>(coming.size());
+        for (Object each : coming) {
+            if (each instanceof ShardingEnvelope<?> envelope) {
+                ids.add(envelope.entityId());
+            } else if (each instanceof Happened happened) {
+                ids.add(happened.entityId());
+            }
+        }
+        fetched += ((Entities) state).fetch(key, ids);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package org.uitto.entity;
 
-import java.util.Arrays;
-import java.util.Objects;
+import java.util.Map;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -16,23 +15,24 @@ final class Slots<V> {
 
     private static final int ROW_LENGTH = EntityTypeKey.SLOTS / ROWS;
 
-    @SuppressWarnings({"unchecked", "rawtypes"}) // There are no arrays of generic types.
-    private static final Slots<?> EMPTY = new Slots(new Slot[ROWS][], 0);
+    /** What a slot without entities is. */
+    private final Slot<V> empty;
 
     /** Rows of slots; of the rows and the slots some are null. */
     private final @Nullable Slot<V>[][] rows;
 
     private final int size;
 
-    private Slots(@Nullable Slot<V>[][] rows, int size) {
+    private Slots(Slot<V> empty, @Nullable Slot<V>[][] rows, int size) {
+        this.empty = empty;
         this.rows = rows;
         this.size = size;
     }
 
-    /** Nobody. */
-    @SuppressWarnings("unchecked") // There is no value in it.
-    static <V> Slots<V> empty() {
-        return (Slots<V>) EMPTY;
+    /** Nobody, in slots that begin as {@code slot}. */
+    @SuppressWarnings({"unchecked", "rawtypes"}) // There are no arrays of generic types.
+    static <V> Slots<V> empty(Slot<V> slot) {
+        return new Slots<V>(slot, new Slot[ROWS][], 0);
     }
 
     /** How many there are. */
@@ -40,10 +40,10 @@ final class Slots<V> {
         return size;
     }
 
-    private Slot<V> slot(int slot) {
+    Slot<V> slot(int slot) {
         Slot<V>[] row = rows[slot / ROW_LENGTH];
         Slot<V> found = row == null ? null : row[slot % ROW_LENGTH];
-        return found == null ? Slot.empty() : found;
+        return found == null ? empty : found;
     }
 
     @Nullable
@@ -69,12 +69,7 @@ final class Slots<V> {
         newRow[slot % ROW_LENGTH] = changed;
         Slot<V>[][] newRows = rows.clone();
         newRows[number] = newRow;
-        return new Slots<>(newRows, size - slot(slot).size() + changed.size());
-    }
-
-    /** The ids in a slot, in order. */
-    String[] idsIn(int slot) {
-        return slot(slot).ids();
+        return new Slots<>(empty, newRows, size - slot(slot).size() + changed.size());
     }
 
     /** Whether {@code other} has the same ids, and of each the same value or one that is {@code alike}. */
@@ -91,14 +86,12 @@ final class Slots<V> {
     }
 
     private boolean isLikeIn(int slot, Slots<V> other, BiPredicate<V, V> alike) {
-        String[] ids = idsIn(slot);
-        if (!Arrays.equals(ids, other.idsIn(slot))) {
+        if (slot(slot).size() != other.slot(slot).size()) {
             return false;
         }
-        for (String id : ids) {
-            V own = Objects.requireNonNull(find(slot, id));
-            V theirs = Objects.requireNonNull(other.find(slot, id));
-            if (own != theirs && !alike.test(own, theirs)) {
+        for (Map.Entry<String, V> own : slot(slot).inOrder()) {
+            V theirs = other.find(slot, own.getKey());
+            if (theirs == null || (own.getValue() != theirs && !alike.test(own.getValue(), theirs))) {
                 return false;
             }
         }

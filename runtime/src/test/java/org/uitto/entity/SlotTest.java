@@ -1,17 +1,41 @@
 package org.uitto.entity;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.typesafe.config.ConfigFactory;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.RestingValue;
 
 class SlotTest {
+    private static final ActorTestKit KIT = ActorTestKit.create(Purse.REGISTRATIONS.withFallback(ConfigFactory.load()));
+    private static final KryoCodec CODEC = KryoCodec.get(KIT.system());
+
+    @AfterAll
+    static void stop() {
+        KIT.shutdownTestKit();
+    }
+
     /** Of two letters each with the same hash: "Aa" and "BB". */
     private static String colliding(int number) {
         StringBuilder id = new StringBuilder();
@@ -21,42 +45,107 @@ class SlotTest {
         return id.toString();
     }
 
+    static Stream<Arguments> slotsAndIds() {
+        List<Named<IntFunction<String>>> ids = List.of(
+                Named.of("usual ids", i -> "id-" + i),
+                Named.of("ids of one hash", SlotTest::colliding),
+                Named.of("ids of up to 512 characters", i -> "x".repeat(2 * i + 1)),
+                Named.of("ids that differ in a character's high byte", i -> "é" + (char) (i / 2 + i % 2 * 0xd800)));
+        return Stream.of(Named.of("a tree", IdTree.<Cell>empty()), Named.of("a shelf", Shelf.EMPTY))
+                .flatMap(slot -> ids.stream().map(each -> Arguments.of(slot, each)));
+    }
+
+    /** Awake, with timers, or at rest: large, small, and with other shapes. */
+    private static Cell anyCell(SplittableRandom random) throws KryoSerializationException {
+        return switch (random.nextInt(8)) {
+            case 0 -> new Cell(random.nextLong());
+            case 1 -> Cell.of(CODEC.rest(random.nextLong()), new long[] {1, 2});
+            case 2 -> new Cell(CODEC.rest(new Purse.Changed(random.nextInt())));
+            case 3 -> new Cell(CODEC.rest("x".repeat(random.nextInt(490, 530))));
+            default -> new Cell(CODEC.rest("x".repeat(random.nextInt(300))));
+        };
+    }
+
     private static void assertHolds(Map<String, Cell> expected, Slot<Cell> slot) {
-        assertArrayEquals(expected.keySet().toArray(), slot.ids());
-        expected.forEach((id, cell) -> assertSame(cell, slot.find(id)));
+        assertEquals(expected.size(), slot.size());
+        assertEquals(
+                List.copyOf(expected.keySet()),
+                slot.inOrder().stream().map(Map.Entry::getKey).toList());
+        for (Map.Entry<String, Cell> listed : slot.inOrder()) {
+            Cell cell = Objects.requireNonNull(expected.get(listed.getKey()));
+            assertTrue(cell.isSameAs(listed.getValue()) && cell.isSameAs(slot.find(listed.getKey())));
+            RestingValue bytes = listed.getValue().bytesAlone();
+            if (bytes != null) {
+                assertEquals(Objects.requireNonNull(cell.bytesAlone()).shapes(), bytes.shapes());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("slotsAndIds")
+    void isAMapThatLeavesEarlierOnesAsTheyWere(Slot<Cell> empty, IntFunction<String> ids)
+            throws KryoSerializationException {
+        SplittableRandom random = new SplittableRandom(7);
+        Map<String, Cell> expected = new TreeMap<>();
+        Slot<Cell> slot = empty;
+        Map<String, Cell> earlier = Map.of();
+        Slot<Cell> earlierSlot = slot;
+        for (int i = 0; i < 6_000; i++) {
+            String id = ids.apply(random.nextInt(256));
+            boolean isThere = expected.containsKey(id);
+            if (isThere && random.nextInt(i < 3_000 ? 4 : 2) == 0) {
+                expected.remove(id);
+                slot = slot.without(id);
+                assertNull(slot.find(id));
+            } else {
+                Cell cell = anyCell(random);
+                expected.put(id, cell);
+                slot = slot.with(id, cell, !isThere);
+            }
+            if (i % 500 == 0) {
+                assertHolds(earlier, earlierSlot);
+                assertHolds(expected, slot);
+                earlier = new TreeMap<>(expected);
+                earlierSlot = slot;
+            }
+        }
+        for (String id : expected.keySet()) {
+            slot = slot.without(id);
+            assertNull(slot.find(id));
+        }
+        assertSame(empty, slot);
     }
 
     @Test
-    void isAMapThatLeavesEarlierOnesAsTheyWere() {
-        SplittableRandom random = new SplittableRandom(7);
-        for (IntFunction<String> ids : List.<IntFunction<String>>of(i -> "id-" + i, SlotTest::colliding)) {
-            Map<String, Cell> expected = new TreeMap<>();
-            Slot<Cell> slot = Slot.empty();
-            Map<String, Cell> earlier = Map.of();
-            Slot<Cell> earlierSlot = slot;
-            for (int i = 0; i < 6_000; i++) {
-                String id = ids.apply(random.nextInt(256));
-                boolean isThere = expected.containsKey(id);
-                if (isThere && random.nextInt(i < 3_000 ? 4 : 2) == 0) {
-                    expected.remove(id);
-                    slot = slot.without(id);
-                } else {
-                    Cell cell = new Cell(i);
-                    expected.put(id, cell);
-                    slot = slot.with(id, cell, !isThere);
-                }
-                if (i % 500 == 0) {
-                    assertHolds(earlier, earlierSlot);
-                    assertHolds(expected, slot);
-                    earlier = new TreeMap<>(expected);
-                    earlierSlot = slot;
-                }
-            }
-            for (String id : slot.ids()) {
-                slot = slot.without(id);
-                assertNull(slot.find(id));
-            }
-            assertSame(Slot.empty(), slot);
+    void aSmallEntityAtRestIsNoObjectOnAShelf() throws KryoSerializationException {
+        Cell small = new Cell(CODEC.rest("small"));
+        Cell large = new Cell(CODEC.rest("large".repeat(200)));
+
+        Shelf shelf = Shelf.EMPTY.with("small", small, true).with("large", large, true);
+
+        assertNotSame(small, shelf.find("small"));
+        assertSame(large, shelf.find("large"));
+    }
+
+    @Test
+    void cellsWithOtherBytesOrTimersAreNotTheSame() throws KryoSerializationException {
+        Cell cell = new Cell(CODEC.rest("one"));
+
+        assertTrue(cell.isSameAs(new Cell(CODEC.rest("one"))));
+        assertFalse(cell.isSameAs(new Cell(CODEC.rest("two"))));
+        assertFalse(cell.isSameAs(cell.withTimes(new long[] {1, 2})));
+        assertFalse(cell.isSameAs(null));
+    }
+
+    @Test
+    void whatIsFetchedNeedNotBeThere() throws KryoSerializationException {
+        Shelf shelf = Shelf.EMPTY;
+        for (int i = 0; i < 256; i++) {
+            shelf = shelf.with(colliding(i), new Cell(CODEC.rest("x".repeat(100))), true);
         }
+        List<String> ids = List.of(colliding(3), "nobody", "");
+
+        assertEquals(0, Shelf.fetch(Collections.nCopies(3, Shelf.EMPTY), ids));
+        assertEquals(Shelf.fetch(List.of(shelf), ids.subList(0, 1)), Shelf.fetch(Collections.nCopies(3, shelf), ids));
     }
 }

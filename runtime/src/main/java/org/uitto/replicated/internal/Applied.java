@@ -2,6 +2,7 @@ package org.uitto.replicated.internal;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,11 @@ final class Applied<Event, State> {
     private final Consumer<Omission> toldFirstOmissions;
     private final Consumer<Omission> leavesOutParts = this::leaveOutPart;
     private final Input entry = new Input();
+
+    /** Events that were read and are still to be applied; none between two calls. */
+    private final List<Event> due = new ArrayList<>();
+
+    private @Nullable HostingBehavior host;
     private NoOps noOps = (array, offset, length) -> {};
     private State state;
     private Sessions sessions = new Sessions();
@@ -75,6 +81,11 @@ final class Applied<Event, State> {
     /** Has {@code observer} look at the entries that change no state from now on. */
     void observe(NoOps observer) {
         noOps = observer;
+    }
+
+    /** Has {@code hosting} told from now on which events it is about to be given. */
+    void announceTo(HostingBehavior hosting) {
+        host = hosting;
     }
 
     State state() {
@@ -133,7 +144,9 @@ final class Applied<Event, State> {
         codec.beginRun();
         try {
             applyEach(batch, leading);
+            applyDue();
         } finally {
+            due.clear();
             codec.endRun();
         }
     }
@@ -155,7 +168,7 @@ final class Applied<Event, State> {
                         entry.setBuffer(array, offset, length);
                         CommandEntry command = CommandEntry.read(entry);
                         record(command);
-                        state = afterEvents(state, shapes, index);
+                        readEvents();
                         if (leading != null) {
                             leading.repeats().inheritedCommitted(command);
                         }
@@ -170,12 +183,36 @@ final class Applied<Event, State> {
                     }
                 }
                 case NO_OP -> {
+                    applyDue();
                     shapes = shapes.and(noted(array, offset, length));
                     noOps.applied(array, offset, length);
                 }
                 case CONFIGURATION -> {}
             }
         });
+    }
+
+    /** Reads the rest of {@link #entry}. As long as nothing is left out, its events are applied with the others of their batch. */
+    private void readEvents() throws CodecException {
+        while (!entry.end()) {
+            Optional<Event> event = event(shapes, index);
+            if (event.isPresent() && gaps.isEmpty()) {
+                due.add(event.get());
+            } else {
+                applyDue();
+                state = after(state, event);
+            }
+        }
+    }
+
+    private void applyDue() {
+        if (host != null && due.size() > 1) {
+            host.expect(state, due);
+        }
+        for (Event event : due) {
+            state = eventHandler.apply(state, event);
+        }
+        due.clear();
     }
 
     private void record(CommandEntry command) throws CodecException {
@@ -263,10 +300,7 @@ final class Applied<Event, State> {
     private State afterEvents(State before, LogShapes writtenAs, long atIndex) throws CodecException {
         State after = before;
         while (!entry.end()) {
-            Optional<Event> event = event(writtenAs, atIndex);
-            if (event.isPresent() && !gaps.isStateless()) {
-                after = after(after, event.get());
-            }
+            after = after(after, event(writtenAs, atIndex));
         }
         return after;
     }
@@ -305,9 +339,9 @@ final class Applied<Event, State> {
     }
 
     /** An event that needs one that was left out can't be applied without it, and is left out as well. */
-    private State after(State before, Event event) {
+    private State after(State before, Optional<Event> event) {
         try {
-            return eventHandler.apply(before, event);
+            return event.isEmpty() || gaps.isStateless() ? before : eventHandler.apply(before, event.get());
         } catch (RuntimeException e) {
             if (!gaps.isBehind()) {
                 throw e;

@@ -1,6 +1,7 @@
 package org.uitto.replicated.internal;
 
 import com.esotericsoftware.kryo.io.Input;
+import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.AskHome;
@@ -43,6 +44,7 @@ final class BatchHandling<Command, Event, State> {
     private void handleEach(Leadership<Command, Event, State> leading, CommandBatch batch) {
         if (batch.payload() instanceof LocalCommands local) {
             long number = batch.sending().firstNumber();
+            leading.expect(local.commands());
             for (Object command : local.commands()) {
                 handle(leading, origin(batch, number++, command, local.contexts()), command);
             }
@@ -63,7 +65,9 @@ final class BatchHandling<Command, Event, State> {
             CommandContexts contexts = CommandContexts.read(input);
             ClassShapes shapes = codec.shapes(input.getBuffer(), input.position(), input.limit() - input.position());
             input.setPosition(start);
-            for (Object command : codec.readCommands(input, serialized.count(), shapes, home)) {
+            List<Object> commands = codec.readCommands(input, serialized.count(), shapes, home);
+            leading.expect(commands);
+            for (Object command : commands) {
                 if (command instanceof CodecException unreadable) {
                     reject(leading, batch, number, unreadable);
                 } else {

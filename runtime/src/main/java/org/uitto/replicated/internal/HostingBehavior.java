@@ -10,4 +10,10 @@ public interface HostingBehavior {
 
     /** Has it go by the clock of its replica: milliseconds since 1970. */
     default void goBy(LongSupplier replicasClock) {}
+
+    /**
+     * These commands, or events, are about to be handled one after the other, beginning with {@code state}: what they need can be got ready for all
+     * at once. Changes nothing that anybody could see.
+     */
+    void expect(Object state, List<?> coming);
 }

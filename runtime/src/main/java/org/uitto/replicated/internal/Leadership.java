@@ -12,6 +12,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.SizeLimit;
@@ -81,6 +82,7 @@ final class Leadership<Command, Event, State> {
     private final long term;
     private final CommandHandler<Command, Event, State> commandHandler;
     private final EventHandler<State, Event> eventHandler;
+    private final @Nullable HostingBehavior host;
     private final LeadershipSetup setup;
     private final AnswerSheet answers;
     private final Repeats repeats;
@@ -114,6 +116,7 @@ final class Leadership<Command, Event, State> {
         this.timeMillis = ahead.timeMillis();
         this.commandHandler = Inside.commandHandler(behavior);
         this.eventHandler = Inside.eventHandler(behavior);
+        this.host = behavior instanceof HostingBehavior hosting ? hosting : null;
         this.setup = setup;
         this.answers = setup.answers();
         this.repeats = new Repeats(ahead, setup.sessions(), answers, this::keysUnderWay);
@@ -213,6 +216,13 @@ final class Leadership<Command, Event, State> {
                         Optional.empty(),
                         true),
                 command);
+    }
+
+    /** These commands are the next. */
+    void expect(List<?> commands) {
+        if (host != null && commands.size() > 1) {
+            host.expect(speculative, commands);
+        }
     }
 
     /** Handles one command, on the state as it will be. */

@@ -162,12 +162,13 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         this.setup = setup;
         this.leaves = leaves;
         this.behavior = behavior;
-        if (behavior instanceof HostingBehavior host) {
-            host.goBy(setup.clock());
-        }
         this.codec = new ValueCodec(context.getSystem());
         this.applied =
                 new Applied<>(Inside.emptyState(behavior), Inside.eventHandler(behavior), codec, this::tellOmission);
+        if (behavior instanceof HostingBehavior host) {
+            host.goBy(setup.clock());
+            applied.announceTo(host);
+        }
         this.timers = new RunningTimers<>(
                 state -> Inside.timers(behavior, state), scheduler, setup.clock(), context.getLog());
         this.signals = new Signals<>(Inside.signalHandler(behavior), timers, applied, context.getLog());
@@ -241,6 +242,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     @Override
     public Receive<ReplicaInput> createReceive() {
         return newReceiveBuilder()
+                .onMessage(FromRaft.class, message -> message.notice().accept(this))
                 .onMessage(CommandBatch.class, stays(door::handle))
                 .onMessage(OpenSession.class, stays(door::openSession))
                 .onMessage(GetReadIndex.class, stays(door::askReadIndex))
@@ -248,7 +250,6 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 .onMessage(ReadBatch.class, stays(reads::ask))
                 .onMessage(PiecesAgreed.class, stays(agreed -> onPiecesAgreed()))
                 .onMessage(GetEvents.class, stays(events::ask))
-                .onMessage(FromRaft.class, message -> message.notice().accept(this))
                 .onMessage(FromRaftStatus.class, stays(answer -> onRaftStatus(answer.status())))
                 .onMessage(GetReplicaStatus.class, stays(statuses::ask))
                 .onMessage(GetStateTrouble.class, stays(statuses::tellStateTrouble))

@@ -26,6 +26,9 @@ final class SnapshotTaking {
     /** How many times {@code uitto.snapshot.after-log-bytes} are kept beyond what is usual while the log is needed. */
     private static final int PATIENCE_WITH_GAPS = 3;
 
+    /** How many times as many bytes of events as a large state has come between two snapshots (thesis §5.1.2). */
+    private static final int LOG_FOR_STATE = 2;
+
     /** What part of the heap the events between two snapshots of a large state may take: this is the divisor. */
     private static final int MEMORY_FOR_LOG = 8;
 
@@ -122,15 +125,12 @@ final class SnapshotTaking {
                         && (untakenBytes - usualBytes()) / PATIENCE_WITH_GAPS < settings.snapshotAfterBytes());
     }
 
-    /**
-     * A large state is not written more often than as many bytes of events have come as it has itself, unless they would take too much of the
-     * memory.
-     */
+    /** A large state waits for more events, so that writing it is a small part of the work: unless they would take too much of the memory. */
     private long usualBytes() {
-        long asLargeAsState = stateBytes < LARGE_STATE_BYTES
+        long forLargeState = stateBytes < LARGE_STATE_BYTES
                 ? 0
-                : Math.min(stateBytes, Runtime.getRuntime().maxMemory() / MEMORY_FOR_LOG);
-        return Math.max(settings.snapshotAfterBytes(), asLargeAsState);
+                : Math.min(LOG_FOR_STATE * stateBytes, Runtime.getRuntime().maxMemory() / MEMORY_FOR_LOG);
+        return Math.max(settings.snapshotAfterBytes(), forLargeState);
     }
 
     /** Not all replicas at once: each has a threshold of its own, another each time. */

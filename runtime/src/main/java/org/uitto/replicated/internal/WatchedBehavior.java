@@ -44,6 +44,13 @@ public final class WatchedBehavior<Command, Event, State> extends ReplicatedBeha
     }
 
     @Override
+    public void expect(Object state, List<?> coming) {
+        if (behavior instanceof HostingBehavior host) {
+            host.expect(state, coming);
+        }
+    }
+
+    @Override
     protected State emptyState() {
         return Inside.emptyState(behavior);
     }

@@ -14,48 +14,20 @@ import org.uitto.kryo.KryoSerializable;
  * one, such as a slow watcher, reads from it for as long as it likes.
  */
 final class Store implements KryoSerializable {
-    static final Store EMPTY =
-            new Store(0, 0, -1, TreePMap.<Long, Revision>empty().plus(1L, Revision.FIRST), TreePMap.empty());
+    static final Store EMPTY = new Store(0, 0, -1, History.of(Revision.FIRST), TreePMap.empty());
 
     private final long position;
     private final long timeMillis;
     private final long compactedRevision;
-    private final TreePMap<Long, Revision> history;
+    private final History history;
     private final TreePMap<Long, Lease> leases;
-    private final Revision oldest;
-    private final Revision latest;
 
-    Store(
-            long position,
-            long timeMillis,
-            long compactedRevision,
-            TreePMap<Long, Revision> history,
-            TreePMap<Long, Lease> leases) {
-        this(
-                position,
-                timeMillis,
-                compactedRevision,
-                history,
-                leases,
-                history.firstEntry().getValue(),
-                history.lastEntry().getValue());
-    }
-
-    private Store(
-            long position,
-            long timeMillis,
-            long compactedRevision,
-            TreePMap<Long, Revision> history,
-            TreePMap<Long, Lease> leases,
-            Revision oldest,
-            Revision latest) {
+    Store(long position, long timeMillis, long compactedRevision, History history, TreePMap<Long, Lease> leases) {
         this.position = position;
         this.timeMillis = timeMillis;
         this.compactedRevision = compactedRevision;
         this.history = history;
         this.leases = leases;
-        this.oldest = oldest;
-        this.latest = latest;
     }
 
     /** How many events have made this state: of two replicas' states the one with more is the later. */
@@ -77,28 +49,28 @@ final class Store implements KryoSerializable {
     }
 
     Revision latest() {
-        return latest;
+        return history.latest();
     }
 
     /** The number of the latest revision. */
     long revision() {
-        return latest.number();
+        return latest().number();
     }
 
     /** The revision {@code number}, or null if it was compacted or is yet to come. */
     @Nullable
     Revision at(long number) {
-        return history.get(number);
+        return history.at(number);
     }
 
     /** The revisions from {@code number} on that are still there, in order. */
     Collection<Revision> from(long number) {
-        return history.tailMap(number, true).values();
+        return history.from(number);
     }
 
     /** The oldest one that is there. */
     Revision oldest() {
-        return oldest;
+        return history.oldest();
     }
 
     @Nullable
@@ -112,23 +84,22 @@ final class Store implements KryoSerializable {
 
     /** How much it holds, in about the bytes of a snapshot. */
     long bytes() {
-        return oldest.storedBytes() + historyBytes();
+        return oldest().storedBytes() + historyBytes();
     }
 
     /** How much of that is there for reads at older revisions only. */
     long historyBytes() {
-        return latest.writtenBytes() - oldest.writtenBytes();
+        return latest().writtenBytes() - oldest().writtenBytes();
     }
 
     /** The same after one more event. */
     Store next(Revision revision, TreePMap<Long, Lease> nextLeases) {
-        TreePMap<Long, Revision> nextHistory =
-                revision.number() == latest.number() ? history : history.plus(revision.number(), revision);
-        return new Store(position + 1, timeMillis, compactedRevision, nextHistory, nextLeases, oldest, revision);
+        History nextHistory = revision.number() == latest().number() ? history : history.and(revision);
+        return new Store(position + 1, timeMillis, compactedRevision, nextHistory, nextLeases);
     }
 
     Store with(Lease lease) {
-        return next(latest, leases.plus(lease.id(), lease));
+        return next(latest(), leases.plus(lease.id(), lease));
     }
 
     /** The leases by their ids, for those who make the next state. */
@@ -137,11 +108,11 @@ final class Store implements KryoSerializable {
     }
 
     Store later(long millis) {
-        return new Store(position + 1, timeMillis + millis, compactedRevision, history, leases, oldest, latest);
+        return new Store(position + 1, timeMillis + millis, compactedRevision, history, leases);
     }
 
     Store compacted(long revision) {
-        return new Store(position + 1, timeMillis, revision, history.tailMap(revision, true), leases);
+        return new Store(position + 1, timeMillis, revision, history.since(revision), leases);
     }
 
     /** The change of {@code key} before that of revision {@code number}; null if there was none, or it was compacted. */
@@ -168,7 +139,7 @@ final class Store implements KryoSerializable {
     }
 
     private List<List<KeyValue>> changes() {
-        return history.values().stream().map(Revision::changes).toList();
+        return from(0).stream().map(Revision::changes).toList();
     }
 
     @Override

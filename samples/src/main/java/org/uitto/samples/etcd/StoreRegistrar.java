@@ -147,11 +147,11 @@ public final class StoreRegistrar implements KryoRegistrar {
             }
             Revision revision =
                     new Revision(number, TreePMap.fromSortedMap(keys), List.copyOf(readAll(input)), storedBytes, 0);
-            TreePMap<Long, Revision> history = TreePMap.<Long, Revision>empty().plus(number, revision);
+            History history = History.of(revision);
             int later = limits.readCount(input, 1);
             for (int i = 0; i < later; i++) {
                 revision = revision.after(readAll(input));
-                history = history.plus(revision.number(), revision);
+                history = history.and(revision);
             }
             return new Store(position, timeMillis, compactedRevision, history, leases(input, revision));
         }

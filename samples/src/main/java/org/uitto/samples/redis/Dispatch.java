@@ -27,12 +27,6 @@ final class Dispatch {
     /** They are answered so soon that more would only mean smaller ones. */
     private static final int MOST_READS = 1;
 
-    /**
-     * So many go at once if they can, while others are still read. Else all clients come to move in step, and the store and the server
-     * wait for each other in turns.
-     */
-    private static final int ENOUGH_REQUESTS = 64;
-
     private static final int MOST_REQUESTS = 2048;
     private static final int MOST_BYTES = 256 * 1024;
 
@@ -126,9 +120,6 @@ final class Dispatch {
         batch.bytes += question.bytes;
         if (batch.isFull()) {
             endRound();
-        }
-        if (batch.questions.size() == ENOUGH_REQUESTS) {
-            sendAll();
         }
         if (!isFlushing) {
             isFlushing = true;

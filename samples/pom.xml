@@ -233,11 +233,12 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <!-- The demo and the benchmark start their nodes with the very file that is shown to users. -->
+        <!-- The demo and the benchmark start their nodes with the very files that are shown to users. -->
         <directory>../config</directory>
         <targetPath>config</targetPath>
         <includes>
           <include>cluster.conf</include>
+          <include>small-machine.options</include>
         </includes>
       </resource>
     </resources>

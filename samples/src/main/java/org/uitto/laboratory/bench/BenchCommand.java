@@ -102,9 +102,8 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Option(
             names = "--seconds",
-            defaultValue = "10",
-            description = "How long to measure each. Default: ${DEFAULT-VALUE}.")
-    private int seconds = 10;
+            description = "How long to measure each. Default: 10; 30 with --entities, so that snapshots fall into it.")
+    private @Nullable Integer seconds;
 
     @Option(
             names = "--warmup",
@@ -152,7 +151,7 @@ public final class BenchCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException, ExecutionException, TimeoutException, IOException {
         check();
         PrintWriter out = spec.commandLine().getOut();
-        Optional<Map<String, Object>> figures = measureInstead(warming(), Duration.ofSeconds(seconds));
+        Optional<Map<String, Object>> figures = measureInstead(warming(), measuring());
         if (figures.isPresent()) {
             print(out, figures.get());
             return ExitCode.OK;
@@ -166,6 +165,10 @@ public final class BenchCommand implements Callable<Integer> {
             Files.writeString(report, new BenchReport(points).html());
         }
         return measured.stream().allMatch(measurement -> measurement.errors() == 0) ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private Duration measuring() {
+        return Duration.ofSeconds(seconds != null ? seconds : instead.entities > 0 ? 30 : 10);
     }
 
     private Duration warming() {
@@ -236,7 +239,7 @@ public final class BenchCommand implements Callable<Integer> {
             for (Bench.Kind kind : kinds) {
                 for (int count : inFlight) {
                     bench.run(kind, count, warming);
-                    Measurement measured = bench.run(kind, count, Duration.ofSeconds(seconds));
+                    Measurement measured = bench.run(kind, count, measuring());
                     out.println(json ? mapper.writeValueAsString(measured.fields()) : measured.row());
                     out.flush();
                     all.add(measured);
@@ -275,7 +278,7 @@ public final class BenchCommand implements Callable<Integer> {
             throw refused("--state must be from 1 to 8192.");
         } else if (instead.state > 0 && inFlight.size() != 1) {
             throw refused("--state needs one number, such as --in-flight 64.");
-        } else if (seconds < 1 || warming().isNegative()) {
+        } else if (measuring().toSeconds() < 1 || warming().isNegative()) {
             throw refused("--seconds must be 1 or more, and --warmup 0 or more.");
         } else if (beside != null && report == null) {
             throw refused("--beside is for a --report.");

@@ -27,6 +27,7 @@ import org.uitto.laboratory.cluster.ClosedLoop;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.laboratory.cluster.SmallMachine;
 import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.laboratory.workload.TextEntity;
 import org.uitto.replicated.ReplicaStatus;
@@ -50,7 +51,7 @@ final class EntitiesBench implements AutoCloseable {
     private static final Pattern AFTER_GC = Pattern.compile("Pause Full .*->([0-9]+)M\\(");
 
     /** Of each node. */
-    static final List<String> JAVA_OPTIONS = List.of("-Xmx2g", GcPauses.OPTION);
+    static final List<String> JAVA_OPTIONS = SmallMachine.javaOptions("-Xmx2g", GcPauses.OPTION);
 
     /** Leaders are to be where they belong before anything is measured. */
     private static final String SETTINGS = """
@@ -107,7 +108,7 @@ final class EntitiesBench implements AutoCloseable {
 
         inTurns(this::append, anyLeaf, IN_FLIGHT, warming);
         Beside busy = inTurns(this::append, anyLeaf, IN_FLIGHT, measuring);
-        Beside calm = inTurns(warmLeaf, anyLeaf, FEW_IN_FLIGHT, measuring);
+        Beside calm = inTurns(warmLeaf, anyLeaf, FEW_IN_FLIGHT, measuring.dividedBy(3));
 
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put(

@@ -3,17 +3,15 @@ package org.uitto.samples.etcd;
 import java.util.List;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.laboratory.cluster.SmallMachine;
 
 /** Three nodes of this service, as the command {@code etcd} sets them. */
 final class UittoCluster implements BesideEtcd.Nodes {
     private final LocalCluster cluster = LocalCluster.create(
             SampleActor.ETCD,
             new LocalCluster.Options(
-                    "include required(classpath(\"etcd-node.conf\"))",
-                    List.of(System.getProperty("beside-etcd.java-options", "-Xmx2g")
-                            .split(" "))));
+                    "include required(classpath(\"etcd-node.conf\"))", SmallMachine.javaOptions("-Xmx2g")));
 
-    /** Returns when there is a leader. */
     static UittoCluster start() throws InterruptedException {
         UittoCluster nodes = new UittoCluster();
         nodes.cluster.startAll();

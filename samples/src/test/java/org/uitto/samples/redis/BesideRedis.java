@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.laboratory.cluster.SmallMachine;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
@@ -34,7 +35,7 @@ final class BesideRedis implements AutoCloseable {
     private static final String STREAM = "jobs";
     private static final Duration TURN = Duration.ofSeconds(2);
     private static final LocalCluster.Options OPTIONS =
-            new LocalCluster.Options("include required(classpath(\"redis-node.conf\"))", List.of());
+            new LocalCluster.Options("include required(classpath(\"redis-node.conf\"))", SmallMachine.javaOptions());
 
     private record Load(List<String> command, int pipeline) {
         @Override

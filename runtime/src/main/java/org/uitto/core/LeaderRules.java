@@ -146,16 +146,16 @@ public final class LeaderRules extends Rules<Leader> {
 
     /** Figure 2, Leaders 3: sends each follower what it lacks, from its nextIndex on, as far as its window has room. */
     public Transition replicate() {
+        if (!isAnythingToBeSent()) {
+            return Transition.to(state);
+        }
         Map<NodeId, Progress> progress = new TreeMap<>(state.progress()); // In one order on every machine.
         List<Outbound> messages = new ArrayList<>();
         progress.replaceAll((peer, known) -> replicateTo(peer, known, messages));
-        return messages.isEmpty()
-                ? Transition.to(state)
-                : Transition.to(state.withProgress(progress)).sendNow(messages);
+        return Transition.to(state.withProgress(progress)).sendNow(messages);
     }
 
-    /** Whether {@link #replicate} would send anything. */
-    public boolean mayReplicate() {
+    private boolean isAnythingToBeSent() {
         for (Progress progress : state.progress().values()) {
             if (isToBeSentTo(progress)) {
                 return true;

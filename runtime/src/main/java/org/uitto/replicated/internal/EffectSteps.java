@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal;
 
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +39,7 @@ final class EffectSteps<Event, State> {
 
     private boolean isFor(Origin origin, Step<State> step) {
         return step instanceof Step.Reply<State> reply
-                && origin.replyTo().filter(reply.replyTo()::equals).isPresent();
+                && Objects.equals(reply.replyTo(), origin.replyTo().orElse(null));
     }
 
     /** Takes all steps of {@code handled}. Returns what its proxy is answered. */

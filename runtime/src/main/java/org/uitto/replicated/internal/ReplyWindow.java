@@ -72,8 +72,9 @@ final class ReplyWindow {
     void forgetBelow(long number) {
         long end = Math.min(number, endNumber);
         for (long n = firstNumber; n < end; n++) {
-            byte[] known = replies[at(n)];
-            largeBytes -= known != null && isLarge(known) ? known.length : 0;
+            if (largeBytes > 0 && contains(n) && isLarge(reply(n))) { // Mostly none is, and none need be fetched.
+                largeBytes -= reply(n).length;
+            }
             replies[at(n)] = null;
         }
         firstNumber = Math.max(firstNumber, number);

@@ -93,9 +93,7 @@ final class LeaderBehavior extends RoleBehavior<RoleState.Leader, LeaderRules> {
     /** Whatever was decided, what the log has gathered for a follower goes out as soon as its window has room. */
     @Override
     Behavior<RaftInput> stay() {
-        if (rules().mayReplicate()) {
-            perform(decided(LeaderRules::replicate));
-        }
+        perform(decided(LeaderRules::replicate));
         return this;
     }
 

@@ -317,7 +317,7 @@
         <!-- Or BesideRedis, BesideSharding, BesideRelease, with their packages: each says what its arguments are. -->
         <versus.program>org.uitto.samples.etcd.BesideEtcd</versus.program>
         <!-- Seconds of warm-up, windows of each, their seconds, puts in flight, killed leaders. -->
-        <versus.args>105 3 4 256 3</versus.args>
+        <versus.args>105 7 3 256 2</versus.args>
       </properties>
       <build>
         <plugins>

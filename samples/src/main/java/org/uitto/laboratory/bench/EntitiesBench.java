@@ -27,7 +27,6 @@ import org.uitto.laboratory.cluster.ClosedLoop;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
-import org.uitto.laboratory.cluster.SmallMachine;
 import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.laboratory.workload.TextEntity;
 import org.uitto.replicated.ReplicaStatus;
@@ -50,8 +49,9 @@ final class EntitiesBench implements AutoCloseable {
     private static final int PAYLOAD_BYTES = 100;
     private static final Pattern AFTER_GC = Pattern.compile("Pause Full .*->([0-9]+)M\\(");
 
-    /** Of each node. */
-    static final List<String> JAVA_OPTIONS = SmallMachine.javaOptions("-Xmx2g", GcPauses.OPTION);
+    /** Of each node. Of {@code config/small-machine.options} the large pages only: the rest is for a quick start and short pauses. */
+    static final List<String> JAVA_OPTIONS =
+            List.of("-Xmx2g", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages", GcPauses.OPTION);
 
     /** Leaders are to be where they belong before anything is measured. */
     private static final String SETTINGS = """

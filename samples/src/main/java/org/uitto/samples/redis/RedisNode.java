@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.RoleChanged;
 import org.uitto.laboratory.cluster.ReplicaWatch;
@@ -32,7 +33,7 @@ final class RedisNode extends AbstractBehavior<Object> {
 
     private record Counted(long groups) {}
 
-    private record Unanswered() {}
+    private record Unanswered(@Nullable Throwable cause) {}
 
     private record Refused(SettingsRefused reason) {}
 
@@ -77,7 +78,7 @@ final class RedisNode extends AbstractBehavior<Object> {
                 .onMessage(RoleChanged.class, changed -> onServer(() -> server.onRoleChanged(changed)))
                 .onMessage(Count.class, count -> count())
                 .onMessage(Counted.class, this::onCounted)
-                .onMessage(Unanswered.class, unanswered -> onUnanswered())
+                .onMessage(Unanswered.class, this::onUnanswered)
                 .onMessage(Refused.class, refused -> refuse(refused.reason))
                 .onSignal(PostStop.class, stopped -> {
                     server.stop();
@@ -95,11 +96,12 @@ final class RedisNode extends AbstractBehavior<Object> {
         getContext()
                 .pipeToSelf(
                         server.store().countGroups(),
-                        (groups, failure) -> groups == null ? new Unanswered() : new Counted(groups));
+                        (groups, failure) -> groups == null ? new Unanswered(failure) : new Counted(groups));
         return this;
     }
 
-    private Behavior<Object> onUnanswered() {
+    private Behavior<Object> onUnanswered(Unanswered unanswered) {
+        getContext().getLog().debug("Nobody has said in how many groups the keys are", unanswered.cause);
         getContext().scheduleOnce(ASK_AGAIN_AFTER, getContext().getSelf(), new Count());
         return onServer(() -> server.store()
                 .refuse(new ReplicationException.NotLeader(

@@ -76,6 +76,7 @@ class PageBlocksTest {
             docs/METRICS.md | curl http | MetricsPageTest
             docs/METRICS.md | prometheus --config.file | needs Prometheus; MetricsPageTest holds the names in its files against the page
             docs/OPERATIONS.md | misses a, which led | LeadershipNewsTest
+            docs/OPERATIONS.md | small-machine.options | SmallMachineTest
             docs/OPERATIONS.md | AutoCreateSharedArchive | needs JDK 19
             docs/OPERATIONS.md | balance d=127.0.0.1:7354 --config | BalanceProcessesTest
             docs/OPERATIONS.md | balance d=127.0.0.1:7354 --yes | BalanceProcessesTest

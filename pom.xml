@@ -60,6 +60,8 @@
     <argLine/>
     <!-- They wait for each other's nodes half of the time. -->
     <tests.at-once>3</tests.at-once>
+    <!-- After which a test without a @Timeout of its own counts as hanging. -->
+    <tests.patience>10m</tests.patience>
     <!-- Tests that take long are left to the profile thorough. -->
     <groups/>
     <excludedGroups>thorough</excludedGroups>
@@ -336,6 +338,15 @@
           <!-- Each test class has a process to itself while it runs. -->
           <forkCount>${tests.at-once}</forkCount>
           <trimStackTrace>false</trimStackTrace>
+          <properties>
+            <!-- A test that hangs fails with the stacks of all threads, also one that no interrupt ends. -->
+            <configurationParameters>
+              junit.jupiter.execution.timeout.default = ${tests.patience}
+              junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
+              junit.jupiter.execution.timeout.threaddump.enabled = true
+              junit.jupiter.execution.timeout.mode = disabled_on_debug
+            </configurationParameters>
+          </properties>
         </configuration>
       </plugin>
       <plugin>

@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +70,7 @@ class MutationGateTest {
     }
 
     @Test
+    @Timeout(value = 1, unit = TimeUnit.DAYS) // Each witness has a limit of its own.
     @EnabledIfSystemProperty(named = "uitto.mutations", matches = ".+")
     void eachIsNoticed(@TempDir Path folder) throws IOException, InterruptedException {
         List<String> chosen = List.of(System.getProperty("uitto.mutations").split(",", -1));

@@ -20,6 +20,7 @@ import org.uitto.backup.KeeperMessage;
 import org.uitto.backup.internal.LogKeeper;
 import org.uitto.backup.internal.LogTail;
 import org.uitto.backup.internal.Reach;
+import org.uitto.backup.internal.RepeatedAsk;
 import org.uitto.log.GroupId;
 import org.uitto.node.ReplicaAddress;
 import org.uitto.pieces.PatientAsk;
@@ -120,7 +121,8 @@ final class ClusterReach implements Reach, Recovery.Access {
 
     @Override
     public <T> CompletionStage<T> ask(String contact, Function<ActorRef<T>, KeeperMessage> question, Duration timeout) {
-        return PatientAsk.ask(system, select(contact, LogKeeper.NAME), question, timeout);
+        ActorSelection keeper = select(contact, LogKeeper.NAME);
+        return RepeatedAsk.ask(system, LogKeeper.PATIENCE, () -> PatientAsk.ask(system, keeper, question, timeout));
     }
 
     @Override

@@ -4,10 +4,12 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -42,11 +44,16 @@ public final class LogKeeper extends AbstractBehavior<Question> {
     /** How much a message carries, unless that is too much for it. */
     private static final int PIECE_BYTES = 128 * 1024;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    /** A question that a slow disk or a busy replica has not answered by then is forgotten: ask it again. */
+    public static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final String cluster;
     private final int pieceBytes;
     private final LargeMessages messages;
+
+    /** Where answers are passed on. Left to Java, each would get a new thread on a machine with two cores. */
+    private final Executor threads;
+
     private final Function<GroupId, Optional<ActorPath>> replicas;
     private final Function<GroupId, CompletionStage<String>> troubles;
 
@@ -61,6 +68,7 @@ public final class LogKeeper extends AbstractBehavior<Question> {
         this.pieceBytes = MessageRoom.atMost(PIECE_BYTES, config);
         this.replicas = replicas;
         this.messages = LargeMessages.get(context.getSystem());
+        this.threads = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
     }
 
     /**
@@ -139,8 +147,7 @@ public final class LogKeeper extends AbstractBehavior<Question> {
                                         pieceBytes,
                                         Adapter.toTyped(answer)),
                                 PATIENCE)
-                        .thenApply(RaftInput.Entries.class::cast)
-                        .thenAccept(found -> tell(question, found)));
+                        .thenAcceptAsync(found -> tell(question, (RaftInput.Entries) found), threads));
         return this;
     }
 
@@ -158,9 +165,11 @@ public final class LogKeeper extends AbstractBehavior<Question> {
                                 answer -> new SnapshotStorage.ReadPiece(
                                         wanted, question.offset(), pieceBytes, Adapter.toTyped(answer)),
                                 PATIENCE)
-                        .thenApply(SnapshotStorage.Piece.class::cast)
-                        .thenAccept(found ->
-                                question.replyTo().tell(new Piece(found.bytes().toArrayUnsafe()))));
+                        .thenAcceptAsync(found -> tell(question, (SnapshotStorage.Piece) found), threads));
         return this;
+    }
+
+    private static void tell(GetPiece question, SnapshotStorage.Piece found) {
+        question.replyTo().tell(new Piece(found.bytes().toArrayUnsafe()));
     }
 }

@@ -325,7 +325,6 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         if (applied.isBroken()) {
             return this; // It was under way when Raft was told to end.
         }
-        long lengthBytes = 0;
         boolean wasHolding = signals.awaitsOlder();
         LogPosition last = LogPosition.ZERO;
         for (EntryBatch batch : committed.batches()) {
@@ -334,12 +333,11 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             } catch (CodecException | RuntimeException | LinkageError | StackOverflowError e) {
                 return unusable("The committed entries " + batch, "applied", e);
             }
-            lengthBytes += batch.lengthBytes();
             last = batch.last();
         }
         onApplied();
         signals.applied(last);
-        snapshots.applied(lengthBytes);
+        snapshots.applied(EntryBatch.lengthBytesOf(committed.batches()));
         comparison.applied();
         Behavior<ReplicaInput> next = released();
         if (wasHolding && !signals.awaitsOlder()) {

@@ -45,7 +45,7 @@ public final class BenchCommand implements Callable<Integer> {
                 paramLabel = "COUNT",
                 description =
                         "Measures instead what so many entities of 100 bytes do with 256 writes in flight, beside one replicated"
-                                + " actor, and what they take.")
+                                + " actor, and what they take. For another third of --seconds it measures them with 16 in flight.")
         private int entities;
 
         @Option(

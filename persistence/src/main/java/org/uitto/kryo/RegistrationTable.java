@@ -4,23 +4,19 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /** Which class has which id. Complete when it is made, and immutable from then on, so any thread may read it. */
 final class RegistrationTable {
-    private final IdentityHashMap<Class<?>, RegisteredType> byClass = new IdentityHashMap<>();
+    private final Map<Class<?>, RegisteredType> byClass;
     private final Map<Integer, RegisteredType> byId = new HashMap<>();
     private final Map<String, RegisteredType> byManifest = new HashMap<>();
 
-    /** Those that were asked for last, by the hashes of their manifests. Threads may overwrite each other's: whoever finds one checks it. */
-    private final @Nullable RegisteredType[] latest = new RegisteredType[64];
-
     /** @param byClass the registered classes, and further classes that are written as if they were one of them */
     RegistrationTable(Map<Class<?>, RegisteredType> byClass) {
-        byClass.forEach(this.byClass::put);
+        this.byClass = new HashMap<>(byClass);
         for (RegisteredType registered : byClass.values()) {
             byId.put(registered.id(), registered);
             byManifest.put(registered.manifest(), registered);
@@ -38,13 +34,7 @@ final class RegistrationTable {
 
     @Nullable
     RegisteredType byManifest(String manifest) {
-        int place = manifest.hashCode() & (latest.length - 1);
-        RegisteredType found = latest[place];
-        if (found == null || !found.manifest().equals(manifest)) {
-            found = byManifest.get(manifest);
-            latest[place] = found;
-        }
-        return found;
+        return byManifest.get(manifest);
     }
 
     /** The registration under which objects of this very class are written, or null if there is none. */

@@ -115,9 +115,6 @@ public record Transition(
     }
 
     Transition withConsequences(List<Consequence> newConsequences) {
-        if (newConsequences.isEmpty() && consequences.isEmpty()) {
-            return this;
-        }
         return new Transition(next, writes, sendNow, sendOnceDurable, timer, newConsequences, refusal);
     }
 

@@ -6,10 +6,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
-import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -191,9 +189,8 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
     /** The way to the hubs of {@code members} and of whoever else is in the cluster. */
     public static Link link(ActorSystem<?> system, Members members) {
         // By selection: the other hub has the same name in each process, and may not be there yet, see ReplicaAddress.
-        Map<Contact, ActorSelection> hubs = new ConcurrentHashMap<>();
-        return (to, message) -> hubs.computeIfAbsent(
-                        to, added -> Adapter.toClassic(system).actorSelection(members.hubPath(added)))
+        return (to, message) -> Adapter.toClassic(system)
+                .actorSelection(members.hubPath(to))
                 .tell(message, org.apache.pekko.actor.ActorRef.noSender());
     }
 

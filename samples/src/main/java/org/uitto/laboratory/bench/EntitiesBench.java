@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
@@ -21,6 +22,7 @@ import org.HdrHistogram.Histogram;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.uitto.NodeStatus;
 import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.laboratory.cluster.ClosedLoop;
@@ -237,23 +239,37 @@ final class EntitiesBench implements AutoCloseable {
 
     private String leader() throws InterruptedException, TimeoutException {
         List<String> leaders = new ArrayList<>();
-        statuses.await(cluster.nodes().get(0), TextEntity.KEY.group(), LOOK_EVERY, READY_WITHIN, replica -> {
-            replica.group().leader().ifPresent(leader -> leaders.add(leader.value()));
+        statuses.await(cluster.nodes().get(0), LOOK_EVERY, READY_WITHIN, node -> {
+            replicaOf(TextEntity.KEY.group(), node)
+                    .flatMap(replica -> replica.group().leader())
+                    .ifPresent(leader -> leaders.add(leader.value()));
             return !leaders.isEmpty();
         });
         return leaders.get(0);
     }
 
     private void awaitReady(String node) throws InterruptedException, TimeoutException {
-        for (String group : groups) {
-            statuses.await(node, group, LOOK_EVERY, READY_WITHIN, EntitiesBench::isReady);
-        }
+        statuses.await(
+                node,
+                LOOK_EVERY,
+                READY_WITHIN,
+                status -> groups.stream()
+                        .allMatch(group -> replicaOf(group, status)
+                                .filter(EntitiesBench::isReady)
+                                .isPresent()));
+    }
+
+    /** Asked for by itself, a replica would make a checksum of all entities each time. */
+    private static Optional<ReplicaStatus> replicaOf(String group, NodeStatus node) {
+        return node.groups().stream()
+                .filter(replica -> replica.group().group().value().equals(group))
+                .findAny();
     }
 
     private static boolean isReady(ReplicaStatus replica) {
         return replica.group().leader().isPresent()
                 && replica.appliedIndex() > 0
-                && replica.appliedIndex() == replica.group().log().commitIndex();
+                && replica.appliedIndex() == replica.group().log().last().index();
     }
 
     @Override

@@ -339,10 +339,9 @@
           <forkCount>${tests.at-once}</forkCount>
           <trimStackTrace>false</trimStackTrace>
           <properties>
-            <!-- A test that hangs fails with the stacks of all threads, also one that no interrupt ends. -->
+            <!-- A test that hangs is interrupted, and the stacks of all threads are printed. -->
             <configurationParameters>
               junit.jupiter.execution.timeout.default = ${tests.patience}
-              junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
               junit.jupiter.execution.timeout.threaddump.enabled = true
               junit.jupiter.execution.timeout.mode = disabled_on_debug
             </configurationParameters>

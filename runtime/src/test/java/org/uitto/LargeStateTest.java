@@ -2,6 +2,7 @@ package org.uitto;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Timeout.ThreadMode.SEPARATE_THREAD;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
@@ -29,7 +30,7 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 
 /** States whose bytes are never all in memory: written, read at a start, taken over by another node, backed up and restored. */
-@Timeout(900)
+@Timeout(value = 900, threadMode = SEPARATE_THREAD) // A restore, too, waits in a way that no interrupt ends.
 class LargeStateTest {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final String NAME = "noise";

@@ -1,5 +1,7 @@
 package org.uitto.role.internal;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import java.time.Duration;
@@ -231,14 +233,22 @@ final class NodeBench implements AutoCloseable {
 
     void awaitCommitted(long index) {
         peers.awaitAssert(PATIENCE, () -> {
-            org.junit.jupiter.api.Assertions.assertEquals(index, status().commitIndex());
+            assertEquals(index, status().commitIndex());
+            return Optional.empty();
+        });
+    }
+
+    /** The journal goes by real time, and the others may have committed what it has yet to store. */
+    void awaitDurable(long index) {
+        peers.awaitAssert(PATIENCE, () -> {
+            assertEquals(index, status().log().durableIndex());
             return Optional.empty();
         });
     }
 
     void awaitHeldWrites(int count) {
         peers.awaitAssert(PATIENCE, () -> {
-            org.junit.jupiter.api.Assertions.assertEquals(count, journal.heldCount());
+            assertEquals(count, journal.heldCount());
             return Optional.empty();
         });
     }

@@ -44,6 +44,7 @@ class QuiescentNodeTest {
                 bench.hear(1, new AppendEntriesReply(1, peer, new Matched(1)));
             }
             bench.awaitCommitted(1);
+            bench.awaitDurable(1);
             for (int ticks = 1; ticks <= 2; ticks++) {
                 bench.pass(Duration.ofSeconds(1));
                 bench.sent(Heartbeat.class);
@@ -75,7 +76,8 @@ class QuiescentNodeTest {
                 bench.hear(1, new AppendEntriesReply(1, peer, new Matched(1)));
             }
             bench.awaitCommitted(1);
-            while (!bench.status().quiescent()) { // A second later if its log was slow.
+            bench.awaitDurable(1);
+            while (!bench.status().quiescent()) {
                 bench.pass(Duration.ofSeconds(1));
             }
 
@@ -91,6 +93,7 @@ class QuiescentNodeTest {
         try (NodeBench bench = leading(Duration.ofSeconds(2))) {
             bench.hear(1, new AppendEntriesReply(1, B, new Matched(1)));
             bench.awaitCommitted(1);
+            bench.awaitDurable(1);
             while (!bench.status().quiescent()) {
                 bench.pass(Duration.ofSeconds(1));
                 bench.hear(1, new HeartbeatReply(1, B, 0, false));

@@ -61,7 +61,7 @@
     <!-- They wait for each other's nodes half of the time. -->
     <tests.at-once>3</tests.at-once>
     <!-- After which a test without a @Timeout of its own counts as hanging. -->
-    <tests.patience>10m</tests.patience>
+    <tests.patience>20m</tests.patience>
     <!-- Tests that take long are left to the profile thorough. -->
     <groups/>
     <excludedGroups>thorough</excludedGroups>

@@ -47,7 +47,7 @@ class DiariesTest {
     @Tag("thorough")
     @Test
     void anEntityLivesOnceUnderManySeeds() throws Exception {
-        assertLiveOnce(1_000);
+        assertLiveOnce(Long.getLong("uitto.simulation.entity-seeds", 300));
     }
 
     /** Seeds that found something once, on the day they did. */

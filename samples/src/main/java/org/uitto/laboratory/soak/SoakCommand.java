@@ -12,7 +12,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.uitto.laboratory.cluster.SmallMachine;
 import org.uitto.tools.commandline.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -116,8 +115,7 @@ public final class SoakCommand implements Callable<Integer> {
 
     private int putByEtcdsApi(PrintWriter out)
             throws InterruptedException, ExecutionException, TimeoutException, IOException {
-        EtcdSoak.Plan plan =
-                new EtcdSoak.Plan(etcdPuts, ETCD_KEYS, inFlight, SmallMachine.javaOptions("-Xmx" + heapMib + "m"));
+        EtcdSoak.Plan plan = new EtcdSoak.Plan(etcdPuts, ETCD_KEYS, inFlight, List.of("-Xmx" + heapMib + "m"));
         ObjectMapper mapper = new ObjectMapper();
         try (EtcdSoak soak = new EtcdSoak(plan, sample -> print(out, mapper, sample))) {
             EtcdSoak.Outcome outcome = soak.run();

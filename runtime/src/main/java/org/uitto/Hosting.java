@@ -74,6 +74,7 @@ final class Hosting {
     private final Map<GroupId, NodeId> preferredNodes = new ConcurrentHashMap<>();
     private final Map<GroupId, Integer> leadersTurns = new ConcurrentHashMap<>();
     private final Map<GroupId, GroupContacts> contactsHere = new ConcurrentHashMap<>();
+    private final Set<GroupId> awaitingTurn = ConcurrentHashMap.newKeySet();
     private final Set<Class<?>> behaviorsWithClasses = ConcurrentHashMap.newKeySet();
     private final HostedGroups hosted;
     private final StartingOver startingOver;
@@ -228,11 +229,16 @@ final class Hosting {
         return hosted.running();
     }
 
-    /** Whether this node is a member of {@code group}, as far as its replica knows. */
-    boolean takesPartIn(GroupId group) {
+    /**
+     * Whether this node has to ask others who the members of {@code group} are: it runs no replica, or one that is no member. One that awaits
+     * its turn does not know yet, and a question would move it ahead of those that somebody waits for.
+     */
+    boolean hasToAskForMembers(GroupId group) {
         GroupContacts known = contactsHere.get(group);
-        return known != null
-                && settings.node().filter(self -> !known.isLeftOut(self)).isPresent();
+        if (known == null || !hosted.running().containsKey(group)) {
+            return true;
+        }
+        return !awaitingTurn.contains(group) && known.isLeftOut(settings.node().orElseThrow());
     }
 
     /** What can't be stored is found now, and not with the first snapshot. */
@@ -268,6 +274,7 @@ final class Hosting {
         ReplicaAddress own = new ReplicaAddress(settings.self().orElseThrow(), start);
         GroupContacts contacts = new GroupContacts(settings.members());
         contacts.heardFrom(self, own.toString());
+        awaitingTurn.add(group);
         contactsHere.put(group, contacts);
         CompletableFuture<Void> secondVersion = new CompletableFuture<>();
         ReplicaSetup setup = new ReplicaSetup(
@@ -362,7 +369,7 @@ final class Hosting {
                         .and(operatorsLog.observer(self)));
         Behavior<RaftInput> behavior = Behaviors.setup(context -> {
             hub.tell(new NodeHub.Hosted(group, context.getSelf()));
-            return participation.behaviorInTurn(turns.orElseThrow());
+            return participation.behaviorInTurn(turns.orElseThrow(), () -> awaitingTurn.remove(group));
         });
         return new LogMarks(group, self).on(RaftInput.class, behavior);
     }

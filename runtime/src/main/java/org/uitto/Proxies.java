@@ -41,13 +41,13 @@ final class Proxies {
     /**
      * Has the members of the groups asked for again and again, as long as this system is.
      *
-     * @param takesPart whether this system is a member itself, and hears of the others anyway
+     * @param hasToAsk whether this system would else not hear of them
      */
-    void watchContacts(Predicate<GroupId> takesPart) {
+    void watchContacts(Predicate<GroupId> hasToAsk) {
         lasting.add(system.systemActorOf(
                 ContactWatch.create(
                         () -> proxies.entrySet().stream()
-                                .filter(proxy -> !takesPart.test(proxy.getKey()))
+                                .filter(proxy -> hasToAsk.test(proxy.getKey()))
                                 .map(Map.Entry::getValue)
                                 .toList(),
                         settings.askAroundInterval()),

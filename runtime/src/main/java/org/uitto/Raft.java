@@ -56,7 +56,7 @@ public final class Raft implements Extension {
         ProtocolTap tap = new ProtocolTap();
         this.proxies = new Proxies(system, settings, lasting, inquiry);
         this.hosting = new Hosting(system, settings, lasting, proxies::contactsOf, tap);
-        proxies.watchContacts(hosting::takesPartIn);
+        proxies.watchContacts(hosting::hasToAskForMembers);
         this.operations = new Operations(
                 system,
                 settings,

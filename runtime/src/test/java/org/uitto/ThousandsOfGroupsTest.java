@@ -71,6 +71,8 @@ class ThousandsOfGroupsTest extends LoopbackGroups {
     private static Config settings(Path folder) {
         return ConfigFactory.parseString("""
                 uitto.raft.election-timeout { min = 500 ms, max = 1000 ms }
+                # Many times while groups await their turns, however fast the machine is.
+                uitto.proxy.ask-around-interval = 1 s
                 uitto.journal { directory = "%s/"${uitto.node}"/journal", segment-size = 16 MiB, reserve = 0 }
                 """.formatted(folder));
     }

@@ -22,12 +22,15 @@ import org.uitto.role.internal.RaftInput.Turn;
 final class AwaitingTurn extends AbstractBehavior<RaftInput> {
     private final Participation given;
     private final ActorRef<StartTurns.Message> turns;
+    private final Runnable onTurn;
     private boolean isCalled;
 
-    AwaitingTurn(ActorContext<RaftInput> context, Participation given, ActorRef<StartTurns.Message> turns) {
+    AwaitingTurn(
+            ActorContext<RaftInput> context, Participation given, ActorRef<StartTurns.Message> turns, Runnable onTurn) {
         super(context);
         this.given = given;
         this.turns = turns;
+        this.onTurn = onTurn;
         turns.tell(new StartTurns.Waits(context.getSelf()));
     }
 
@@ -60,6 +63,7 @@ final class AwaitingTurn extends AbstractBehavior<RaftInput> {
     }
 
     private Behavior<RaftInput> begin() {
+        onTurn.run();
         StartTurns.Message through = new StartTurns.Through(getContext().getSelf());
         return given.watchedBy(new FirstLeader(() -> turns.tell(through))).behavior();
     }

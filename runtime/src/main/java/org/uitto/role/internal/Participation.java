@@ -48,9 +48,9 @@ public record Participation(
                 observer.and(other));
     }
 
-    /** The actor that takes part once {@code turns} says that it may begin. */
-    public Behavior<RaftInput> behaviorInTurn(ActorRef<StartTurns.Message> turns) {
-        return Behaviors.setup(context -> new AwaitingTurn(context, this, turns));
+    /** The actor that takes part once {@code turns} says that it may begin; it runs {@code onTurn} then. */
+    public Behavior<RaftInput> behaviorInTurn(ActorRef<StartTurns.Message> turns, Runnable onTurn) {
+        return Behaviors.setup(context -> new AwaitingTurn(context, this, turns, onTurn));
     }
 
     /** The actor that takes part. It recovers its log from the journal first, by itself. */

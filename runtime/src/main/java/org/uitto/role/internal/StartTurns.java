@@ -49,7 +49,10 @@ public final class StartTurns extends AbstractBehavior<StartTurns.Message> {
     private final TimerScheduler<Message> timers;
     private final LongSupplier clock;
     private final TurnOrder<ActorRef<RaftInput>> order;
-    private final Map<ActorPath, ActorRef<RaftInput>> waiting = new HashMap<>();
+
+    /** By their paths as text: Pekko's hash of a path knows only its last name, which is the same for all. */
+    private final Map<String, ActorRef<RaftInput>> waiting = new HashMap<>();
+
     private long lastTickNanos;
     private boolean isTicking;
 
@@ -80,7 +83,7 @@ public final class StartTurns extends AbstractBehavior<StartTurns.Message> {
                 .onMessage(Waits.class, waits -> {
                     getContext().watchWith(waits.raft(), new Through(waits.raft()));
                     order.waits(waits.raft());
-                    waiting.put(waits.raft().path(), waits.raft());
+                    waiting.put(waits.raft().path().toString(), waits.raft());
                     return goOn();
                 })
                 .onMessage(Called.class, called -> {
@@ -88,12 +91,12 @@ public final class StartTurns extends AbstractBehavior<StartTurns.Message> {
                     return this;
                 })
                 .onMessage(Asked.class, asked -> {
-                    Optional.ofNullable(waiting.get(asked.raft())).ifPresent(order::isAsked);
+                    Optional.ofNullable(waiting.get(asked.raft().toString())).ifPresent(order::isAsked);
                     return this;
                 })
                 .onMessage(Through.class, through -> {
                     order.isThrough(through.raft());
-                    waiting.remove(through.raft().path(), through.raft());
+                    waiting.remove(through.raft().path().toString(), through.raft());
                     return goOn();
                 })
                 .onMessageEquals(Tick.INSTANCE, this::onTick)
@@ -102,7 +105,7 @@ public final class StartTurns extends AbstractBehavior<StartTurns.Message> {
 
     private Behavior<Message> goOn() {
         for (ActorRef<RaftInput> raft : order.next(clock.getAsLong())) {
-            waiting.remove(raft.path());
+            waiting.remove(raft.path().toString());
             raft.tell(RaftInput.Turn.INSTANCE);
         }
         if (order.isAnybodyWaiting() && !isTicking) {

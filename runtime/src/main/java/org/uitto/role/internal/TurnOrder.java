@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which of many begin when: in the order in which they came, after those whom others call for, and these after those that somebody waits for;
- * and so many at a time as the machine bears.
- * That number grows with each that gets through, and shrinks when the machine is late. Not thread-safe.
+ * Which of many begin when, and how many at a time. First go those that somebody waits for, then the others; among both, first those that other
+ * nodes call for: nodes that begin with different ones would wait for each other. The number at a time grows with each that gets through, and
+ * shrinks when the machine is late. Not thread-safe.
  */
 final class TurnOrder<T> {
     private static final int MIN_AT_A_TIME = 8;
@@ -21,6 +21,8 @@ final class TurnOrder<T> {
     private final Set<T> waiting = new LinkedHashSet<>();
     private final Set<T> called = new LinkedHashSet<>();
     private final Set<T> asked = new LinkedHashSet<>();
+    private final Set<T> askedAndCalled = new LinkedHashSet<>();
+    private final List<Set<T>> queues = List.of(askedAndCalled, asked, called, waiting);
     private final Map<T, Long> beganAtNanos = new HashMap<>();
     private int atATime;
 
@@ -43,23 +45,25 @@ final class TurnOrder<T> {
 
     /** Others are about to begin with {@code one}, on their nodes. */
     void isCalled(T one) {
-        if (waiting.remove(one)) {
-            called.add(one);
-        }
+        move(one, waiting, called);
+        move(one, asked, askedAndCalled);
     }
 
     /** Somebody waits for what {@code one} is to do. */
     void isAsked(T one) {
-        if (waiting.remove(one) || called.remove(one)) {
-            asked.add(one);
+        move(one, waiting, asked);
+        move(one, called, askedAndCalled);
+    }
+
+    private void move(T one, Set<T> from, Set<T> to) {
+        if (from.remove(one)) {
+            to.add(one);
         }
     }
 
     /** {@code one} has got through, or has ended. */
     void isThrough(T one) {
-        waiting.remove(one);
-        called.remove(one);
-        asked.remove(one);
+        queues.forEach(queue -> queue.remove(one));
         if (beganAtNanos.remove(one) != null && isAnybodyWaiting()) {
             atATime = Math.min(maxAtATime, atATime + 1);
         }
@@ -72,7 +76,7 @@ final class TurnOrder<T> {
     }
 
     boolean isAnybodyWaiting() {
-        return !waiting.isEmpty() || !called.isEmpty() || !asked.isEmpty();
+        return queues.stream().anyMatch(queue -> !queue.isEmpty());
     }
 
     /** Those whose turn it is now. */
@@ -81,13 +85,13 @@ final class TurnOrder<T> {
         if (isAnybodyWaiting()) {
             beganAtNanos.values().removeIf(began -> nowNanos - began >= patienceNanos);
         }
-        while (beganAtNanos.size() < atATime && isAnybodyWaiting()) {
-            Set<T> others = called.isEmpty() ? waiting : called;
-            Iterator<T> first = (asked.isEmpty() ? others : asked).iterator();
-            T one = first.next();
-            first.remove();
-            beganAtNanos.put(one, nowNanos);
-            next.add(one);
+        for (Set<T> queue : queues) {
+            for (Iterator<T> each = queue.iterator(); each.hasNext() && beganAtNanos.size() < atATime; ) {
+                T one = each.next();
+                each.remove();
+                beganAtNanos.put(one, nowNanos);
+                next.add(one);
+            }
         }
         return next;
     }

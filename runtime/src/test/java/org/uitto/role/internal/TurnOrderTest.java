@@ -48,9 +48,19 @@ class TurnOrderTest {
         order.isAsked(28);
         order.isAsked(99);
 
-        assertEquals(List.of(20, 28, 29, 0, 1, 2, 3, 4, 5, 6), order.next(0));
+        assertEquals(List.of(28, 20, 29, 0, 1, 2, 3, 4, 5, 6), order.next(0));
         order.isAsked(0);
         assertEquals(List.of(), order.next(1));
+    }
+
+    @Test
+    void whenAllAreAskedForThoseWhomOthersCallForStillGoFirst() {
+        waits(30);
+        order.isCalled(29);
+        IntStream.range(0, 30).forEach(order::isAsked);
+        order.isCalled(28);
+
+        assertEquals(List.of(29, 28, 0, 1, 2, 3, 4, 5, 6, 7), order.next(0));
     }
 
     @Test

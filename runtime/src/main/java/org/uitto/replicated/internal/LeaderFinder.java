@@ -10,6 +10,8 @@ final class LeaderFinder {
     /** The leader of {@code term}, found at {@code contact}. */
     record Found(long term, String contact) {}
 
+    private static final int LOOKS_PER_SEARCH = 8;
+
     private final ReplicaLocator locator;
     private final ActorRef<ProxyInput> returnAddress;
     private final Backoff search;
@@ -36,6 +38,9 @@ final class LeaderFinder {
     boolean hears(LeaderIs news) {
         locator.learn(news.members());
         takesPieces |= news.takesPieces(); // A group does not go back.
+        if (news.contact().isEmpty() && leader.isEmpty()) {
+            search.putOff(); // That replica says by itself when there is one.
+        }
         if (news.contact().isEmpty() || news.term() < latestTerm) {
             return false;
         }
@@ -74,6 +79,14 @@ final class LeaderFinder {
             search.tried(nowNanos);
             search();
         }
+    }
+
+    /**
+     * How long the proxy may leave things alone. Without a leader there is little to look after, and thousands of proxies that look all the
+     * time take from their groups the processor that these need to elect one.
+     */
+    long leisureNanos() {
+        return leader.isEmpty() ? search.waitNanos() / LOOKS_PER_SEARCH : 0;
     }
 
     void search() {

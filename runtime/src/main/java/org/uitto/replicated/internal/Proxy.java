@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -415,7 +416,8 @@ public final class Proxy extends AbstractBehavior<Object> {
     private void keepTicking() {
         if (!ticking && (!commands.isIdle() || !reads.isIdle())) {
             ticking = true;
-            timers.startSingleTimer(Tick.INSTANCE, settings.shortestWait());
+            long waitNanos = Math.max(settings.shortestWait().toNanos(), leaders.leisureNanos());
+            timers.startSingleTimer(Tick.INSTANCE, Duration.ofNanos(waitNanos));
         }
     }
 }

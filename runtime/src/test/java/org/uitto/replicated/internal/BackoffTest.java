@@ -43,6 +43,30 @@ class BackoffTest {
     }
 
     @Test
+    void triesThatAreLateDoNotBringTheNextOneSooner() {
+        backoff.tried(START);
+        backoff.tried(START + 100);
+        backoff.tried(START + 200);
+
+        assertEquals(40, backoff.waitNanos());
+    }
+
+    @Test
+    void isPutOffOnlyAtTheBoundAndOnlyOnce() {
+        backoff.tried(START);
+        backoff.putOff();
+        assertEquals(10, backoff.waitNanos());
+
+        triesUntil(150);
+        backoff.putOff();
+        assertFalse(backoff.isDue(START + 789));
+        assertTrue(backoff.isDue(START + 790));
+
+        backoff.tried(START + 790);
+        assertEquals(160, backoff.waitNanos());
+    }
+
+    @Test
     void beginsAnewAfterAWhileWithoutATry() {
         triesUntil(100);
 

@@ -248,8 +248,9 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <!-- The nodes that tests start live for seconds: the optimizing compiler would only take the processor from them. -->
-            <uitto-nodes.java-options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</uitto-nodes.java-options>
+            <!-- The nodes that tests start live for seconds: the optimizing compiler would only take the processor from them,
+                 and to verify the same classes at each start an eighth of it. -->
+            <uitto-nodes.java-options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</uitto-nodes.java-options>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -153,7 +153,11 @@ class MixedVersionsTest {
 
         private Said releasedClient(String... command) {
             List<String> line = new ArrayList<>(List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-jar", jar));
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    "-XX:+UseSerialGC",
+                    "-XX:TieredStopAtLevel=1",
+                    "-jar",
+                    jar));
             line.addAll(List.of(command));
             line.addAll(List.of("--config", cluster.nodes.clientConfig().toString(), "--timeout", "60"));
             try {

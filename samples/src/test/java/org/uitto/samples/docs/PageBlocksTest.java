@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.samples.CommandNames;
 import org.uitto.samples.docs.Checkout.Said;
 import org.uitto.tools.commandline.ExitCode;
 
@@ -109,9 +110,15 @@ class PageBlocksTest {
 
     private static final Pattern TEST = Pattern.compile("\\w+Test\\b");
 
+    private static final String JAVA_JAR = "java -jar samples/target/uitto-samples.jar ";
+
     /** What would run for minutes, is run for a moment. */
-    private static final Pattern MEASUREMENT = Pattern.compile(
-            "java -jar samples/target/uitto-samples.jar (bench|bench-journal|chaos|demo|simulate|soak)\\b.*");
+    private static final Pattern MEASUREMENT =
+            Pattern.compile(JAVA_JAR + "(bench|bench-journal|chaos|demo|simulate|soak)\\b.*");
+
+    /** Measurements that RealProcessesTest and ChaosCommandTest run with these options, and of which they read what is said. */
+    private static final Pattern MEASURED_ELSEWHERE =
+            Pattern.compile(" (bench .*--(reads|state|lone|overload)|chaos|demo)\\b");
 
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
@@ -190,9 +197,9 @@ class PageBlocksTest {
     private static String brief(String measurement) {
         return measurement
                 .replaceAll("(bench --entities \\d+) --json", "$1 --seconds 1 --warmup 1 --json")
-                .replaceAll("(--(?:seconds|warmup|kill-every|overload)) \\d+", "$1 1")
+                .replaceAll("(--(?:seconds|warmup)) \\d+", "$1 1")
                 .replaceAll("--minutes \\d+", "--minutes 0.1")
-                .replaceAll("(--(?:groups|state|seeds|entities)) \\d+", "$1 8")
+                .replaceAll("(--(?:groups|seeds|entities)) \\d+", "$1 8")
                 .replaceAll(" soak ", " soak --additions 30000 ")
                 .replaceAll("--etcd-puts \\d+", "--etcd-puts 3000")
                 .replaceAll(" bench-journal\\b.*", " bench-journal --millis 20 --rounds 1 --warmup 1");
@@ -337,13 +344,27 @@ class PageBlocksTest {
         isSaidBy("a", words);
     }
 
-    @Tag("thorough")
-    @TestFactory
-    Stream<DynamicTest> theCommandsThatMeasureDoSo() throws IOException {
+    private static Stream<String> measurements() throws IOException {
         return Block.all().stream()
                 .flatMap(block -> block.text().lines())
                 .filter(PageBlocksTest::isMeasurement)
-                .distinct()
+                .distinct();
+    }
+
+    @TestFactory
+    Stream<DynamicTest> theCommandsThatMeasureAreUnderstood() throws IOException {
+        return measurements()
+                .map(line -> DynamicTest.dynamicTest(line, () -> {
+                    String[] arguments = line.substring(JAVA_JAR.length()).split(" ");
+                    assertEquals(arguments[0], CommandNames.of(arguments));
+                }));
+    }
+
+    @Tag("thorough")
+    @TestFactory
+    Stream<DynamicTest> theCommandsThatMeasureDoSo() throws IOException {
+        return measurements()
+                .filter(line -> !MEASURED_ELSEWHERE.matcher(line).find())
                 .map(line -> DynamicTest.dynamicTest(line, () -> {
                     Said said = checkout.run(brief(line));
                     assertEquals(0, said.exitCode(), said::text);

@@ -26,7 +26,6 @@ final class GroupGate extends AbstractBehavior<Object> {
 
     private final Consumer<ActorPath> wanted;
     private ActorPath replica;
-    private boolean isWanted;
 
     private GroupGate(ActorContext<Object> context, ActorRef<ReplicaInput> first, Consumer<ActorPath> wanted) {
         super(context);
@@ -37,7 +36,7 @@ final class GroupGate extends AbstractBehavior<Object> {
     /**
      * A gate that leads to {@code first}.
      *
-     * @param wanted is told by which actor the node takes part in the group, when somebody first looks for its leader
+     * @param wanted is told by which actor the node takes part in the group, whenever somebody looks for its leader
      */
     static Behavior<Object> create(ActorRef<ReplicaInput> first, Consumer<ActorPath> wanted) {
         return Behaviors.setup(context -> new GroupGate(context, first, wanted));
@@ -48,14 +47,10 @@ final class GroupGate extends AbstractBehavior<Object> {
         return newReceiveBuilder()
                 .onMessage(Opens.class, opens -> {
                     replica = opens.replica().path();
-                    isWanted = false;
                     return this;
                 })
                 .onMessage(WhoLeads.class, question -> {
-                    if (!isWanted) {
-                        isWanted = true;
-                        wanted.accept(replica.child(PeerTransport.RAFT));
-                    }
+                    wanted.accept(replica.child(PeerTransport.RAFT));
                     return handOn(replica, question);
                 })
                 .onMessage(ReplicaInput.class, message -> handOn(replica, message))

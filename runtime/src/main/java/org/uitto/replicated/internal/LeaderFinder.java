@@ -12,9 +12,13 @@ final class LeaderFinder {
 
     private static final int LOOKS_PER_SEARCH = 8;
 
+    /** So a command is given up no more than 3 % late. */
+    private static final int LOOKS_BEFORE_GIVING_UP = 32;
+
     private final ReplicaLocator locator;
     private final ActorRef<ProxyInput> returnAddress;
     private final Backoff search;
+    private final long maxLeisureNanos;
     private Optional<Found> leader = Optional.empty();
     private long latestTerm;
     private boolean takesPieces;
@@ -23,6 +27,7 @@ final class LeaderFinder {
         this.locator = locator;
         this.returnAddress = returnAddress;
         this.search = new Backoff(settings.searchInterval());
+        this.maxLeisureNanos = settings.giveUpAfter().toNanos() / LOOKS_BEFORE_GIVING_UP;
     }
 
     Optional<Found> leader() {
@@ -86,7 +91,7 @@ final class LeaderFinder {
      * time take from their groups the processor that these need to elect one.
      */
     long leisureNanos() {
-        return leader.isEmpty() ? search.waitNanos() / LOOKS_PER_SEARCH : 0;
+        return leader.isEmpty() ? Math.min(search.waitNanos() / LOOKS_PER_SEARCH, maxLeisureNanos) : 0;
     }
 
     void search() {

@@ -49,7 +49,15 @@ class LeaderFinderTest {
     @Test
     void asksSeldomWhileAReplicaSaysThatThereIsNoneYet() {
         assertEquals(List.of(0, 1, 3, 7, 15, 79, 143), asks(Integer.MAX_VALUE));
-        assertEquals(Duration.ofSeconds(8).toNanos(), finder.leisureNanos());
+    }
+
+    @Test
+    void hasMoreLeisureTheLongerItSearchesButGivesUpInTime() {
+        assertEquals(Duration.ofMillis(125).toNanos(), finder.leisureNanos());
+
+        asks(Integer.MAX_VALUE);
+
+        assertEquals(Duration.ofMillis(625).toNanos(), finder.leisureNanos(), "of 20 s until it gives up");
     }
 
     @Test

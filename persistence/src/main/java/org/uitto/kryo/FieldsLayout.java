@@ -5,6 +5,7 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.serializers.FieldSerializer;
+import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -119,7 +120,7 @@ final class FieldsLayout<T> extends FieldSerializer<T> {
     /** Kryo puts anything into a field, whatever its type. */
     private static void requireFitting(Field field, Object object) {
         try {
-            Object value = field.get(object);
+            Object value = valueOf(field, object);
             if (value != null && !field.getType().isInstance(value)) {
                 throw new KryoException("The field " + field.getName() + " of "
                         + field.getDeclaringClass().getName() + " is a "
@@ -129,6 +130,17 @@ final class FieldsLayout<T> extends FieldSerializer<T> {
             }
         } catch (IllegalAccessException e) {
             throw new KryoException("The field " + field + " can't be read", e);
+        }
+    }
+
+    private static @Nullable Object valueOf(Field field, Object object) throws IllegalAccessException {
+        try {
+            return field.get(object);
+        } catch (IllegalArgumentException misfit) {
+            // Newer JDKs hand out by reflection only what fits the field's type; a handle tells what is there.
+            return MethodHandles.privateLookupIn(field.getDeclaringClass(), MethodHandles.lookup())
+                    .unreflectVarHandle(field)
+                    .get(object);
         }
     }
 

@@ -26,8 +26,10 @@ public class SlowJournal extends AbstractActor {
 
     private record Held(Object message, ActorRef sender, long dueNanos) {}
 
+    @SuppressWarnings("this-escape") // Pekko has set the context before any constructor of ours runs.
     private final ActorRef journal =
             Persistence.get(getContext().getSystem()).journalFor("uitto.journal", ConfigFactory.empty());
+
     private final Deque<Held> held = new ArrayDeque<>();
     private Duration delay = Duration.ZERO;
 

@@ -137,6 +137,9 @@ class GettingStartedTest {
                 "-Duitto.proxy.give-up-after=120s", // Until all three have started, on a busy machine.
                 "-cp",
                 classPath));
+        if (Runtime.version().feature() >= 23) {
+            command.add("--sun-misc-unsafe-memory-access=allow"); // Else Java warns of Pekko, among what is compared.
+        }
         command.addAll(main.length == 0 ? List.of("com.example.Node") : List.of(main));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(folder.toFile())

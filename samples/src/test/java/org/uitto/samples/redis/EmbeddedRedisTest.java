@@ -146,9 +146,9 @@ class EmbeddedRedisTest {
         try (Jedis first = client();
                 Jedis second = client();
                 Jedis client = client()) {
-            CompletableFuture<List<String>> one = CompletableFuture.supplyAsync(() -> first.blpop(0, "jobs"));
+            CompletableFuture<List<String>> one = Aside.call(() -> first.blpop(0, "jobs"));
             awaitBlocked(client, 1);
-            CompletableFuture<List<String>> other = CompletableFuture.supplyAsync(() -> second.blpop(0, "jobs"));
+            CompletableFuture<List<String>> other = Aside.call(() -> second.blpop(0, "jobs"));
             awaitBlocked(client, 2);
 
             client.rpush("jobs", "a", "b", "c");

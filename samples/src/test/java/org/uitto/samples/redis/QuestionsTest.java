@@ -74,7 +74,7 @@ class QuestionsTest {
     }
 
     private CompletableFuture<Object> ask(Protocol.Command command, String... arguments) {
-        return CompletableFuture.supplyAsync(() -> {
+        return Aside.call(() -> {
             try (Jedis client = new Jedis(uri, PATIENCE_MILLIS)) {
                 client.getConnection().setTimeoutInfinite();
                 return client.sendCommand(command, arguments);

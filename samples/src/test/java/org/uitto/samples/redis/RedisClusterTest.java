@@ -145,7 +145,7 @@ class RedisClusterTest {
         ActorSystem<Void> operator = SampleSystem.startClient(SampleSystem.load(cluster.clientConfig()));
         try (RedisClusterClient worker = client();
                 RedisClusterClient client = client()) {
-            CompletableFuture<List<String>> job = CompletableFuture.supplyAsync(() -> worker.blpop(0, "jobs"));
+            CompletableFuture<List<String>> job = Aside.call(() -> worker.blpop(0, "jobs"));
             while (LocalCluster.NODES.stream().noneMatch(this::hasSomebodyWaiting)) {
                 LockSupport.parkNanos(50_000_000);
             }

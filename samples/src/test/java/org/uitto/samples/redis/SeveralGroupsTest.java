@@ -146,7 +146,7 @@ class SeveralGroupsTest {
     @Test
     void servesWhoWaitsInAnyGroup() throws Exception {
         try (Jedis worker = clientOf(redis)) {
-            CompletableFuture<List<String>> job = CompletableFuture.supplyAsync(() -> worker.blpop(0, LAST));
+            CompletableFuture<List<String>> job = Aside.call(() -> worker.blpop(0, LAST));
             while (!client.info("clients").contains("blocked_clients:1")) {
                 TimeUnit.MILLISECONDS.sleep(5);
             }

@@ -62,9 +62,9 @@
     <tests.at-once>3</tests.at-once>
     <!-- After which a test without a @Timeout of its own counts as hanging. -->
     <tests.patience>20m</tests.patience>
-    <!-- Tests that take long are left to the profile thorough. -->
+    <!-- Tests that take long are left to the profiles thorough and long. -->
     <groups/>
-    <excludedGroups>thorough</excludedGroups>
+    <excludedGroups>thorough,long</excludedGroups>
   </properties>
 
   <dependencyManagement>
@@ -418,14 +418,26 @@
 
   <profiles>
     <profile>
-      <!-- mvn verify -Pthorough: the tests that take long, and no others. What mvn verify has checked is not checked again. -->
+      <!-- mvn verify -Pthorough: only the tests tagged thorough, without the checks of mvn verify. -->
       <id>thorough</id>
       <properties>
         <groups>thorough</groups>
-        <excludedGroups/>
+        <excludedGroups>long</excludedGroups>
         <tests.at-once>2</tests.at-once>
         <!-- The longest are among the first then, and nothing waits for them in the end. -->
         <surefire.runOrder>reversealphabetical</surefire.runOrder>
+        <maven.source.skip>true</maven.source.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- mvn verify -Plong: only the tests tagged long, without the checks of mvn verify. -->
+      <id>long</id>
+      <properties>
+        <groups>long</groups>
+        <excludedGroups/>
+        <tests.at-once>2</tests.at-once>
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <spotless.check.skip>true</spotless.check.skip>

@@ -93,7 +93,7 @@ class LargeStateTest {
     }
 
     /** More than this process has memory. */
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void oneBeyondTwoGibibytes() throws IOException {
         goesEverywhere((2L << 30) / Noise.BLOCK_BYTES + 100);

@@ -26,7 +26,7 @@ import org.uitto.log.GroupId;
 import org.uitto.role.GroupStatus.Role;
 
 /** Thousands of groups that begin at once, with the timeouts and the journals of real nodes. */
-@Tag("thorough")
+@Tag("long")
 @Timeout(300)
 class ThousandsOfGroupsTest extends LoopbackGroups {
     private static final int COUNT = 2_000;

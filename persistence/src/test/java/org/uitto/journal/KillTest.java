@@ -19,7 +19,7 @@ import org.uitto.journal.segment.SegmentStore;
 /** Kills a writing process in the middle of it, again and again on the same data. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class KillTest {
-    /** {@code -Pthorough -Dkill.rounds=200} for a long run. */
+    /** {@code -Plong -Dkill.rounds=200} for a long run. */
     private static final int ROUNDS = Integer.getInteger("kill.rounds", 20);
 
     private static final int FEW = 4;
@@ -32,7 +32,7 @@ final class KillTest {
         killAndCheck(FEW);
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void nothingAcknowledgedIsLostHoweverOftenTheProcessIsKilled() throws IOException, InterruptedException {
         killAndCheck(ROUNDS);

@@ -22,7 +22,7 @@ import org.uitto.ChildJvm;
 /** Kills a saving process in the middle of it, again and again on the same data. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class SnapshotKillTest {
-    /** {@code -Pthorough -Dkill.rounds=200} for a long run. */
+    /** {@code -Plong -Dkill.rounds=200} for a long run. */
     private static final int ROUNDS = Integer.getInteger("kill.rounds", 15);
 
     private static final int FEW = 3;
@@ -35,7 +35,7 @@ final class SnapshotKillTest {
         killAndCheck(FEW);
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void nothingAcknowledgedIsLostHoweverOftenTheProcessIsKilled() throws IOException, InterruptedException {
         killAndCheck(ROUNDS);

@@ -183,7 +183,7 @@ class EntityTimersTest {
         assertTrue(report.answeredCount() > 6 * 15, report::toString);
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void noneRingsThatIsNotAskedForInManyRuns() {
         TestKitReport report = search(200);

@@ -147,7 +147,7 @@ class LeaseReadTest {
         read(1, FIRST_SEEDS);
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void whatIsReadByLeaseIsLinearizableUnderEverySeed() {
         read(FIRST_SEEDS + 1, SEEDS);

@@ -320,7 +320,7 @@ class RealProcessesTest {
         assertTrue(writes.get("server_cpu_seconds_per_1000").asDouble() >= 0);
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void measuresWritesBesideSnapshotsOfAState() throws IOException {
         CommandRun run = CommandRun.of("bench", "--state", "3", "--in-flight", "8", "--seconds", "1", "--json");
@@ -343,7 +343,7 @@ class RealProcessesTest {
         assertTrue(figures.get("installation_p99_to_plain").asDouble() > 0, run.out());
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void measuresALoneCommandBesideItsParts() throws IOException {
         CommandRun run = CommandRun.of("bench", "--lone", "--warmup", "1", "--seconds", "1", "--json");
@@ -356,7 +356,7 @@ class RealProcessesTest {
         assertTrue(figures.get("command_to_parts").asDouble() > 0, run.out());
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void measuresOverload() throws IOException {
         CommandRun run = CommandRun.of("bench", "--overload", "2", "--warmup", "1", "--seconds", "1", "--json");

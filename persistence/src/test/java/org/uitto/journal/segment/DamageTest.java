@@ -40,7 +40,7 @@ final class DamageTest {
         flipEveryByte(0x01);
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {0x80, 0xFF})
     void everyFlippedByteIsFoundOrHarmless(int mask) throws IOException {

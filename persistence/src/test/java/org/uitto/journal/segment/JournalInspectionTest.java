@@ -61,7 +61,7 @@ final class JournalInspectionTest {
         reportTailsOfZeros(5);
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void reportsDamageAtEveryPlace() throws IOException {
         reportFlippedBytes(1);

@@ -286,7 +286,7 @@ final class JournalRepairTest {
     }
 
     /** Whatever single byte is changed: after the repair each event is there as it was, or its owner is refused. */
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void neverHidesALossWhateverByteIsChanged() throws IOException {
         Path whole = journal(9, "a", "b");

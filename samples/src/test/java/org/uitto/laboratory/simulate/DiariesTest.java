@@ -44,7 +44,7 @@ class DiariesTest {
         assertLiveOnce(30);
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void anEntityLivesOnceUnderManySeeds() throws Exception {
         assertLiveOnce(Long.getLong("uitto.simulation.entity-seeds", 300));

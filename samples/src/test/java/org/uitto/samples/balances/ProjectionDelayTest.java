@@ -40,7 +40,7 @@ import org.uitto.samples.accounts.Account.Deposit;
 import org.uitto.tools.commandline.SampleSystem;
 
 /** How long after a command was sent its event reaches a projection that runs in the same process, and so how long after its commit at most. */
-@Tag("thorough")
+@Tag("long")
 @Timeout(300)
 class ProjectionDelayTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -18,10 +18,12 @@ import java.util.stream.Stream;
  * @param line of the page on which it begins
  * @param language behind the fence; empty if none is given
  * @param text without what all of its lines are indented by
+ * @param marker the test or reason in a comment above it, {@code run by: ...} or {@code not run: ...}; empty if there is none
  */
-public record Block(String page, int line, String language, String text) {
+public record Block(String page, int line, String language, String text, String marker) {
     private static final Path TOP = Path.of("..");
     private static final Pattern FENCE = Pattern.compile(" *```([a-z]*)");
+    private static final Pattern MARKER = Pattern.compile(" *<!-- (?:run by|not run): (.+) -->");
     private static final String INDENT = "    ";
 
     /** All blocks of all pages. */
@@ -55,17 +57,25 @@ public record Block(String page, int line, String language, String text) {
                 do {
                     end++;
                 } while (!FENCE.matcher(lines.get(end)).matches());
-                blocks.add(new Block(page, i + 2, fence.group(1), text(lines.subList(i + 1, end))));
+                blocks.add(
+                        new Block(page, i + 2, fence.group(1), text(lines.subList(i + 1, end)), markerAbove(lines, i)));
             } else if (!isAfterText && lines.get(i).startsWith(INDENT)) {
                 while (end + 1 < lines.size() && lines.get(end + 1).startsWith(INDENT)) {
                     end++;
                 }
-                blocks.add(new Block(page, i + 1, "", text(lines.subList(i, end + 1))));
+                blocks.add(new Block(page, i + 1, "", text(lines.subList(i, end + 1)), markerAbove(lines, i)));
             }
             i = end;
-            isAfterText = !lines.get(i).isBlank();
+            isAfterText =
+                    !lines.get(i).isBlank() && !MARKER.matcher(lines.get(i)).matches();
         }
         return blocks;
+    }
+
+    private static String markerAbove(List<String> lines, int first) {
+        int above = first > 1 && lines.get(first - 1).isBlank() ? first - 2 : first - 1;
+        Matcher marker = MARKER.matcher(above < 0 ? "" : lines.get(above));
+        return marker.matches() ? marker.group(1) : "";
     }
 
     private static List<String> read(String page) {

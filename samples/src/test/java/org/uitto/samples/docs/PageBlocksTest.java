@@ -30,8 +30,8 @@ import org.uitto.samples.docs.Checkout.Said;
 import org.uitto.tools.commandline.ExitCode;
 
 /**
- * All that the pages show is run: by a step here, by a test that is named, or by nobody, for a reason that is given. The steps are one
- * story of one cluster, which begins with the README's commands.
+ * Runs the commands that the pages show, in one scenario on one cluster that starts with the README's commands. Any other block
+ * has a {@linkplain Block#marker() marker} in its page.
  */
 @Timeout(1800)
 class PageBlocksTest {
@@ -39,71 +39,6 @@ class PageBlocksTest {
     private static final String OPERATIONS = "docs/OPERATIONS.md";
     private static final String JOURNALS = "docs/JOURNALS.md";
     private static final String SECURITY = "docs/SECURITY.md";
-
-    /** What no step runs: the page, a part of the block, and which test runs it, or why none can. */
-    private static final List<String> NOT_HERE = """
-            docs/ARCHITECTURE.md | client system | a drawing
-            docs/ARCHITECTURE.md | any actor system | a drawing
-            docs/BACKUP.md | backup all monday | BackupPageTest
-            docs/BACKUP.md | --since monday | BackupPageTest
-            docs/BACKUP.md | --every 60 | BackupScheduleTest
-            docs/BACKUP.md | --preview | BackupPageTest
-            docs/BACKUP.md | Restored 1 group | BackupPageTest
-            docs/BACKUP.md | Nothing was changed | BackupPageTest
-            docs/BACKUP.md | --yes --config | BackupPageTest
-            docs/ENTITIES.md | bank --moves | BankTest
-            docs/ETCD.md | etcd --port | EmbeddedEtcdTest
-            docs/ETCD.md | put colour blue | SameAsEtcdTest
-            docs/ETCD.md | etcd --config | EtcdClusterTest
-            docs/ETCD.md | endpoint status | SameAsEtcdTest
-            docs/ETCD.md | curl -d | SameAsEtcdTest
-            docs/ETCD.md | --cert-file | ClientTlsTest
-            docs/ETCD.md | snapshot save | SnapshotTest
-            docs/ETCD.md | make-mirror | needs an etcd with keys of its own
-            docs/EVENTS.md | pekko-projection-jdbc_2.13 | PageCodeTest
-            docs/GETTING_STARTED.md | <artifactId>wallet | GettingStartedTest
-            docs/GETTING_STARTED.md | extends EventSourcedBehavior | Pekko's way, for comparison
-            docs/GETTING_STARTED.md | <appender | GettingStartedTest
-            docs/GETTING_STARTED.md | exec:java | GettingStartedTest
-            docs/GETTING_STARTED.md | The balance is 100 | GettingStartedTest
-            docs/GETTING_STARTED.md | nothing is wrong | GettingStartedTest
-            docs/JOURNALS.md | journal-postgresql.conf | PostgresqlJournalTest
-            docs/JOURNALS.md | pekko-persistence-jdbc_2.13 | PageCodeTest
-            docs/JOURNALS.md | createuser | PostgresqlJournalTest
-            docs/KUBERNETES.md | podman build | needs an engine for containers; DeploymentFilesTest looks at what it is told
-            docs/KUBERNETES.md | kubectl exec | PodsTest
-            docs/KUBERNETES.md | kind: StatefulSet | needs Kubernetes; PodsTest does what it says
-            docs/KUBERNETES.md | kubectl wait | needs Kubernetes
-            docs/METRICS.md | curl http | MetricsPageTest
-            docs/METRICS.md | prometheus --config.file | needs Prometheus; MetricsPageTest holds the names in its files against the page
-            docs/OPERATIONS.md | misses a, which led | LeadershipNewsTest
-            docs/OPERATIONS.md | small-machine.options | SmallMachineTest
-            docs/OPERATIONS.md | AutoCreateSharedArchive | needs JDK 19
-            docs/OPERATIONS.md | balance d=127.0.0.1:7354 --config | BalanceProcessesTest
-            docs/OPERATIONS.md | balance d=127.0.0.1:7354 --yes | BalanceProcessesTest
-            docs/OPERATIONS.md | source <(config/uitto completion) | OperateTest
-            docs/OPERATIONS.md | source <(uitto-samples completion) | OperateTest
-            docs/OPERATIONS.md | is not that of the majority | needs memory that has gone bad; StateRepairTest has it simulated
-            docs/PERFORMANCE.md | bank --moves | BankTest
-            docs/REDIS.md | redis --port | EmbeddedRedisTest
-            docs/REDIS.md | set colour blue | EmbeddedRedisTest
-            docs/REDIS.md | redis --config | RedisClusterTest
-            docs/REDIS.md | xgroup create | GroupCommandsTest
-            docs/REDIS.md | xreadgroup | GroupCommandsTest
-            docs/REDIS.md | queue --kills | QueueRunTest
-            docs/REDIS.md | redis-cli -c | RedisClusterTest
-            docs/REDIS.md | --cert-file | RedisTlsTest
-            docs/REDIS.md | runtest | needs the source of Redis
-            docs/SECURITY.md | --renew | CertificatesPageTest
-            docs/SECURITY.md | config/make-certificates tls-new | CertificatesPageTest
-            docs/SECURITY.md | keytool | CertificatesPageTest
-            docs/SECURITY.md | for name in | CertificatesPageTest
-            docs/TESTKIT.md | n1 leads term 1 | a drawing
-            docs/TRACES.md | -javaagent | needs OpenTelemetry's agent; AgentTracesTest pretends to be one
-            docs/mechanisms/journal.md | segment 7 (sealed) | a drawing
-            docs/mechanisms/members.md | voters a b c | a drawing
-            docs/mechanisms/threads.md | look at the sockets | a drawing
-            """.lines().toList();
 
     /** Languages that have tests of their own, for whatever page: {@link PageCodeTest}, and ExamplesInDocsTest. */
     private static final List<String> HAVE_THEIR_OWN_TEST = List.of("java", "sql", "hocon");
@@ -360,7 +295,7 @@ class PageBlocksTest {
                 }));
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @TestFactory
     Stream<DynamicTest> theCommandsThatMeasureDoSo() throws IOException {
         return measurements()
@@ -371,16 +306,16 @@ class PageBlocksTest {
                 }));
     }
 
-    /** Who adds a block to a page says here what is done with it, unless its kind has a test of its own. */
     @Test
-    void everyBlockIsRunOrItIsSaidWhyNot() throws IOException {
+    void everyBlockIsRunOrHasAMarker() throws IOException {
         List<Block> decided = new ArrayList<>();
         story().forEach(step -> decided.add(Block.with(step.page, step.part)));
-        for (String line : NOT_HERE) {
-            String[] cells = line.split(" \\| ", 3);
-            decided.add(Block.with(cells[0], cells[1]));
-            for (Matcher test = TEST.matcher(cells[2]); test.find(); ) {
-                assertTrue(PageCodeTest.isTest(test.group()), line);
+        for (Block block : Block.all()) {
+            if (!block.marker().isEmpty()) {
+                decided.add(block);
+            }
+            for (Matcher test = TEST.matcher(block.marker()); test.find(); ) {
+                assertTrue(PageCodeTest.isTest(test.group()), block + ": there is no " + test.group());
             }
         }
 
@@ -388,7 +323,10 @@ class PageBlocksTest {
         undecided.removeIf(block -> HAVE_THEIR_OWN_TEST.contains(block.language())
                 || block.text().lines().allMatch(line -> PageCodeTest.isMaven(line) || isMeasurement(line)));
         decided.forEach(block -> assertTrue(undecided.remove(block), () -> "It is run twice: " + block));
-        assertEquals("", undecided.stream().map(Block::toString).collect(Collectors.joining("\n")));
+        assertEquals(
+                "",
+                undecided.stream().map(Block::toString).collect(Collectors.joining("\n")),
+                "Run these blocks here, or put <!-- run by: SomeTest --> or <!-- not run: reason --> above them");
     }
 
     @Tag("thorough")

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Patroni keeps PostgreSQL going by this service as it does by etcd. */
-@Tag("thorough")
+@Tag("long")
 @Timeout(600)
 class PatroniTest {
     private static final Path POSTGRESQL = Path.of("/usr/lib/postgresql/15/bin");

@@ -84,7 +84,7 @@ class RevisionedStoreTest {
         assertTrue(report.answeredCount() > 100, report::toString);
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void isWhatTheModelSaysInManyRuns() {
         TestKitReport report = busyStore().seeds(100, 200).check(Models.of(new PlainModel()));

@@ -26,7 +26,7 @@ import org.uitto.samples.accounts.Account;
 import org.uitto.tools.commandline.SampleSystem;
 
 /** How long it takes to bring many small accounts to three nodes, and how long to find that nothing is new. */
-@Tag("thorough")
+@Tag("long")
 @Timeout(1_800)
 class ImportSpeedTest {
     private static final int ACCOUNTS = Integer.getInteger("uitto.import.accounts", 5_000);

@@ -31,6 +31,7 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
+import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.node.ArteryTransport;
 import org.uitto.node.Contact;
 import org.uitto.node.GroupContacts;
@@ -51,6 +52,7 @@ import org.uitto.replicated.internal.KnownContacts;
 import org.uitto.replicated.internal.Replica;
 import org.uitto.replicated.internal.Replica.ReplicaSetup;
 import org.uitto.replicated.internal.ReplicaInput;
+import org.uitto.role.internal.AgreedVersion;
 import org.uitto.role.internal.Participation;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftNotice;
@@ -276,13 +278,14 @@ final class Hosting {
         contacts.heardFrom(self, own.toString());
         awaitingTurn.add(group);
         contactsHere.put(group, contacts);
-        CompletableFuture<Void> secondVersion = new CompletableFuture<>();
+        AgreedVersion version = new AgreedVersion();
+        version.whenAtLeast(ProtocolVersion.SECOND, () -> KryoCodec.get(system).describeMessages());
         ReplicaSetup setup = new ReplicaSetup(
                 self,
                 settings.replica(),
                 node -> contacts.addressOf(node).map(ReplicaAddress::toString),
                 () -> whereMembersAre(group, contacts),
-                notices -> participation(group, self, own, first, contacts, secondVersion, notices),
+                notices -> participation(group, self, own, first, contacts, version, notices),
                 raftProps(),
                 System::currentTimeMillis,
                 new Comparing(group, own.toString(), toReplicasOf(group), comparisons),
@@ -291,7 +294,7 @@ final class Hosting {
                         settings.events().keep(),
                         EventKeeping.persistenceId(group, self),
                         Optional.of(pages(group, contacts::all, Optional::empty, PATIENCE_WITH_OTHERS))),
-                secondVersion,
+                version,
                 () -> contacts.isLeftOut(self));
         return new LogMarks(group, self)
                 .on(ReplicaInput.class, Replica.create(setup, behavior, () -> hosted.leaves(group, start)));
@@ -345,7 +348,7 @@ final class Hosting {
             ReplicaAddress own,
             Configuration first,
             GroupContacts contacts,
-            CompletableFuture<Void> secondVersion,
+            AgreedVersion version,
             ActorRef<RaftNotice> stateMachine) {
         ActorRef<NodeHub.Message> hub = this.hub.orElseThrow();
         Participation participation = new Participation(
@@ -362,10 +365,7 @@ final class Hosting {
                         .and(tap.observer(group, self))
                         .and(startingOver.observer(group, own.start()))
                         .and(dataWatch)
-                        .and(new AgreedVersion(() -> {
-                            KryoCodec.get(system).describeMessages();
-                            secondVersion.complete(null);
-                        }))
+                        .and(version)
                         .and(operatorsLog.observer(self)));
         Behavior<RaftInput> behavior = Behaviors.setup(context -> {
             hub.tell(new NodeHub.Hosted(group, context.getSelf()));

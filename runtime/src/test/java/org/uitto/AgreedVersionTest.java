@@ -1,11 +1,13 @@
 package org.uitto;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -18,6 +20,7 @@ import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.MembershipOutcome.Result;
 import org.uitto.role.GroupStatus;
+import org.uitto.role.internal.AgreedVersion;
 
 /** What nodes do once their group has agreed on a version. */
 class AgreedVersionTest {
@@ -45,6 +48,23 @@ class AgreedVersionTest {
     }
 
     @Test
+    void runsEachActionOnceWhenItsVersionIsReached() {
+        AgreedVersion version = new AgreedVersion();
+        List<String> ran = new ArrayList<>();
+        version.whenAtLeast(2, () -> ran.add("second"));
+        version.whenAtLeast(3, () -> ran.add("third"));
+
+        version.advanceTo(2);
+        assertEquals(List.of("second"), ran);
+        assertFalse(version.isAtLeast(3));
+
+        version.advanceTo(3);
+        version.advanceTo(1);
+        version.whenAtLeast(3, () -> ran.add("late"));
+        assertEquals(List.of("second", "third", "late"), ran);
+    }
+
+    @Test
     void messagesAreDescribedOnceTheGroupHasAgreed() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(
                 ConfigFactory.parseString("uitto.log.journal = \"pekko.persistence.journal.inmem\""),
@@ -55,7 +75,7 @@ class AgreedVersionTest {
 
             MembershipOutcome tooFar = agree(client, ProtocolVersion.PRESENT + 1, PATIENCE);
             assertEquals(Result.REFUSED, tooFar.result());
-            assertTrue(tooFar.reason().contains("speaks version 2 only"), tooFar.reason());
+            assertTrue(tooFar.reason().contains("speaks version 3 only"), tooFar.reason());
             assertEquals(
                     Result.DONE,
                     agree(client, ProtocolVersion.PRESENT, PATIENCE).result());

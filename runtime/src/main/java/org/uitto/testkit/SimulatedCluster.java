@@ -50,6 +50,7 @@ import org.uitto.replicated.internal.ReplicaInput.ReadBatch;
 import org.uitto.replicated.internal.ReplicaInput.WhoLeads;
 import org.uitto.replicated.internal.ReplicaLocator;
 import org.uitto.replicated.internal.ReplicaSettings;
+import org.uitto.role.internal.AgreedVersion;
 import org.uitto.role.internal.Participation;
 import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RaftInput;
@@ -193,17 +194,20 @@ final class SimulatedCluster {
         SimulatedNode node = world.node(id);
         NodeWitness witness = watchedBy.watch(id);
         witnesses.put(id, witness);
+        AgreedVersion version = new AgreedVersion();
         ReplicaSetup setup = new ReplicaSetup(
                 id,
                 new ReplicaSettings(
                         1_000, 1 << 20, 1 << 16, 1 << 16, snapshotAfterBytes, sessions.expiry(), sessions.maxCount()),
                 contact -> Optional.of(contact.value()),
                 List::of,
-                notices -> raftOf(id, node, witness, notices),
+                notices -> raftOf(id, node, witness, version, notices),
                 Props.empty(),
                 () -> TimeUnit.NANOSECONDS.toMillis(node.clock().nanoTime()),
                 comparesStates ? comparing(id, node) : Comparing.OFF,
-                EventKeeping.OFF);
+                EventKeeping.OFF,
+                version,
+                () -> false);
         system.start(node, Replica.create(setup, behavior), replica -> replicas.put(id, replica));
     }
 
@@ -239,14 +243,14 @@ final class SimulatedCluster {
     }
 
     private Behavior<RaftInput> raftOf(
-            NodeId id, SimulatedNode node, NodeWitness witness, ActorRef<RaftNotice> notices) {
+            NodeId id, SimulatedNode node, NodeWitness witness, AgreedVersion version, ActorRef<RaftNotice> notices) {
         return Behaviors.setup(context -> {
             Hushed.hush(context);
             ActorRef<NodeHub.Message> hub = context.spawn(Hushed.behavior(hubOf(id, node)), "hub");
             hubs.put(id, hub);
             hub.tell(new NodeHub.Hosted(GROUP, context.getSelf()));
             raftActors.put(id, context.getSelf());
-            return raftOf(id, node, witness, notices, hub);
+            return raftOf(id, node, witness, version, notices, hub);
         });
     }
 
@@ -274,6 +278,7 @@ final class SimulatedCluster {
             NodeId id,
             SimulatedNode node,
             NodeWitness witness,
+            AgreedVersion version,
             ActorRef<RaftNotice> notices,
             ActorRef<NodeHub.Message> hub) {
         RoleObserver observer = watching.apply(id);
@@ -287,7 +292,7 @@ final class SimulatedCluster {
                 notices,
                 node.clock(),
                 world.chance("elections of " + id + " " + node.incarnationNumber()),
-                witness.and(observer).and(Hushed.ROLE));
+                witness.and(observer).and(version).and(Hushed.ROLE));
         Behavior<RaftInput> witnessed = InputTap.watched(participation.behavior(), witness);
         return observer instanceof NodeObserver watcher ? InputTap.watched(witnessed, watcher) : witnessed;
     }

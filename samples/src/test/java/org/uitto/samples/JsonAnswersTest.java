@@ -248,7 +248,7 @@ class JsonAnswersTest {
         for (String when : List.of("at first", "again")) {
             JsonNode done = read("upgrade", run("upgrade", "--yes", "--json")).get(0);
             assertEquals("done", result(done), when);
-            assertEquals(2, done.get("agreed_version").asInt(), when);
+            assertEquals(3, done.get("agreed_version").asInt(), when);
         }
     }
 }

@@ -2,6 +2,7 @@ package org.uitto.replicated.internal;
 
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.uitto.role.internal.AgreedVersion;
 
 /** A replicated behavior that runs others: their code, too, says what its state is. */
 public interface HostingBehavior {
@@ -10,6 +11,9 @@ public interface HostingBehavior {
 
     /** Has it go by the clock of its replica: milliseconds since 1970. */
     default void goBy(LongSupplier replicasClock) {}
+
+    /** Passes the protocol version that the group has agreed on, before the first command or event. */
+    default void useVersion(AgreedVersion version) {}
 
     /**
      * These commands, or events, are about to be handled one after the other, beginning with {@code state}: what they need can be got ready for all

@@ -3,8 +3,6 @@ package org.uitto.replicated.internal;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -23,6 +21,7 @@ import org.uitto.kryo.Omission;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.EntryBatch;
+import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.Inside;
@@ -54,6 +53,7 @@ import org.uitto.replicated.internal.ReplicaInput.WhoLeads;
 import org.uitto.replicated.internal.StateComparison.ComparisonSetup;
 import org.uitto.replicated.internal.ValueCodec.CodecException;
 import org.uitto.role.GroupStatus;
+import org.uitto.role.internal.AgreedVersion;
 import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.GetStatus;
@@ -89,7 +89,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
      * @param clock milliseconds since 1970
      * @param comparing how it compares its state with the others'
      * @param keeping whether events outlive the log
-     * @param piecesAgreed done once the group takes messages in pieces
+     * @param version the protocol version that the group has agreed on; must observe {@code raft}
      * @param isLeftOut whether this node is no member, or none any more: then its state says nothing
      */
     public record ReplicaSetup(
@@ -102,9 +102,9 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             LongSupplier clock,
             Comparing comparing,
             EventKeeping keeping,
-            CompletionStage<?> piecesAgreed,
+            AgreedVersion version,
             BooleanSupplier isLeftOut) {
-        /** Of a member of a group that takes none. */
+        /** Creates the setup for a member of a group that stays at the first protocol version. */
         public ReplicaSetup(
                 NodeId self,
                 ReplicaSettings settings,
@@ -125,7 +125,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                     clock,
                     comparing,
                     keeping,
-                    new CompletableFuture<>(),
+                    new AgreedVersion(),
                     () -> false);
         }
     }
@@ -167,6 +167,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 new Applied<>(Inside.emptyState(behavior), Inside.eventHandler(behavior), codec, this::tellOmission);
         if (behavior instanceof HostingBehavior host) {
             host.goBy(setup.clock());
+            host.useVersion(setup.version());
             applied.announceTo(host);
         }
         this.timers = new RunningTimers<>(
@@ -218,7 +219,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 this::onComparison);
         this.comparison = new StateComparison(setup.self(), parts, applied, context);
         ActorRef<ReplicaInput> self = context.getSelf();
-        setup.piecesAgreed().thenRun(() -> self.tell(new PiecesAgreed()));
+        setup.version().whenAtLeast(ProtocolVersion.SECOND, () -> self.tell(new PiecesAgreed()));
         context.watch(raft); // Without it this replica is of no use: let it end too.
     }
 

@@ -9,6 +9,7 @@ import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
+import org.uitto.role.internal.AgreedVersion;
 
 /** A replicated behavior with someone between it and whoever calls its handlers: for tests that look at each call. */
 public final class WatchedBehavior<Command, Event, State> extends ReplicatedBehavior<Command, Event, State>
@@ -40,6 +41,13 @@ public final class WatchedBehavior<Command, Event, State> extends ReplicatedBeha
     public void goBy(LongSupplier replicasClock) {
         if (behavior instanceof HostingBehavior host) {
             host.goBy(replicasClock);
+        }
+    }
+
+    @Override
+    public void useVersion(AgreedVersion version) {
+        if (behavior instanceof HostingBehavior host) {
+            host.useVersion(version);
         }
     }
 

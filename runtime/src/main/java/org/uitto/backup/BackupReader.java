@@ -4,6 +4,7 @@ import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -58,11 +59,16 @@ final class BackupReader {
         if (!Files.isRegularFile(file)) {
             throw new UnusableBackupException(file + ": there is no such file.");
         }
-        try (DataInputStream input =
-                new DataInputStream(new BufferedInputStream(Files.newInputStream(file), 1 << 18))) {
-            checkHeader(file, input.readNBytes(BackupFormat.HEADER_BYTES));
-            new BackupReader(file, input, visitor).readAll();
+        try (InputStream bytes = Files.newInputStream(file)) {
+            read(file, bytes, visitor);
         }
+    }
+
+    /** Reads {@code file} from {@code bytes}, which stays open. */
+    static void read(Path file, InputStream bytes, Visitor visitor) throws IOException {
+        DataInputStream input = new DataInputStream(new BufferedInputStream(bytes, 1 << 18));
+        checkHeader(file, input.readNBytes(BackupFormat.HEADER_BYTES));
+        new BackupReader(file, input, visitor).readAll();
     }
 
     private static void checkHeader(Path file, byte[] header) throws UnusableBackupException {

@@ -1,6 +1,7 @@
 package org.uitto.backup;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -36,10 +37,17 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups) {
         return contentsOf(file).summary();
     }
 
+    /** Reads and checks {@code file} from {@code bytes}, which stays open. */
+    static BackupSummary of(Path file, InputStream bytes) throws IOException {
+        Look look = new Look();
+        BackupReader.read(file, bytes, look);
+        return look.summary();
+    }
+
     static Contents contentsOf(Path file) throws IOException {
         Look look = new Look();
         BackupReader.read(file, look);
-        return new Contents(new BackupSummary(look.label, List.copyOf(look.groups.values())), Map.copyOf(look.endings));
+        return new Contents(look.summary(), Map.copyOf(look.endings));
     }
 
     /** The same with what only a later backup asks for. */
@@ -65,6 +73,10 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups) {
         private LogPosition last = LogPosition.ZERO;
         private long entryCount;
         private long entryBytes;
+
+        BackupSummary summary() {
+            return new BackupSummary(label, List.copyOf(groups.values()));
+        }
 
         @Override
         public void label(BackupLabel found) {

@@ -3,12 +3,9 @@ package org.uitto.backup;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import org.uitto.log.LogPosition;
 
 /**
@@ -16,26 +13,21 @@ import org.uitto.log.LogPosition;
  * thread-safe.
  */
 final class BackupWriter implements Closeable {
-    private static final String UNFINISHED = ".part";
-
     /** How much is brought to the disk at once: all of a large file at its end would hold up whatever else the disk has to do. */
     private static final int SYNCED_BYTES = 4 * 1024 * 1024;
 
-    private final Path target;
-    private final Path unfinished;
+    private final PartFile file;
     private final FileChannel channel;
     private long records;
     private long syncedBytes;
     private int groups;
-    private boolean finished;
 
     /** Where the file can be cut to. */
     record Mark(long position, long records) {}
 
-    private BackupWriter(Path target, Path unfinished, FileChannel channel) {
-        this.target = target;
-        this.unfinished = unfinished;
-        this.channel = channel;
+    private BackupWriter(PartFile file) {
+        this.file = file;
+        this.channel = file.channel();
     }
 
     /**
@@ -44,42 +36,17 @@ final class BackupWriter implements Closeable {
      * @throws UnusableBackupException if {@code target} is there, or is being written
      */
     static BackupWriter create(Path target, BackupLabel label) throws IOException {
-        if (Files.exists(target)) {
-            throw new UnusableBackupException(
-                    target + " is there already, and no backup is written over another. Name another file.");
-        }
-        Path folder = target.toAbsolutePath().getParent();
-        if (folder == null || !Files.isDirectory(folder)) {
-            throw new UnusableBackupException("There is no folder " + folder + " for " + target + ". Make it first.");
-        }
-        Path unfinished = target.resolveSibling(target.getFileName() + UNFINISHED);
-        FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        BackupWriter writer = new BackupWriter(PartFile.create(target));
         try {
-            if (!isLocked(channel)) {
-                throw new UnusableBackupException(target + " is being written by another command.");
-            }
-            if (Files.exists(target)) { // Whoever had the lock until a moment ago has finished it.
-                throw new UnusableBackupException(target + " has come into being meanwhile, and is left as it is.");
-            }
-            channel.truncate(0); // What an interrupted backup has left.
-            channel.write(ByteBuffer.allocate(BackupFormat.HEADER_BYTES)
+            writer.channel.write(ByteBuffer.allocate(BackupFormat.HEADER_BYTES)
                     .put(BackupFormat.MAGIC)
                     .putInt(BackupFormat.VERSION)
                     .flip());
-            BackupWriter writer = new BackupWriter(target, unfinished, channel);
             writer.record(BackupFormat.LABEL, label.toBytes());
             return writer;
         } catch (IOException | RuntimeException e) {
-            channel.close();
+            writer.close();
             throw e;
-        }
-    }
-
-    private static boolean isLocked(FileChannel channel) throws IOException {
-        try {
-            return channel.tryLock() != null;
-        } catch (OverlappingFileLockException e) {
-            return false; // By this very process.
         }
     }
 
@@ -127,23 +94,13 @@ final class BackupWriter implements Closeable {
                 BackupFormat.END,
                 ByteBuffer.allocate(Integer.BYTES).putInt(groups).array());
         channel.force(true);
-        BackupSummary summary = BackupSummary.of(unfinished);
-        if (Files.exists(target)) {
-            throw new UnusableBackupException(target + " has come into being meanwhile, and is left as it is.");
-        }
-        Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
-        finished = true;
-        try (FileChannel folder = FileChannel.open(target.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
-            folder.force(true);
-        }
+        BackupSummary summary = BackupSummary.of(file.path(), Channels.newInputStream(channel.position(0)));
+        file.rename();
         return summary;
     }
 
     @Override
     public void close() throws IOException {
-        channel.close();
-        if (!finished) {
-            Files.deleteIfExists(unfinished);
-        }
+        file.close();
     }
 }

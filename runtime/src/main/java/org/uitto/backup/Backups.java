@@ -50,7 +50,7 @@ public final class Backups {
 
     /**
      * Makes a backup. Of each actor it holds the state, the sessions and the timers of one moment, and all that was acknowledged before this was
-     * called. The file has its name once it is whole and on the disk.
+     * called. The file has its name once it is whole and on the disk. Only its owner can read it (mode 600).
      *
      * @return fails with an {@link IOException} if the file can't be written, and if a node or a leader that is needed does not answer. Then no
      *     file is there

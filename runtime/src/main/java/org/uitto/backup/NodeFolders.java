@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,8 +76,27 @@ final class NodeFolders {
                         "There are data in " + folder.getValue() + " (" + folder.getKey()
                                 + "), and a backup is restored to a new node only. If they are not needed, move that folder away.");
             }
-            delete(unfinished(folder.getValue()));
-            Files.createDirectories(unfinished(folder.getValue()));
+            requireRemovable(folder.getKey(), folder.getValue());
+        }
+        for (Path folder : folders.values()) {
+            delete(unfinished(folder));
+            Files.createDirectories(unfinished(folder));
+        }
+    }
+
+    /** A bind mount of the same disk looks like any other folder. Only an attempt to remove the empty folder shows the difference. */
+    private static void requireRemovable(String setting, Path empty) throws IOException {
+        boolean existed;
+        try {
+            existed = Files.deleteIfExists(empty);
+        } catch (FileSystemException e) {
+            throw new UnusableBackupException(
+                    empty + " (" + setting + ") can't be replaced by a folder with the backup: it is a mount point, or"
+                            + " its parent is not writable. Name a folder in it instead.",
+                    e);
+        }
+        if (existed) {
+            Files.createDirectory(empty);
         }
     }
 

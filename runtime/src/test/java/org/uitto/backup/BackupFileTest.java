@@ -9,13 +9,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.backup.internal.BackupLayout;
 import org.uitto.log.Configuration;
@@ -172,5 +176,41 @@ class BackupFileTest {
         assertTrue(refusal(later).contains("is not there: " + first));
         Files.move(write("other", LogPosition.ZERO, true, Optional.empty()), first);
         assertTrue(refusal(later).contains("another backup than the one"));
+    }
+
+    @Test
+    void onlyItsOwnerCanReadIt() throws IOException {
+        Path leftOver = Files.writeString(folder.resolve("second.part"), "of an interrupted backup");
+        Files.setPosixFilePermissions(leftOver, PosixFilePermissions.fromString("rw-rw-rw-"));
+
+        for (String name : List.of("first", "second")) {
+            assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(whole(name))));
+        }
+    }
+
+    @Test
+    void isNotWrittenThroughALink() throws IOException {
+        Path other = Files.writeString(folder.resolve("other"), "unrelated");
+        Files.createSymbolicLink(folder.resolve("backup.part"), other);
+
+        assertThrows(IOException.class, () -> whole("backup"));
+
+        assertEquals("unrelated", Files.readString(other));
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void staysLockedAfterASecondWriterWasRefusedAndAfterItWasReadBack() throws IOException {
+        Path file = folder.resolve("backup");
+        try (BackupWriter writer =
+                BackupWriter.create(file, new BackupLabel(1, "test", Instant.EPOCH, Optional.empty()))) {
+            String inode = ":" + Files.getAttribute(folder.resolve("backup.part"), "unix:ino") + " ";
+            Assumptions.assumeTrue(Files.readString(Path.of("/proc/locks")).contains(inode), "locks are not listed");
+
+            assertThrows(UnusableBackupException.class, () -> whole("backup"));
+            writer.finish();
+
+            assertTrue(Files.readString(Path.of("/proc/locks")).contains(inode));
+        }
     }
 }

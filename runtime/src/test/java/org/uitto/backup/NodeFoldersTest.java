@@ -10,6 +10,8 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,5 +70,22 @@ class NodeFoldersTest {
 
         assertThrows(UnusableBackupException.class, () -> folders().prepare());
         assertTrue(Files.isSymbolicLink(folder.resolve("journal")));
+    }
+
+    /** A mount point fails in the same way as a folder with a read-only parent, and a test can't mount. */
+    @Test
+    void aFolderThatCannotBeRemovedIsRefusedBeforeAnythingIsWritten() throws IOException {
+        Files.createDirectory(folder.resolve("journal"));
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("r-x------"));
+        try {
+            Assumptions.assumeFalse(Files.isWritable(folder), "root may write everywhere");
+
+            String refusal = String.valueOf(assertThrows(UnusableBackupException.class, folders()::prepare)
+                    .getMessage());
+
+            assertTrue(refusal.contains("(uitto.journal.directory) can't be replaced"), refusal);
+        } finally {
+            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+        }
     }
 }

@@ -1,5 +1,6 @@
 package org.uitto.tools.operations;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import org.uitto.backup.BackupReport;
 import org.uitto.backup.Backups.Wanted;
 import org.uitto.tools.commandline.Answer;
 import org.uitto.tools.commandline.ExitCode;
+import org.uitto.tools.terminal.Terminal;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,7 +48,10 @@ public final class BackupCommand implements Callable<Integer> {
             description = "The group; \"all\" for all groups of the cluster.")
     private String group = "";
 
-    @Parameters(index = "1", paramLabel = "FILE", description = "Where to: a file that is not there yet.")
+    @Parameters(
+            index = "1",
+            paramLabel = "FILE",
+            description = "A file that does not exist yet, or a pipe; \"-\" for standard output.")
     private Path file = Path.of("");
 
     @Option(
@@ -54,6 +59,12 @@ public final class BackupCommand implements Callable<Integer> {
             paramLabel = "BACKUP",
             description = "An earlier backup in the same folder: only what came after it is written.")
     private @Nullable Path since;
+
+    @Option(
+            names = "--allow-unreachable",
+            description =
+                    "Exit with 0 although a node does not answer. Use it if you know that no group is on that node alone.")
+    private boolean allowUnreachable;
 
     @ArgGroup(exclusive = false)
     private @Nullable Schedule schedule;
@@ -87,45 +98,73 @@ public final class BackupCommand implements Callable<Integer> {
                     spec.commandLine(),
                     "--every takes a number of minutes above 0, --keep at least 1, and --since goes with neither.");
         }
+        if (BackupPipe.isPipe(file)) {
+            return toPipe(groups);
+        }
         return cluster.ask(raft -> regular == null
-                ? make(raft, new Wanted(groups, file, Optional.ofNullable(since), cluster.timeout()))
+                ? make(raft, new Wanted(groups, file, Optional.ofNullable(since), cluster.timeout()), null)
                 : new BackupSchedule(file, regular.keep, cluster.seconds("--every", regular.minutes * 60))
                         .run(
                                 (target, earlier) -> {
-                                    make(raft, new Wanted(groups, target, earlier, cluster.timeout()));
+                                    make(raft, new Wanted(groups, target, earlier, cluster.timeout()), null);
                                     return Files.isRegularFile(
                                             target); // Some groups may be missing in it all the same.
                                 },
                                 spec.commandLine().getErr()::println));
     }
 
-    private int make(Raft raft, Wanted wanted) {
+    private int toPipe(List<String> groups) {
+        if (since != null || schedule != null) {
+            throw new ParameterException(
+                    spec.commandLine(), "--since and --every need files in a folder, and don't work with a pipe.");
+        } else if (BackupPipe.isStandardStream(file) && Terminal.isOutput()) {
+            throw new ParameterException(
+                    spec.commandLine(), "Standard output is a terminal. Redirect it, or name a file for the backup.");
+        }
+        try (BackupPipe pipe = BackupPipe.open(file)) {
+            if (BackupPipe.isStandardStream(file)) {
+                pipe.reserveStandardOutput();
+            }
+            return cluster.ask(
+                    raft -> make(raft, new Wanted(groups, pipe.file(), Optional.empty(), cluster.timeout()), pipe));
+        }
+    }
+
+    private int make(Raft raft, Wanted wanted, @Nullable BackupPipe pipe) {
+        Path name = pipe == null ? wanted.file() : file;
+        PrintWriter err = spec.commandLine().getErr();
+        PrintWriter out =
+                BackupPipe.isStandardStream(name) ? err : spec.commandLine().getOut();
         try {
             BackupReport report = raft.operations()
                     .backups()
                     .make(wanted)
                     .toCompletableFuture()
                     .join();
-            answer.tell(spec.commandLine().getOut(), () -> BackupJson.made(report));
+            if (pipe != null) {
+                pipe.send();
+            }
+            boolean mayLackGroups =
+                    wanted.actors().isEmpty() && !report.silent().isEmpty() && !allowUnreachable;
+            boolean isComplete = report.failed().isEmpty() && !mayLackGroups;
+            answer.tell(out, () -> BackupJson.made(name, report, isComplete));
             report.wholeAgain()
-                    .forEach(name ->
-                            say(name + ": written as a whole, for its log does not reach back to the earlier backup."));
-            say(BackupText.written(report));
-            PrintWriter err = spec.commandLine().getErr();
+                    .forEach(each -> answer.say(
+                            out,
+                            each + ": written as a whole, for its log does not reach back to the earlier backup."));
+            answer.say(out, BackupText.written(name, report));
             report.silent()
                     .forEach(contact -> err.println("The node at " + contact
-                            + " does not answer. Groups that only it knows of are not in the backup."));
-            report.failed().forEach((name, reason) -> err.println(name + " is NOT in the backup. " + reason));
-            return report.failed().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
-        } catch (CompletionException e) {
-            Throwable cause = e.getCause() instanceof UncheckedIOException io ? io.getCause() : e.getCause();
-            answer.tell(spec.commandLine().getOut(), () -> BackupJson.failed(wanted.file(), BackupText.reason(cause)));
-            spec.commandLine().getErr().println("No backup was made. " + BackupText.reason(cause));
+                            + " does not answer. Groups that only it knows of are not in the backup."
+                            + (mayLackGroups ? " If there are none, use --allow-unreachable." : "")));
+            report.failed().forEach((each, reason) -> err.println(each + " is NOT in the backup. " + reason));
+            return isComplete ? ExitCode.OK : ExitCode.FAILED;
+        } catch (CompletionException | IOException e) {
+            Throwable cause = e instanceof CompletionException ? e.getCause() : e;
+            String reason = BackupText.reason(cause instanceof UncheckedIOException io ? io.getCause() : cause);
+            answer.tell(out, () -> BackupJson.failed(name, reason));
+            err.println("No backup was made. " + reason);
             return ExitCode.FAILED;
         }
-    }
-
-    private void say(String words) {
-        answer.say(spec.commandLine().getOut(), words);
     }
 }

@@ -16,10 +16,10 @@ import org.uitto.tools.commandline.JsonLine;
 final class BackupJson {
     private BackupJson() {}
 
-    static JsonLine made(BackupReport report) {
+    static JsonLine made(Path file, BackupReport report, boolean isComplete) {
         return new JsonLine()
-                .put("file", report.file())
-                .put("result", report.failed().isEmpty() ? "done" : "partly-done")
+                .put("file", file)
+                .put("result", isComplete ? "done" : "partly-done")
                 .put("bytes", report.lengthBytes())
                 .put("groups", groups(report.contents()))
                 .put("whole_again", report.wholeAgain())

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,10 +19,9 @@ import org.uitto.backup.UnusableBackupException;
 final class BackupText {
     private BackupText() {}
 
-    static String written(BackupReport report) {
+    static String written(Path file, BackupReport report) {
         int count = report.contents().groups().size();
-        return report.file() + ": " + count + (count == 1 ? " group, " : " groups, ") + size(report.lengthBytes())
-                + ".";
+        return file + ": " + count + (count == 1 ? " group, " : " groups, ") + size(report.lengthBytes()) + ".";
     }
 
     /** What is in a backup, with those that it goes on from. */

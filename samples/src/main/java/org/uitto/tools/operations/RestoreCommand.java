@@ -13,9 +13,11 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.uitto.backup.BackupChain;
+import org.uitto.backup.BackupSummary;
 import org.uitto.backup.Restore;
 import org.uitto.backup.RestoreChoice;
 import org.uitto.backup.Restored;
+import org.uitto.backup.UnusableBackupException;
 import org.uitto.tools.commandline.Answer;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.SampleSystem;
@@ -44,7 +46,9 @@ public final class RestoreCommand implements Callable<Integer> {
     @Mixin
     private Answer answer = new Answer();
 
-    @Parameters(paramLabel = "FILE", description = "The backup. Those that it goes on from are beside it.")
+    @Parameters(
+            paramLabel = "FILE",
+            description = "The backup, with those that it goes on from beside it; or a pipe, \"-\" for standard input.")
     private Path file = Path.of("");
 
     @Option(
@@ -85,13 +89,36 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Path node = config;
-        if (!preview && node == null) {
+        if (!preview && config == null) {
             throw new ParameterException(
                     spec.commandLine(), "Missing: --config, the settings of the node to restore to; or --preview.");
         }
+        if (!BackupPipe.isPipe(file)) {
+            return restore(null);
+        }
+        try (BackupPipe pipe = BackupPipe.open(file)) {
+            return restore(pipe);
+        }
+    }
+
+    private BackupChain read(@Nullable BackupPipe pipe) throws IOException {
+        if (pipe == null) {
+            return BackupChain.endingWith(file);
+        }
+        pipe.receive();
+        BackupSummary summary = BackupSummary.of(pipe.file());
+        if (summary.groups().stream().anyMatch(group -> group.after().isPresent())) {
+            throw new SettingsRefused(
+                    "Nothing was restored. An incremental backup can't be read from a pipe: save it in"
+                            + " the folder of the earlier backups, and name that file.");
+        }
+        return new BackupChain(List.of(preview ? file : pipe.file()), List.of(summary));
+    }
+
+    private int restore(@Nullable BackupPipe pipe) {
+        Path node = config;
         try {
-            BackupChain backup = BackupChain.endingWith(file);
+            BackupChain backup = read(pipe);
             if (preview || node == null) {
                 if (!answer.isJson()) {
                     BackupText.print(spec.commandLine().getOut(), backup);
@@ -128,8 +155,11 @@ public final class RestoreCommand implements Callable<Integer> {
                                             + ": restore it there too, with the settings of that node, before any node is started."));
             return ExitCode.OK;
         } catch (IOException e) {
-            answer.tell(spec.commandLine().getOut(), () -> BackupJson.refused(BackupText.reason(e)));
-            spec.commandLine().getErr().println("Nothing was restored. " + BackupText.reason(e));
+            String reason = pipe != null && e instanceof UnusableBackupException
+                    ? BackupText.reason(e).replace(pipe.file().toString(), "The input")
+                    : BackupText.reason(e);
+            answer.tell(spec.commandLine().getOut(), () -> BackupJson.refused(reason));
+            spec.commandLine().getErr().println("Nothing was restored. " + reason);
             return ExitCode.REFUSED;
         } catch (SettingsRefused e) {
             answer.tell(spec.commandLine().getOut(), () -> BackupJson.refused(BackupText.reason(e)));

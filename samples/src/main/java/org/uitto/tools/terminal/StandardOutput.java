@@ -32,14 +32,15 @@ public final class StandardOutput extends OutputStream {
 
     /** Takes the place of what {@link System#out} writes to, and keeps to itself. */
     public static void begin() {
-        OutputStream output = new StandardOutput(new FileOutputStream(FileDescriptor.out), System.err, isPipe());
+        OutputStream output = new StandardOutput(
+                new FileOutputStream(FileDescriptor.out), System.err, isPipe(Path.of("/dev/stdout")));
         System.setOut(new PrintStream(output, true, Charset.defaultCharset()));
     }
 
-    /** The system says why a write has failed in a language of its own, so that can't tell it. */
-    private static boolean isPipe() {
+    /** Returns whether {@code file} is a pipe. The message of a failed write can't tell, since the system translates it. */
+    public static boolean isPipe(Path file) {
         try {
-            return ((int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & TYPE) == PIPE;
+            return ((int) Files.getAttribute(file, "unix:mode") & TYPE) == PIPE;
         } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
             return false; // Not on this system.
         }

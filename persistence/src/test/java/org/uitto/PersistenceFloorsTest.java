@@ -28,7 +28,8 @@ class PersistenceFloorsTest {
             .that()
             .resideInAPackage("org.uitto.kryo..")
             .should()
-            .dependOnClassesThat(resideInAPackage("org.uitto..").and(not(resideInAPackage("org.uitto.kryo.."))));
+            .dependOnClassesThat(resideInAPackage("org.uitto..")
+                    .and(not(resideInAnyPackage("org.uitto.kryo..", "org.uitto.failure.."))));
 
     @ArchTest
     static final ArchRule THE_JOURNAL_KNOWS_NOTHING_OF_RAFT = noClasses()
@@ -37,7 +38,11 @@ class PersistenceFloorsTest {
             .should()
             .dependOnClassesThat(resideInAPackage("org.uitto..")
                     .and(not(resideInAnyPackage(
-                            "org.uitto.journal..", "org.uitto.folder", "org.uitto.damage", "org.uitto.owner"))))
+                            "org.uitto.journal..",
+                            "org.uitto.folder",
+                            "org.uitto.damage",
+                            "org.uitto.owner",
+                            "org.uitto.failure.."))))
             .allowEmptyShould(true);
 
     @ArchTest

@@ -22,6 +22,7 @@ import org.uitto.core.PeerMessage.RequestVoteReply;
 import org.uitto.core.PeerMessage.Stored;
 import org.uitto.core.RoleState;
 import org.uitto.core.Transition;
+import org.uitto.failure.internal.UserFailures;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
@@ -60,10 +61,13 @@ final class ProtocolTap {
     private void tell(Consumer<? super ProtocolEvent> listener, ProtocolEvent event) {
         try {
             listener.accept(event);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             listenersToProgress.remove(listener);
             listeners.remove(listener); // It would fail at every message, in the way of the protocol.
-            LOG.error("A listener of Operations.tap failed at {}; it is told nothing more", event, e);
+            LOG.error(
+                    "A listener of Operations.tap failed at {}; it is told nothing more",
+                    event,
+                    UserFailures.contain(e));
         }
     }
 

@@ -18,6 +18,7 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
+import org.uitto.failure.internal.UserFailures;
 import org.uitto.journal.segment.EventWrite;
 import org.uitto.journal.segment.StoredEvents;
 import scala.collection.Iterator;
@@ -170,7 +171,8 @@ final class EventCodec {
     private PersistentRepr readable(String persistenceId, EncodedEvent event) {
         try {
             return decoded(persistenceId, event);
-        } catch (Exception | LinkageError | StackOverflowError e) {
+        } catch (Throwable thrown) {
+            Throwable e = UserFailures.contain(thrown);
             throw new IllegalStateException(
                     "Event " + event.sequenceNr() + " of persistence id \"" + persistenceId
                             + "\" is stored as it was written, but the classes and serializers of this node can't read it: "

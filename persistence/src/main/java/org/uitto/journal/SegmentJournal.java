@@ -16,6 +16,7 @@ import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.uitto.failure.internal.UserFailures;
 import org.uitto.journal.segment.JournalDamagedException;
 import org.uitto.journal.segment.JournalRefusedException;
 import org.uitto.journal.segment.Replay;
@@ -132,7 +133,8 @@ public final class SegmentJournal extends AsyncWriteJournal {
                     "There is not enough memory to serialize what persistence id \"" + message.persistenceId()
                             + "\" persists. Persist smaller events, or fewer at once, or give the process more.",
                     e));
-        } catch (LinkageError | StackOverflowError e) { // Pekko would end the process.
+        } catch (Throwable thrown) { // Pekko would end the process or the journal.
+            Throwable e = UserFailures.contain(thrown);
             return new JournalRequest.Rejected(new IllegalStateException(
                     "What persistence id \"" + message.persistenceId() + "\" persists can't be serialized: " + e
                             + ". Is a class missing, or does an event hold itself?",

@@ -17,6 +17,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.jspecify.annotations.Nullable;
+import org.uitto.failure.internal.UserFailures;
 
 /**
  * Turns registered objects into bytes and back: what {@link KryoSerializer} does, for callers that keep the id themselves and
@@ -119,8 +120,8 @@ public final class KryoCodec implements Extension {
         try {
             context.write(type, object);
             return context.output.toBytes();
-        } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            throw failures.unwritable(type, e);
+        } catch (Throwable e) {
+            throw failures.unwritable(type, UserFailures.contain(e));
         } finally {
             giveBack(context);
         }
@@ -141,8 +142,8 @@ public final class KryoCodec implements Extension {
                 DescribedBytes.describe(context.output, shapes);
             }
             return context.output.toBytes();
-        } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            throw failures.unwritable(type, e);
+        } catch (Throwable e) {
+            throw failures.unwritable(type, UserFailures.contain(e));
         } finally {
             giveBack(context);
         }
@@ -164,8 +165,8 @@ public final class KryoCodec implements Extension {
         KryoContext context = pool.borrow();
         try {
             context.write(type, object, output);
-        } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            throw failures.unwritable(type, e);
+        } catch (Throwable e) {
+            throw failures.unwritable(type, UserFailures.contain(e));
         } finally {
             giveBack(context);
         }
@@ -186,7 +187,8 @@ public final class KryoCodec implements Extension {
                 if (descriptions.areSent()) {
                     describe(context);
                 }
-            } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            } catch (Throwable thrown) {
+                Throwable e = UserFailures.contain(thrown);
                 if (KryoFailures.isOverflow(e) && buffer.remaining() < limits.maxMessageBytes()) {
                     throw new BufferOverflowException();
                 }
@@ -226,8 +228,10 @@ public final class KryoCodec implements Extension {
             target.writeInt(context.output.position());
             target.writeBytes(context.output.getBuffer(), 0, context.output.position());
             return context.shapes();
-        } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            throw failures.unwritable(type, limit, e);
+        } catch (KryoSerializationException tooLarge) {
+            throw tooLarge;
+        } catch (Throwable e) {
+            throw failures.unwritable(type, limit, UserFailures.contain(e));
         }
     }
 
@@ -297,8 +301,8 @@ public final class KryoCodec implements Extension {
         KryoContext context = pool.borrow();
         try {
             return RestingValue.of(context.kryo, value, context.output);
-        } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            throw failures.unwritable(type, e);
+        } catch (Throwable e) {
+            throw failures.unwritable(type, UserFailures.contain(e));
         } finally {
             giveBack(context);
         }
@@ -309,7 +313,8 @@ public final class KryoCodec implements Extension {
         KryoContext context = pool.borrow();
         try {
             return resting.value(context.kryo, context.input);
-        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+        } catch (Throwable thrown) {
+            Throwable e = UserFailures.contain(thrown);
             throw new UnreadableBytesException("A value that was turned to bytes here can't be read: " + e, e);
         } finally {
             giveBack(context);
@@ -398,8 +403,8 @@ public final class KryoCodec implements Extension {
         Object object;
         try {
             object = context.read(type, context.input, writtenAs, omissions);
-        } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            throw failures.unreadable(type, length, context.input.position() - offset, e);
+        } catch (Throwable e) {
+            throw failures.unreadable(type, length, context.input.position() - offset, UserFailures.contain(e));
         }
         if (object == null || context.input.remaining() > 0) {
             throw failures.trailing(type, length, context.input.remaining());

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.util.ByteString;
+import org.uitto.failure.internal.UserFailures;
 
 /** Writes and reads objects of any size piece by piece: their bytes are never all in memory. Thread-safe. */
 public final class LargeObjects {
@@ -44,8 +45,8 @@ public final class LargeObjects {
             context.write(type, object, output);
             output.finish();
             return context.shapes();
-        } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            throw codec.failures().unwritable(type, e);
+        } catch (Throwable e) {
+            throw codec.failures().unwritable(type, UserFailures.contain(e));
         } finally {
             codec.giveBack(context);
         }
@@ -68,11 +69,12 @@ public final class LargeObjects {
         Object object;
         try {
             object = context.read(type, input, writtenAs, omissions);
-        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+        } catch (Throwable e) {
             Optional<IOException> ofSource = input.failure();
             throw ofSource.isPresent()
                     ? ofSource.get()
-                    : codec.failures().unreadable(type, lengthBytes, lengthBytes - input.remaining(), e);
+                    : codec.failures()
+                            .unreadable(type, lengthBytes, lengthBytes - input.remaining(), UserFailures.contain(e));
         } finally {
             codec.giveBack(context);
         }

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.pekko.ConfigurationException;
+import org.uitto.failure.internal.UserFailures;
 
 /**
  * A record: the count of its components, then each of them in the order of their declaration. A component of a primitive
@@ -80,7 +81,7 @@ final class RecordLayout extends ImmutableSerializer<Record> {
             try {
                 field.write(kryo, output, record);
             } catch (Throwable e) {
-                throw traced(e, field.name());
+                throw traced(UserFailures.contain(e), field.name());
             }
         }
     }
@@ -96,9 +97,8 @@ final class RecordLayout extends ImmutableSerializer<Record> {
         Object[] values = plan == null || plan.isSame() ? inOrder(kryo, input, written) : byName(kryo, input, plan);
         try {
             return (Record) (Object) constructor.invokeExact(values);
-        } catch (Error e) {
-            throw e;
-        } catch (Throwable e) {
+        } catch (Throwable thrown) {
+            Throwable e = UserFailures.contain(thrown);
             throw new KryoException("The constructor of " + type.getName() + " refused what was read: " + e, e);
         }
     }

@@ -12,6 +12,7 @@ import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
+import org.uitto.failure.internal.UserFailures;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.ReplicaSignal;
@@ -176,8 +177,8 @@ public final class Entity<Command, E> {
         for (String id : EXAMPLES) {
             try {
                 return behavior(id);
-            } catch (RuntimeException e) {
-                refusal.addSuppressed(e);
+            } catch (Throwable e) {
+                refusal.addSuppressed(UserFailures.contain(e));
             }
         }
         throw refusal;

@@ -28,6 +28,7 @@ import org.uitto.entity.EntityEvent.Divided;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.EntityEvent.Imported;
 import org.uitto.entity.EntityEvent.TimersSet;
+import org.uitto.failure.internal.UserFailures;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
@@ -286,8 +287,12 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
             ringing.put(alarm, due.get().againAtMillis() - now);
             told.times = times;
             return handle(told, due.get().command());
-        } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            LOG.warn("An entity of {} failed when a timer of it rang, which will ring again: {}", key.name(), id, e);
+        } catch (Throwable e) {
+            LOG.warn(
+                    "An entity of {} failed when a timer of it rang, which will ring again: {}",
+                    key.name(),
+                    id,
+                    UserFailures.contain(e));
             return set(id, times);
         }
     }

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.entity.AwakeEntities.Awake;
 import org.uitto.entity.EntityCommand.Import;
 import org.uitto.entity.EntityEvent.Imported;
+import org.uitto.failure.internal.UserFailures;
 import org.uitto.replicated.internal.HostedBehavior;
 
 /**
@@ -106,7 +107,8 @@ final class ImportedEvents {
             if (next != null) {
                 return next;
             }
-        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+        } catch (Throwable thrown) {
+            Throwable e = UserFailures.contain(thrown);
             throw new Refusal(failure(number, event) + "fails: " + e, e);
         }
         throw new Refusal(failure(number, event) + "has no state after it.", null);

@@ -4,6 +4,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.uitto.failure.internal.UserFailures;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.HostedBehavior;
@@ -73,8 +74,8 @@ final class Life<Command> {
     private void tell(Object state, ReplicaSignal signal) {
         try {
             behavior.tell(state, signal);
-        } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            LOG.error("The handler of signal {} failed for entity {}", signal, id, e);
+        } catch (Throwable e) {
+            LOG.error("The handler of signal {} failed for entity {}", signal, id, UserFailures.contain(e));
         }
     }
 }

@@ -20,6 +20,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.LeaseTimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.uitto.failure.internal.UserFailures;
 import org.uitto.lease.LeaseReply.Held;
 import org.uitto.lease.LeaseReply.NotHeld;
 import org.uitto.lease.LeaseReply.Taken;
@@ -276,8 +277,13 @@ final class LeaseKeeper extends AbstractBehavior<LeaseKeeper.Input> {
                         reason.map(Throwable::getMessage).orElse("someone else has taken it over"));
         try {
             onLoss.accept(reason);
-        } catch (RuntimeException e) {
-            getContext().getLog().error("What was to be told of the loss of the lease {} failed", setup.lease(), e);
+        } catch (Throwable e) {
+            getContext()
+                    .getLog()
+                    .error(
+                            "What was to be told of the loss of the lease {} failed",
+                            setup.lease(),
+                            UserFailures.contain(e));
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.uitto.log.NodeId;
@@ -335,12 +336,24 @@ final class KitRun<Command, Event, State> {
         public Effect<Event, State> command(
                 State state, Command command, CommandHandler<Command, Event, State> handler) {
             clientele.handles(node, command);
-            return settings.examines() ? examiner.command(state, command, handler) : handler.apply(state, command);
+            return reportingAssertions(() ->
+                    settings.examines() ? examiner.command(state, command, handler) : handler.apply(state, command));
+        }
+
+        /** A replica only rejects the command whose handler fails an assertion; a simulation ends. */
+        private <T> T reportingAssertions(Supplier<T> handler) {
+            try {
+                return handler.get();
+            } catch (AssertionError e) {
+                world.fail(e);
+                throw e;
+            }
         }
 
         @Override
         public State event(State state, Event event, EventHandler<State, Event> handler) {
-            State applied = settings.examines() ? examiner.event(state, event, handler) : handler.apply(state, event);
+            State applied = reportingAssertions(
+                    () -> settings.examines() ? examiner.event(state, event, handler) : handler.apply(state, event));
             State after = spoiled.keep(node, state, applied);
             String text = "applies " + Briefly.text(event) + ": " + Briefly.text(after);
             story.note(world.nowNanos(), Story.Kind.NOTE, node.value(), text);

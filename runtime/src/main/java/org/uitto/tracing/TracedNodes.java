@@ -20,6 +20,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.uitto.Raft;
+import org.uitto.failure.internal.UserFailures;
 
 /**
  * Runs on each node that is traced, and has all of them know which entries of their logs are on which traces: so each tells when it has
@@ -187,8 +188,8 @@ final class TracedNodes extends AbstractBehavior<Object> {
         tellNews();
         try {
             writes.trace(onDisk);
-        } catch (RuntimeException e) { // Of a sampler or processor that a user has given to OpenTelemetry.
-            getContext().getLog().debug("Writes to the disk can't be traced", e);
+        } catch (Throwable e) { // Of a sampler or processor that a user has given to OpenTelemetry.
+            getContext().getLog().debug("Writes to the disk can't be traced", UserFailures.contain(e));
         }
         onDisk.clear();
         return this;

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.uitto.failure.internal.UserFailures;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
 import org.uitto.log.LogPosition;
@@ -342,11 +343,11 @@ final class Applied<Event, State> {
     private State after(State before, Optional<Event> event) {
         try {
             return event.isEmpty() || gaps.isStateless() ? before : eventHandler.apply(before, event.get());
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             if (!gaps.isBehind()) {
                 throw e;
             }
-            leaveOut(Extent.EVENTS, Omission.ofAnything("events that need those (" + e + ")"));
+            leaveOut(Extent.EVENTS, Omission.ofAnything("events that need those (" + UserFailures.describe(e) + ")"));
             return before;
         }
     }

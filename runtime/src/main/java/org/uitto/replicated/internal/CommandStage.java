@@ -22,6 +22,7 @@ import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.jspecify.annotations.Nullable;
+import org.uitto.failure.internal.UserFailures;
 import org.uitto.replicated.internal.ProxyInput.StreamedCommands;
 import org.uitto.replicated.internal.StreamAnswers.StreamAnswer;
 import scala.runtime.BoxedUnit;
@@ -143,7 +144,8 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
             Command made;
             try {
                 made = command.apply(element, self().unsafeUpcast());
-            } catch (Exception e) {
+            } catch (Throwable thrown) {
+                Throwable e = UserFailures.contain(thrown);
                 if (stopsAt(e)) {
                     failStage(e);
                 }

@@ -4,6 +4,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.uitto.failure.internal.UserFailures;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.internal.ProxyInput.Answer;
@@ -31,7 +32,7 @@ final class EffectSteps<Event, State> {
     Optional<Object> replyFor(Origin origin, Effect<Event, State> effect, State after) {
         for (Step<State> step : Inside.steps(effect)) {
             if (isFor(origin, step)) {
-                return Optional.of(((Step.Reply<State>) step).message().apply(after));
+                return Optional.of(((Step.Reply<State>) step).messageFor(after));
             }
         }
         return Optional.empty();
@@ -54,8 +55,10 @@ final class EffectSteps<Event, State> {
                 } else {
                     run(step, handled.stateAfter);
                 }
-            } catch (RuntimeException | LinkageError | StackOverflowError e) {
-                log.error("An effect failed after its command was committed; the next ones still run", e);
+            } catch (Throwable e) {
+                log.error(
+                        "An effect failed after its command was committed; the next ones still run",
+                        UserFailures.contain(e));
             }
         }
         Origin origin = handled.origin;
@@ -66,7 +69,7 @@ final class EffectSteps<Event, State> {
         if (step instanceof Step.Run<State> callback) {
             callback.callback().accept(state);
         } else if (step instanceof Step.Reply<State> reply) {
-            reply.replyTo().tell(reply.message().apply(state));
+            reply.replyTo().tell(reply.messageFor(state));
         } else {
             stopRequested = true;
         }
@@ -76,7 +79,18 @@ final class EffectSteps<Event, State> {
     private Answer read(HandledCommand<Event, State> handled, Step.Reply<State> reply) {
         Origin origin = handled.origin;
         long attempt = origin.sending().attempt();
-        Object message = reply.message().apply(handled.stateAfter);
+        Object message;
+        try {
+            message = reply.messageFor(handled.stateAfter);
+        } catch (Throwable thrown) {
+            Throwable e = UserFailures.contain(thrown);
+            log.error("The reply function of a command without events failed", e);
+            return new Failed(
+                    origin.number(),
+                    attempt,
+                    Failure.REJECTED,
+                    "Its reply function failed: " + UserFailures.describe(e));
+        }
         if (origin.isLocal()) {
             return new RepliedHere(origin.number(), attempt, message);
         }

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
+import org.uitto.failure.internal.UserFailures;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicationException;
 
@@ -43,7 +44,8 @@ final class HarmlessTracer implements CommandTracer {
     private <T> T orElse(T fallback, Supplier<T> step) {
         try {
             return step.get();
-        } catch (RuntimeException e) {
+        } catch (Throwable thrown) {
+            Throwable e = UserFailures.contain(thrown);
             if (hasFailed.compareAndSet(false, true)) {
                 log.warn(
                         "A command can't be traced, and others may follow: the sampler or the span processor that was given to"

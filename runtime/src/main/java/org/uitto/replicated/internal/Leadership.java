@@ -14,6 +14,7 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.uitto.failure.internal.UserFailures;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.log.internal.EntryKind;
@@ -249,9 +250,10 @@ final class Leadership<Command, Event, State> {
         } catch (CodecException e) {
             rejections.tell(command, "can't be replicated", e);
             reject(origin, String.valueOf(e.getMessage()));
-        } catch (RuntimeException | LinkageError | StackOverflowError e) { // The next leader would get it too.
+        } catch (Throwable thrown) { // The next leader would get it too.
+            Throwable e = UserFailures.contain(thrown);
             rejections.tell(command, "was not handled: its handler failed", e);
-            reject(origin, "Its handler failed: " + e);
+            reject(origin, "Its handler failed: " + UserFailures.describe(e));
         }
     }
 

@@ -17,6 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.uitto.failure.internal.UserFailures;
 import org.uitto.kryo.Omission;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
@@ -236,8 +237,15 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
      */
     public static <Command, Event, State> Behavior<ReplicaInput> create(
             ReplicaSetup setup, ReplicatedBehavior<Command, Event, State> behavior, Runnable leaves) {
-        return Behaviors.setup(context ->
-                Behaviors.withTimers(scheduler -> new Replica<>(context, scheduler, setup, behavior, leaves)));
+        return Behaviors.setup(context -> Behaviors.withTimers(scheduler -> {
+            try {
+                return new Replica<>(context, scheduler, setup, behavior, leaves);
+            } catch (Throwable thrown) { // Pekko would end the process for a LinkageError of emptyState().
+                Throwable e = UserFailures.contain(thrown);
+                throw new IllegalStateException(
+                        "The replica of " + setup.comparing().group().value() + " cannot start: " + e, e);
+            }
+        }));
     }
 
     @Override
@@ -331,8 +339,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         for (EntryBatch batch : committed.batches()) {
             try {
                 applied.apply(batch, door.leadership());
-            } catch (CodecException | RuntimeException | LinkageError | StackOverflowError e) {
-                return unusable("The committed entries " + batch, "applied", e);
+            } catch (Throwable e) {
+                return unusable("The committed entries " + batch, "applied", UserFailures.contain(e));
             }
             last = batch.last();
         }
@@ -390,8 +398,9 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     public Behavior<ReplicaInput> onSnapshotRestored(SnapshotRestored restored) {
         try {
             applied.restore(restored.position(), restored.bytes());
-        } catch (CodecException | RuntimeException | LinkageError | StackOverflowError e) {
-            return unusable("The snapshot of the state after index " + restored.index(), "restored", e);
+        } catch (Throwable e) {
+            return unusable(
+                    "The snapshot of the state after index " + restored.index(), "restored", UserFailures.contain(e));
         }
         events.restored();
         snapshots.restored(applied.index(), restored.bytes().lengthBytes());
@@ -413,11 +422,12 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 applied.apply(batch, null);
                 last = batch.last();
             }
-        } catch (CodecException | RuntimeException | LinkageError | StackOverflowError e) {
-            return unusable("The state of the majority after index " + restored.index(), "taken over", e);
+        } catch (Throwable e) {
+            return unusable(
+                    "The state of the majority after index " + restored.index(), "taken over", UserFailures.contain(e));
         }
         snapshots.restored(restored.index(), restored.bytes().lengthBytes());
-        boolean wasEqual = applied.index() == beforeIndex && Objects.equals(before, applied.state());
+        boolean wasEqual = applied.index() == beforeIndex && isEqual(before, applied.state());
         repair.replaced(applied.index(), wasEqual);
         if (wasEqual) {
             comparison.withdraw();
@@ -426,6 +436,15 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         onApplied();
         signals.applied(last);
         return this;
+    }
+
+    private boolean isEqual(State one, State other) {
+        try {
+            return Objects.equals(one, other);
+        } catch (Throwable e) {
+            getContext().getLog().warn("The equals method of the state failed", UserFailures.contain(e));
+            return false;
+        }
     }
 
     private void onComparison(ComparisonMessage message) {
@@ -488,8 +507,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         Ahead<State> ahead;
         try {
             ahead = applied.ahead(gained.uncommitted());
-        } catch (CodecException | RuntimeException | LinkageError | StackOverflowError e) {
-            return unusable("The entries " + gained.uncommitted(), "applied", e);
+        } catch (Throwable e) {
+            return unusable("The entries " + gained.uncommitted(), "applied", UserFailures.contain(e));
         }
         long term = gained.term();
         door.elected(term);

@@ -11,6 +11,7 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.uitto.failure.internal.UserFailures;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.Timers;
@@ -28,6 +29,8 @@ final class RunningTimers<Command, State> {
     private static final Duration LONGEST_DELAY = Duration.ofDays(1);
 
     private static final Duration AGAIN_AFTER = Duration.ofSeconds(1);
+
+    private static final String KEY_FAILED = "The equals or hashCode method of a timer's key failed";
 
     private static final class Running<Command> {
         final Timer<Command> timer;
@@ -73,7 +76,11 @@ final class RunningTimers<Command, State> {
             running.clear();
         } else if (leads || signal instanceof ReplicaSignal.LeadershipGained) {
             leads = true;
-            follow(state);
+            try {
+                follow(state);
+            } catch (Throwable e) {
+                log.error(KEY_FAILED, UserFailures.contain(e));
+            }
         }
     }
 
@@ -105,8 +112,8 @@ final class RunningTimers<Command, State> {
     private Optional<Map<Object, Timer<Command>>> wantedIn(State state) {
         try {
             return Optional.of(Inside.byKey(Objects.requireNonNull(behavior.apply(state), "timers is null")));
-        } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            log.error("The behavior failed to tell its timers; those that run go on", e);
+        } catch (Throwable e) {
+            log.error("The behavior failed to tell its timers; those that run go on", UserFailures.contain(e));
             return Optional.empty();
         }
     }
@@ -142,6 +149,15 @@ final class RunningTimers<Command, State> {
      * @param ahead the state as it will be when all that was handled is committed
      */
     Optional<Command> ring(Object key, State ahead) {
+        try {
+            return commandIfDue(key, ahead);
+        } catch (Throwable e) {
+            log.error(KEY_FAILED, UserFailures.contain(e));
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Command> commandIfDue(Object key, State ahead) {
         Running<Command> timer = running.get(key);
         if (timer == null) {
             return Optional.empty();

@@ -2,6 +2,7 @@ package org.uitto.replicated.internal;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.uitto.failure.internal.UserFailures;
 import org.uitto.log.LogPosition;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicaSignal;
@@ -97,8 +98,8 @@ final class Signals<State> {
     private void tell(ReplicaSignal signal) {
         try {
             Inside.signal(handler, applied.state(), signal);
-        } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            log.error("The handler of signal {} failed", signal, e);
+        } catch (Throwable e) {
+            log.error("The handler of signal {} failed", signal, UserFailures.contain(e));
         }
         timers.onSignal(applied.state(), signal);
     }

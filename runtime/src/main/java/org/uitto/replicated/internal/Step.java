@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal;
 
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -10,7 +11,12 @@ public sealed interface Step<State> {
     record Run<State>(Consumer<State> callback) implements Step<State> {}
 
     /** Tells {@code replyTo} what {@code message} makes of the state. */
-    record Reply<State>(ActorRef<Object> replyTo, Function<State, Object> message) implements Step<State> {}
+    record Reply<State>(ActorRef<Object> replyTo, Function<State, Object> message) implements Step<State> {
+        /** Returns the reply for {@code state}; Pekko cannot send null. */
+        Object messageFor(State state) {
+            return Objects.requireNonNull(message.apply(state), "the reply is null");
+        }
+    }
 
     /** Stops the replica. */
     record Stop<State>() implements Step<State> {}

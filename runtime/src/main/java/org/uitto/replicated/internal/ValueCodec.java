@@ -26,6 +26,7 @@ import org.apache.pekko.serialization.Serializers;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.uitto.failure.internal.UserFailures;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoSerializer;
@@ -116,8 +117,8 @@ final class ValueCodec {
         try {
             Serializer serializer = serializerFor(value);
             return new WrittenBy(serializer.identifier(), Serializers.manifestFor(serializer, value));
-        } catch (Exception | LinkageError e) {
-            throw unwritable(value, e);
+        } catch (Throwable e) {
+            throw unwritable(value, UserFailures.contain(e));
         }
     }
 
@@ -135,8 +136,8 @@ final class ValueCodec {
             }
             pieces.accept(ByteString.fromArrayUnsafe(serializer.toBinary(value)));
             return ClassShapes.NONE;
-        } catch (Exception | LinkageError | StackOverflowError e) {
-            throw unwritable(value, e);
+        } catch (Throwable e) {
+            throw unwritable(value, UserFailures.contain(e));
         }
     }
 
@@ -163,8 +164,8 @@ final class ValueCodec {
             return serialization
                     .deserialize(whole, writer.serializerId(), writer.manifest())
                     .get();
-        } catch (Exception | LinkageError | StackOverflowError e) {
-            throw unreadable(writer.serializerId(), writer.manifest(), e);
+        } catch (Throwable e) {
+            throw unreadable(writer.serializerId(), writer.manifest(), UserFailures.contain(e));
         }
     }
 
@@ -238,9 +239,9 @@ final class ValueCodec {
                 output.writeInt(bytes.length);
                 output.writeBytes(bytes);
             }
-        } catch (Exception | LinkageError | StackOverflowError e) {
+        } catch (Throwable e) {
             output.setPosition(start);
-            throw unwritable(value, e);
+            throw unwritable(value, UserFailures.contain(e));
         }
     }
 
@@ -419,8 +420,8 @@ final class ValueCodec {
                     ? kryo.fromBinary(
                             input.getBuffer(), start, length, manifest == null ? "" : manifest, writtenAs, omissions)
                     : deserialized(serializerId, manifest == null ? "" : manifest, input.getBuffer(), start, length);
-        } catch (Exception | LinkageError | StackOverflowError e) {
-            throw unreadable(serializerId, manifest, e);
+        } catch (Throwable e) {
+            throw unreadable(serializerId, manifest, UserFailures.contain(e));
         }
     }
 

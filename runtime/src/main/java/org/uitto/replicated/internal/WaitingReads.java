@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.failure.internal.UserFailures;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.replicated.CommandHandler;
@@ -160,8 +161,8 @@ final class WaitingReads<Command, Event, State> {
                         command.getClass().getName() + " would change the state: ask for it, instead of reading by it");
             }
             return answer(batch, number, command, Inside.steps(effect));
-        } catch (CodecException | RuntimeException | LinkageError | StackOverflowError e) {
-            return rejected(batch, number, "The read failed: " + e);
+        } catch (Throwable e) {
+            return rejected(batch, number, "The read failed: " + UserFailures.describe(e));
         }
     }
 
@@ -170,7 +171,7 @@ final class WaitingReads<Command, Event, State> {
         for (Step<State> step : steps) {
             if (step instanceof Step.Reply<State> reply
                     && replyTo.filter(reply.replyTo()::equals).isPresent()) {
-                return reply(batch, number, reply.message().apply(applied.state()));
+                return reply(batch, number, reply.messageFor(applied.state()));
             }
         }
         return rejected(batch, number, command.getClass().getName() + " gets no reply, so there is nothing to read");

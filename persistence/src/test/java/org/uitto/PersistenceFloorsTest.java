@@ -64,6 +64,7 @@ class PersistenceFloorsTest {
                             "org.uitto.log.internal",
                             "org.uitto.log.store",
                             "org.uitto.kryo",
+                            "org.uitto.platform",
                             "org.uitto.damage"))));
 
     @ArchTest

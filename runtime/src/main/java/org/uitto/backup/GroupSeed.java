@@ -1,6 +1,5 @@
 package org.uitto.backup;
 
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,6 +26,7 @@ import org.uitto.log.internal.StoredSnapshot;
 import org.uitto.log.internal.TermAndVote;
 import org.uitto.log.internal.Transplant;
 import org.uitto.log.store.DataAtRest;
+import org.uitto.platform.Platform;
 
 /**
  * Writes what a backup has of a group as the data of a node, with which another group begins: of another identity, and with other members.
@@ -39,6 +39,7 @@ final class GroupSeed {
     /** Less than that. */
     private static final int SKIPPED_IN_EVENT = 500_000;
 
+    private final Platform platform;
     private final DataAtRest data;
     private final NodeId self;
     private final int partBytes;
@@ -49,7 +50,8 @@ final class GroupSeed {
     private LogPosition reached = LogPosition.ZERO;
     private DataAtRest.@Nullable StateSaving state;
 
-    GroupSeed(DataAtRest data, NodeId self, SortedMap<NodeId, Member> members, int partBytes) {
+    GroupSeed(DataAtRest data, NodeId self, SortedMap<NodeId, Member> members, int partBytes, Platform platform) {
+        this.platform = platform;
         this.data = data;
         this.self = self;
         this.partBytes = partBytes;
@@ -123,7 +125,7 @@ final class GroupSeed {
                 new TermAndVoteSaved(new TermAndVote(term, Optional.of(self))),
                 new StorageSaved(StorageRecord.begun(data.recovered().storage().own())
                         .as(StorageRecord.Admission.BY_THE_LOG)
-                        .of(GroupIdentity.drawn(new SecureRandom().nextLong()))
+                        .of(GroupIdentity.drawn(platform.randomLong()))
                         .givingUp(former))));
         data.close();
     }

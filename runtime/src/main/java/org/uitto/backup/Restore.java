@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -16,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
@@ -24,6 +24,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.SnapshotInfo;
 import org.uitto.log.store.DataAtRest;
+import org.uitto.platform.Platform;
 import org.uitto.settings.DatabaseSettings;
 
 /**
@@ -87,6 +88,12 @@ public final class Restore {
         return new Restore(node, backup, choice).run();
     }
 
+    /** Writes the data through the journal and the snapshot store of {@code system}. For the simulation only. */
+    @InternalApi
+    public static void through(ActorSystem<?> system, Config node, BackupChain backup) throws IOException {
+        new Restore(node, backup, RestoreChoice.USUAL).write(system);
+    }
+
     private Restored run() throws IOException {
         NodeFolders folders = new NodeFolders(node);
         folders.prepare();
@@ -109,6 +116,15 @@ public final class Restore {
 
     private void write(NodeFolders folders) throws IOException {
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "uitto-restore", settings(folders));
+        try {
+            write(system);
+        } finally {
+            system.terminate();
+            system.getWhenTerminated().toCompletableFuture().join();
+        }
+    }
+
+    private void write(ActorSystem<?> system) throws IOException {
         Writing writing = new Writing(system);
         try {
             Map<String, Integer> begins = new HashMap<>(backup.begins());
@@ -122,9 +138,6 @@ public final class Restore {
             }
         } catch (IllegalStateException | CompletionException e) {
             throw new UnusableBackupException("The data of node " + self + " can't be written: " + e.getMessage(), e);
-        } finally {
-            system.terminate();
-            system.getWhenTerminated().toCompletableFuture().join();
         }
     }
 
@@ -178,13 +191,14 @@ public final class Restore {
             group = label.group();
             seed = begin == null || begin > at ? null : seeds.get(label.group());
             if (begin != null && begin == at) {
-                DataAtRest data =
-                        DataAtRest.open(system, label.group(), self, new SecureRandom()::nextLong, PATIENCE_WITH_DISK);
+                DataAtRest data = DataAtRest.open(
+                        system, label.group(), self, Platform.of(system)::randomLong, PATIENCE_WITH_DISK);
                 seed = new GroupSeed(
                         data,
                         self,
                         Objects.requireNonNull(homes.get(label.group().value())),
-                        (int) Math.min(1 << 30, node.getBytes("uitto.snapshot.part-bytes")));
+                        (int) Math.min(1 << 30, node.getBytes("uitto.snapshot.part-bytes")),
+                        Platform.of(system));
                 seeds.put(label.group(), seed);
             }
             if (seed != null) {

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
-import org.uitto.Raft;
 import org.uitto.history.EventPage;
 import org.uitto.replicated.internal.EventPages;
 import org.uitto.replicated.internal.EventReader;
@@ -21,24 +21,26 @@ final class EventStream {
     private final EventPages pages;
     private final EventReader reader;
 
-    private EventStream(ActorSystem<?> system, String name, EventOffset after) {
+    private EventStream(ActorSystem<?> system, Function<String, EventPages> groups, String name, EventOffset after) {
         this.name = name;
         this.after = after;
-        this.pages = Raft.get(system).eventPages(name);
+        this.pages = groups.apply(name);
         this.reader = new EventReader(system);
     }
 
     /** Where to go on, and whether the log is known to reach so far. */
     private record Position(long next, boolean isChecked) {}
 
-    static Source<EventEnvelope<Object>, NotUsed> live(ActorSystem<?> system, String name, EventOffset after) {
-        return Source.lazySource(() -> new EventStream(system, name, after).upTo(Long.MAX_VALUE))
+    static Source<EventEnvelope<Object>, NotUsed> live(
+            ActorSystem<?> system, Function<String, EventPages> groups, String name, EventOffset after) {
+        return Source.lazySource(() -> new EventStream(system, groups, name, after).upTo(Long.MAX_VALUE))
                 .mapMaterializedValue(started -> NotUsed.getInstance());
     }
 
-    static Source<EventEnvelope<Object>, NotUsed> current(ActorSystem<?> system, String name, EventOffset after) {
+    static Source<EventEnvelope<Object>, NotUsed> current(
+            ActorSystem<?> system, Function<String, EventPages> groups, String name, EventOffset after) {
         return Source.lazySource(() -> {
-                    EventStream stream = new EventStream(system, name, after);
+                    EventStream stream = new EventStream(system, groups, name, after);
                     return Source.completionStageSource(
                             stream.pages.committedIndex().thenApply(stream::upTo));
                 })

@@ -1,11 +1,15 @@
 package org.uitto.events;
 
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.stream.javadsl.Source;
+import org.uitto.Raft;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.replicated.internal.EventPages;
 
 /**
  * Committed events as streams, in the order of the log: each once, none left out. On a node they come from its own replica, elsewhere from any
@@ -17,14 +21,18 @@ import org.uitto.entity.EntityTypeKey;
  */
 public final class Events {
     private final ActorSystem<?> system;
+    private final Function<String, EventPages> groups;
 
-    private Events(ActorSystem<?> system) {
+    /** Reads the events of each group from the pages that {@code groups} returns for its name. For the simulation only. */
+    @InternalApi
+    public Events(ActorSystem<?> system, Function<String, EventPages> groups) {
+        this.groups = groups;
         this.system = system;
     }
 
     /** The events that {@code system} can reach. */
     public static Events of(ActorSystem<?> system) {
-        return new Events(system);
+        return new Events(system, name -> Raft.get(system).eventPages(name));
     }
 
     /**
@@ -34,13 +42,13 @@ public final class Events {
      * @param after the last that has been read; {@link EventOffset#NONE} for all
      */
     public <Event> Source<EventEnvelope<Event>, NotUsed> events(Class<Event> events, String name, EventOffset after) {
-        return typed(events, EventStream.live(system, name, after));
+        return typed(events, EventStream.live(system, groups, name, after));
     }
 
     /** The events of a replicated actor that are committed when the stream begins. */
     public <Event> Source<EventEnvelope<Event>, NotUsed> currentEvents(
             Class<Event> events, String name, EventOffset after) {
-        return typed(events, EventStream.current(system, name, after));
+        return typed(events, EventStream.current(system, groups, name, after));
     }
 
     private static <Event> Source<EventEnvelope<Event>, NotUsed> typed(

@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
+import org.uitto.platform.Platform;
 import org.uitto.recovery.internal.NewBeginnings;
 import org.uitto.replicated.ReplicaStatus;
 
@@ -28,6 +29,7 @@ public final class Recovery {
     private static final Duration SECOND_LOOK = Duration.ofSeconds(2);
 
     private final Access access;
+    private final Platform platform;
     private final Executor threads;
 
     /** What a recovery needs of the nodes that are left. */
@@ -49,6 +51,7 @@ public final class Recovery {
     @InternalApi
     public Recovery(ActorSystem<?> system, Access access) {
         this.access = access;
+        this.platform = Platform.of(system);
         this.threads = system.dispatchers().lookup(DispatcherSelector.blocking());
     }
 
@@ -60,7 +63,7 @@ public final class Recovery {
      */
     public CompletionStage<RecoveryPlan> plan(String actor, Collection<NodeId> lost, Duration timeout) {
         return CompletableFuture.supplyAsync(
-                () -> new Survey(access, new GroupId(actor), lost, timeout).plan(false), threads);
+                () -> new Survey(access, platform, new GroupId(actor), lost, timeout).plan(false), threads);
     }
 
     /**
@@ -72,7 +75,7 @@ public final class Recovery {
             Collection<String> actors, Collection<NodeId> lost, Duration timeout) {
         List<CompletableFuture<RecoveryPlan>> plans = actors.stream()
                 .map(actor -> CompletableFuture.supplyAsync(
-                        () -> new Survey(access, new GroupId(actor), lost, timeout).plan(true), threads))
+                        () -> new Survey(access, platform, new GroupId(actor), lost, timeout).plan(true), threads))
                 .toList();
         return CompletableFuture.allOf(plans.toArray(CompletableFuture<?>[]::new))
                 .thenApply(done -> withoutStrangers(
@@ -103,9 +106,10 @@ public final class Recovery {
                                 RecoveryOutcome.Result.REFUSED, plan.obstacle().get());
                     }
                     List<NodeId> lost = plan.lost().stream().map(NodeId::new).toList();
-                    RecoveryPlan fresh = new Survey(access, new GroupId(plan.actor()), lost, SECOND_LOOK).plan(true);
+                    RecoveryPlan fresh =
+                            new Survey(access, platform, new GroupId(plan.actor()), lost, SECOND_LOOK).plan(true);
                     return fresh.isAs(plan)
-                            ? new RecoveryCourse(access, fresh, timeout).run()
+                            ? new RecoveryCourse(access, platform, fresh, timeout).run()
                             : new RecoveryOutcome(
                                     RecoveryOutcome.Result.REFUSED,
                                     fresh.obstacle()

@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -15,6 +14,7 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.GroupIdentity;
+import org.uitto.platform.Platform;
 import org.uitto.recovery.Recovery.Access;
 import org.uitto.recovery.RecoveryMessage.BeginAgain;
 import org.uitto.recovery.RecoveryMessage.Identify;
@@ -34,17 +34,19 @@ final class RecoveryCourse {
             " Don't touch the data of any node. Run the same command again in a while: it goes on from here.";
 
     private final Access access;
+    private final Platform platform;
     private final RecoveryPlan plan;
     private final GroupId group;
     private final Duration timeout;
     private final long untilNanos;
 
-    RecoveryCourse(Access access, RecoveryPlan plan, Duration timeout) {
+    RecoveryCourse(Access access, Platform platform, RecoveryPlan plan, Duration timeout) {
         this.access = access;
+        this.platform = platform;
         this.plan = plan;
         this.group = new GroupId(plan.actor());
         this.timeout = timeout;
-        this.untilNanos = System.nanoTime() + timeout.toNanos();
+        this.untilNanos = platform.nanoTime() + timeout.toNanos();
     }
 
     RecoveryOutcome run() {
@@ -105,12 +107,10 @@ final class RecoveryCourse {
 
     private Optional<Outcome> ask(Survivor survivor, Function<ActorRef<Outcome>, Order> order) {
         try {
-            return Optional.of((Outcome) Patterns.askWithReplyTo(
-                            access.newBeginnings(survivor.contact()),
-                            answer -> order.apply(Adapter.toTyped(answer)),
-                            timeout)
-                    .toCompletableFuture()
-                    .join());
+            return Optional.of((Outcome) platform.join(Patterns.askWithReplyTo(
+                    access.newBeginnings(survivor.contact()),
+                    answer -> order.apply(Adapter.toTyped(answer)),
+                    timeout)));
         } catch (CompletionException e) {
             return Optional.empty();
         }
@@ -122,10 +122,10 @@ final class RecoveryCourse {
                     .handle((status, failure) -> status != null && wanted.test(status.group()))
                     .toCompletableFuture()
                     .join();
-            if (isSo || System.nanoTime() > untilNanos) {
+            if (isSo || platform.nanoTime() > untilNanos) {
                 return isSo;
             }
-            LockSupport.parkNanos(PAUSE.toNanos());
+            platform.sleep(PAUSE);
         }
     }
 }

@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
+import org.uitto.platform.Platform;
 import org.uitto.recovery.Findings.Answer;
 import org.uitto.recovery.Recovery.Access;
 import org.uitto.recovery.RecoveryPlan.Survivor;
@@ -25,12 +25,14 @@ final class Survey {
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     private final Access access;
+    private final Platform platform;
     private final GroupId group;
     private final Collection<NodeId> lost;
     private final Duration timeout;
 
-    Survey(Access access, GroupId group, Collection<NodeId> lost, Duration timeout) {
+    Survey(Access access, Platform platform, GroupId group, Collection<NodeId> lost, Duration timeout) {
         this.access = access;
+        this.platform = platform;
         this.group = group;
         this.lost = List.copyOf(lost);
         this.timeout = timeout;
@@ -40,14 +42,14 @@ final class Survey {
     RecoveryPlan plan(boolean isOneOfMany) {
         List<Answer> answers =
                 answers(); // Takes all of the timeout if anyone is silent, and then one look would be all.
-        long untilNanos = System.nanoTime() + timeout.toNanos();
+        long untilNanos = platform.nanoTime() + timeout.toNanos();
         while (true) {
             Collection<NodeId> ownLost = isOneOfMany ? new Findings(group, answers, lost).membersAmong(lost) : lost;
             Findings findings = new Findings(group, answers, ownLost);
-            if (!findings.isSettling() || System.nanoTime() > untilNanos) {
+            if (!findings.isSettling() || platform.nanoTime() > untilNanos) {
                 return plan(findings, ownLost);
             }
-            LockSupport.parkNanos(PAUSE.toNanos());
+            platform.sleep(PAUSE);
             answers = answers();
         }
     }

@@ -6,7 +6,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -30,6 +29,7 @@ import org.uitto.log.store.LogNotice.Recovered;
 import org.uitto.log.store.SnapshotNotice.NotSaved;
 import org.uitto.log.store.SnapshotNotice.Saved;
 import org.uitto.log.store.SnapshotStorage.StorageSetup;
+import org.uitto.platform.Platform;
 
 /**
  * What a node keeps of a group while no replica runs there, for whoever has to change it by hand. Every method waits until the disk has done
@@ -93,10 +93,7 @@ public final class DataAtRest implements AutoCloseable {
         org.apache.pekko.actor.ActorRef past = classic.systemActorOf(
                 PastWrites.props(LogStore.persistenceId(group, node, 1)), "uitto-past-" + COUNT.incrementAndGet());
         try {
-            return (Long) Patterns.ask(past, "how many", patience)
-                            .toCompletableFuture()
-                            .join()
-                    > 0;
+            return (Long) Platform.of(system).join(Patterns.ask(past, "how many", patience)) > 0;
         } catch (CompletionException e) {
             throw new IllegalStateException("The journal does not say whether " + node + " has data of " + group, e);
         } finally {
@@ -124,7 +121,7 @@ public final class DataAtRest implements AutoCloseable {
 
     private Object next() {
         try {
-            Object notice = notices.poll(patience.toMillis(), TimeUnit.MILLISECONDS);
+            Object notice = Platform.of(system).poll(notices, patience);
             if (notice == null) {
                 throw new IllegalStateException(
                         "The disk has not done its part for " + group + " within " + patience.toSeconds() + " s");
@@ -179,8 +176,8 @@ public final class DataAtRest implements AutoCloseable {
 
         private org.apache.pekko.actor.ActorRef storage() {
             if (storage == null) {
-                StorageSetup setup =
-                        new StorageSetup(group, node, partBytes, partBytes, (to, message) -> {}, System::nanoTime);
+                StorageSetup setup = new StorageSetup(
+                        group, node, partBytes, partBytes, (to, message) -> {}, Platform.of(system)::nanoTime);
                 storage = start(SnapshotStorage.props(setup, owner));
                 storage.tell(save, org.apache.pekko.actor.ActorRef.noSender());
             }
@@ -218,7 +215,7 @@ public final class DataAtRest implements AutoCloseable {
     }
 
     private void stop(org.apache.pekko.actor.ActorRef actor) {
-        Patterns.gracefulStop(actor, patience).toCompletableFuture().join();
+        Platform.of(system).join(Patterns.gracefulStop(actor, patience));
     }
 
     /** Ends it: a replica can begin with what is there. */

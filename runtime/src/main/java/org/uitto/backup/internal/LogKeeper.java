@@ -112,11 +112,12 @@ public final class LogKeeper extends AbstractBehavior<Question> {
                     answer -> new SnapshotStorage.Describe(Adapter.toTyped(answer)),
                     PATIENCE);
             troubles.apply(question.group())
-                    .thenCompose(trouble -> status.thenAcceptBoth(
+                    .thenCompose(trouble -> status.thenAcceptBothAsync(
                             snapshot,
                             (stands, described) -> question.replyTo()
                                     .tell(extent((GroupStatus) stands, trouble.isEmpty(), (SnapshotStorage.Described)
-                                            described))));
+                                            described)),
+                            threads));
         });
         return this;
     }

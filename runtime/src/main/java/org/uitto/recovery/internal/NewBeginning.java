@@ -1,6 +1,5 @@
 package org.uitto.recovery.internal;
 
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,17 +29,19 @@ import org.uitto.log.internal.StoredSnapshot;
 import org.uitto.log.internal.TermAndVote;
 import org.uitto.log.internal.Transplant;
 import org.uitto.log.store.LogNotice.Recovered;
+import org.uitto.platform.Platform;
 
 /**
  * What has to be changed in the data of a surviving node for its group to begin again. The group gets another identity, which its lost nodes
  * know for that of its successor: should they ever come back, they end, see {@link GroupIdentity#succeeds}.
  */
 final class NewBeginning {
-    private final SecureRandom chance = new SecureRandom();
+    private final Platform platform;
     private final Recovered present;
     private final NodeId self;
 
-    NewBeginning(Recovered present, NodeId self) {
+    NewBeginning(Recovered present, NodeId self, Platform platform) {
+        this.platform = platform;
         this.present = present;
         this.self = self;
     }
@@ -56,10 +57,10 @@ final class NewBeginning {
             throw new IllegalStateException("The log of " + self + " ends with entry " + log.last()
                     + " by now, not with " + expected + ": somebody was there in between. Look at it anew");
         }
-        StorageId storage = StorageId.drawn(chance.nextLong());
+        StorageId storage = StorageId.drawn(platform.randomLong());
         GroupIdentity successor = identity()
-                .map(former -> former.successor(chance.nextLong()))
-                .orElseGet(() -> GroupIdentity.drawn(chance.nextLong()));
+                .map(former -> former.successor(platform.randomLong()))
+                .orElseGet(() -> GroupIdentity.drawn(platform.randomLong()));
         SortedMap<NodeId, Member> members = new TreeMap<>();
         survivors.forEach((node, contact) -> members.put(node, Member.at(contact)));
         int version =
@@ -145,7 +146,7 @@ final class NewBeginning {
         disk.accept(List.of(
                 new LogDiscarded(),
                 new TermAndVoteSaved(TermAndVote.INITIAL),
-                new StorageSaved(StorageRecord.begun(StorageId.drawn(chance.nextLong()))
+                new StorageSaved(StorageRecord.begun(StorageId.drawn(platform.randomLong()))
                         .of(successor)
                         .givingUp(formerStorages()))));
         return successor;

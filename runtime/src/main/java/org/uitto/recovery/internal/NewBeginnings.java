@@ -1,6 +1,5 @@
 package org.uitto.recovery.internal;
 
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -17,6 +16,7 @@ import org.uitto.log.LogMutation;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.GroupIdentity;
 import org.uitto.log.store.DataAtRest;
+import org.uitto.platform.Platform;
 import org.uitto.recovery.Recovery;
 import org.uitto.recovery.RecoveryMessage.BeginAgain;
 import org.uitto.recovery.RecoveryMessage.Identify;
@@ -61,8 +61,12 @@ public final class NewBeginnings {
         setup.whileStopped()
                 .apply(order.group(), () -> {
                     try (DataAtRest data = DataAtRest.open(
-                            system, order.group(), setup.self(), new SecureRandom()::nextLong, PATIENCE_WITH_DISK)) {
-                        identity.add(change(data, setup.self(), order, isSent));
+                            system, order.group(), setup.self(), Platform.of(system)::randomLong, PATIENCE_WITH_DISK)) {
+                        identity.add(change(
+                                new NewBeginning(data.recovered(), setup.self(), Platform.of(system)),
+                                data,
+                                order,
+                                isSent));
                     }
                 })
                 .whenComplete((done, failure) -> {
@@ -79,8 +83,7 @@ public final class NewBeginnings {
                 });
     }
 
-    private static GroupIdentity change(DataAtRest data, NodeId self, Order order, AtomicBoolean isSent) {
-        NewBeginning beginning = new NewBeginning(data.recovered(), self);
+    private static GroupIdentity change(NewBeginning beginning, DataAtRest data, Order order, AtomicBoolean isSent) {
         Consumer<List<LogMutation>> disk = changes -> {
             isSent.set(true);
             data.write(changes);

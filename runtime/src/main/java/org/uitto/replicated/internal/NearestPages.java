@@ -1,4 +1,4 @@
-package org.uitto;
+package org.uitto.replicated.internal;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -22,10 +21,9 @@ import org.apache.pekko.pattern.Patterns;
 import org.uitto.history.EventPage;
 import org.uitto.log.GroupId;
 import org.uitto.pieces.PatientAsk;
-import org.uitto.replicated.internal.EventPages;
+import org.uitto.platform.Platform;
 import org.uitto.replicated.internal.ProxyInput.LeaderIs;
 import org.uitto.replicated.internal.ProxyInput.ReadIndexIs;
-import org.uitto.replicated.internal.ReplicaInput;
 import org.uitto.replicated.internal.ReplicaInput.GetEvents;
 import org.uitto.replicated.internal.ReplicaInput.GetReadIndex;
 
@@ -33,7 +31,7 @@ import org.uitto.replicated.internal.ReplicaInput.GetReadIndex;
  * Reads committed events from this node's own replica, or else from whichever other has them, and stays there as long as that answers and has
  * what others have. For one reader at a time.
  */
-final class NearestPages implements EventPages {
+public final class NearestPages implements EventPages {
     /** A replica that has nothing to tell says so after a second. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
@@ -49,7 +47,7 @@ final class NearestPages implements EventPages {
      * @param ownContact where this node is; empty if it hosts no replica
      * @param giveUpAfter how long nobody may answer
      */
-    record PagesSetup(
+    public record PagesSetup(
             ActorSystem<?> system,
             GroupId group,
             Supplier<List<String>> contacts,
@@ -60,30 +58,41 @@ final class NearestPages implements EventPages {
             Duration giveUpAfter) {}
 
     private final PagesSetup setup;
+    private final Platform platform;
     private final AtomicInteger witnesses = new AtomicInteger();
     private volatile Optional<String> preferred = Optional.empty();
 
     /** Whether the last replica that was asked had nothing more. */
     private volatile boolean isAtEnd;
 
-    NearestPages(PagesSetup setup) {
+    /** Creates a reader. */
+    public NearestPages(PagesSetup setup) {
         this.setup = setup;
+        this.platform = Platform.of(setup.system());
+    }
+
+    private long deadlineNanos() {
+        return platform.nanoTime() + setup.giveUpAfter().toNanos();
+    }
+
+    private boolean isOver(long deadlineNanos) {
+        return platform.nanoTime() - deadlineNanos >= 0;
     }
 
     @Override
     public CompletionStage<EventPage> from(long index) {
-        return new Round(index, Deadline.in(setup.giveUpAfter())).next();
+        return new Round(index, deadlineNanos()).next();
     }
 
     /** Asks one replica after the other. */
     private final class Round {
         private final long index;
-        private final Deadline deadline;
+        private final long deadline;
         private final Iterator<String> left;
         private boolean isSilent; // Whether somebody has not answered.
         private Optional<EventPage> oldest = Optional.empty();
 
-        Round(long index, Deadline deadline) {
+        Round(long index, long deadline) {
             this.index = index;
             this.deadline = deadline;
             this.left = candidates().iterator();
@@ -125,7 +134,7 @@ final class NearestPages implements EventPages {
             preferred = Optional.empty();
             if (oldest.isPresent() && !isSilent) {
                 return CompletableFuture.completedFuture(oldest.get());
-            } else if (!deadline.isOver() && !candidates().isEmpty()) {
+            } else if (!isOver(deadline) && !candidates().isEmpty()) {
                 return later().thenCompose(done -> new Round(index, deadline).next());
             }
             return oldest.map(CompletableFuture::completedFuture)
@@ -165,9 +174,12 @@ final class NearestPages implements EventPages {
                 + setup.contacts().get());
     }
 
-    private static CompletionStage<Void> later() {
-        return CompletableFuture.runAsync(
-                () -> {}, CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS));
+    private CompletionStage<Void> later() {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        setup.system()
+                .scheduler()
+                .scheduleOnce(PAUSE, () -> over.complete(null), setup.system().executionContext());
+        return over;
     }
 
     private List<String> candidates() {
@@ -201,13 +213,13 @@ final class NearestPages implements EventPages {
 
     @Override
     public CompletionStage<Long> committedIndex() {
-        return askLeader(new ArrayList<>(setup.contacts().get()), Deadline.in(setup.giveUpAfter()));
+        return askLeader(new ArrayList<>(setup.contacts().get()), deadlineNanos());
     }
 
     /** Whoever does not lead says who does. */
-    private CompletionStage<Long> askLeader(List<String> left, Deadline deadline) {
+    private CompletionStage<Long> askLeader(List<String> left, long deadline) {
         if (left.isEmpty()) {
-            return deadline.isOver()
+            return isOver(deadline)
                     ? CompletableFuture.failedFuture(new TimeoutException("No leader of " + setup.group()
                             + " has answered for " + setup.giveUpAfter().toMillis() + " ms"))
                     : later().thenCompose(done ->
@@ -218,17 +230,19 @@ final class NearestPages implements EventPages {
                         setup.replicas().apply(contact),
                         answer -> new GetReadIndex(Adapter.toTyped(answer), 1),
                         PATIENCE)
-                .<CompletionStage<Long>>handle((answer, failure) -> {
-                    if (answer instanceof ReadIndexIs index) {
-                        return CompletableFuture.completedFuture(index.index());
-                    } else if (answer instanceof LeaderIs news) {
-                        setup.learns().accept(news.members());
-                        news.contact()
-                                .filter(leader -> left.remove(leader) || !leader.equals(contact))
-                                .ifPresent(leader -> left.add(0, leader));
-                    }
-                    return askLeader(left, deadline);
-                })
+                .<CompletionStage<Long>>handleAsync(
+                        (answer, failure) -> {
+                            if (answer instanceof ReadIndexIs index) {
+                                return CompletableFuture.completedFuture(index.index());
+                            } else if (answer instanceof LeaderIs news) {
+                                setup.learns().accept(news.members());
+                                news.contact()
+                                        .filter(leader -> left.remove(leader) || !leader.equals(contact))
+                                        .ifPresent(leader -> left.add(0, leader));
+                            }
+                            return askLeader(left, deadline);
+                        },
+                        setup.system().executionContext())
                 .thenCompose(answer -> answer);
     }
 }

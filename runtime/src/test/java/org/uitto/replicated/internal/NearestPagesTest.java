@@ -1,4 +1,4 @@
-package org.uitto;
+package org.uitto.replicated.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -15,12 +15,11 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.uitto.NearestPages.PagesSetup;
 import org.uitto.history.EventPage;
 import org.uitto.log.GroupId;
+import org.uitto.replicated.internal.NearestPages.PagesSetup;
 import org.uitto.replicated.internal.ProxyInput.LeaderIs;
 import org.uitto.replicated.internal.ProxyInput.ReadIndexIs;
-import org.uitto.replicated.internal.ReplicaInput;
 import org.uitto.replicated.internal.ReplicaInput.GetEvents;
 import org.uitto.replicated.internal.ReplicaInput.GetReadIndex;
 

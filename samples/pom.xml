@@ -184,6 +184,14 @@
       <scope>test</scope>
     </dependency>
 
+    <!-- Data-flow analysis for CommonPoolArchitectureTest. -->
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm-analysis</artifactId>
+      <version>9.7.1</version>
+      <scope>test</scope>
+    </dependency>
+
     <!-- Reads the manifest for Kubernetes. -->
     <dependency>
       <groupId>org.yaml</groupId>

@@ -21,6 +21,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.log.GroupId;
 import org.uitto.node.Members;
 import org.uitto.node.ReplicaAddress;
@@ -163,8 +164,13 @@ final class HostedGroups {
 
     /** An attempt that somebody else had begun may come to nothing, with time left for one of its own. */
     private CompletionStage<Done> handOver(ActorRef<ReplicaInput> replica, Deadline deadline) {
-        return AskPattern.<ReplicaInput, TransferOutcome>ask(
-                        replica, answer -> new HandOver(Optional.empty(), answer), deadline.left(), system.scheduler())
+        return Stages.of(
+                        system,
+                        AskPattern.<ReplicaInput, TransferOutcome>ask(
+                                replica,
+                                answer -> new HandOver(Optional.empty(), answer),
+                                deadline.left(),
+                                system.scheduler()))
                 .handle((outcome, failure) ->
                         outcome != null && outcome.result() == TransferOutcome.Result.ABANDONED && !deadline.isOver())
                 .thenCompose(again ->

@@ -25,6 +25,7 @@ import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.backup.internal.LogKeeper;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
@@ -146,7 +147,10 @@ final class Hosting {
         ActorRef<ReplicaInput> replica = hosted.running().get(group);
         return replica == null
                 ? CompletableFuture.completedFuture("It has ended.")
-                : AskPattern.ask(replica, ReplicaInput.GetStateTrouble::new, PATIENCE_WITH_REPLICA, system.scheduler());
+                : Stages.of(
+                        system,
+                        AskPattern.ask(
+                                replica, ReplicaInput.GetStateTrouble::new, PATIENCE_WITH_REPLICA, system.scheduler()));
     }
 
     private ActorRef<NodeHub.Message> newHub(Contact self) {

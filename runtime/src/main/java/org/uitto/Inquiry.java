@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.pattern.Patterns;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.log.GroupId;
 import org.uitto.node.Contact;
 import org.uitto.node.GroupDirectory.Groups;
@@ -52,7 +53,9 @@ final class Inquiry {
             Duration timeout) {
         ActorSelection replica = Adapter.toClassic(system)
                 .actorSelection(settings.members().replicaPath(group, ReplicaAddress.at(parsed(contact))));
-        return Patterns.askWithReplyTo(replica, asker -> question.apply(Adapter.toTyped(asker)), timeout)
+        return Stages.of(
+                        system,
+                        Patterns.askWithReplyTo(replica, asker -> question.apply(Adapter.toTyped(asker)), timeout))
                 .thenApply(answer::cast);
     }
 
@@ -75,9 +78,12 @@ final class Inquiry {
         return groups(directory, Optional.empty(), new ArrayList<>(), timeout);
     }
 
-    private static CompletionStage<List<GroupId>> groups(
+    private CompletionStage<List<GroupId>> groups(
             ActorSelection directory, Optional<GroupId> after, List<GroupId> gathered, Duration timeout) {
-        return Patterns.askWithReplyTo(directory, answer -> new ListGroups(after, Adapter.toTyped(answer)), timeout)
+        return Stages.of(
+                        system,
+                        Patterns.askWithReplyTo(
+                                directory, answer -> new ListGroups(after, Adapter.toTyped(answer)), timeout))
                 .thenApply(Groups.class::cast)
                 .thenCompose(found -> {
                     gathered.addAll(found.groups());
@@ -99,11 +105,13 @@ final class Inquiry {
                 new LinkedHashMap<>(replicas); // A TreeMap fails if groups go meanwhile.
         return gathered(
                 present.keySet(),
-                group -> AskPattern.ask(
-                        present.get(group),
-                        answer -> new GetReplicaStatus(answer, false),
-                        timeout,
-                        system.scheduler()));
+                group -> Stages.of(
+                        system,
+                        AskPattern.ask(
+                                present.get(group),
+                                answer -> new GetReplicaStatus(answer, false),
+                                timeout,
+                                system.scheduler())));
     }
 
     private static CompletionStage<NodeStatus> gathered(

@@ -19,6 +19,7 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.uitto.concurrent.internal.Stages;
 
 /**
  * Watches actors that live as long as their system. Nothing in this process ends one of them, but whoever reaches the port for
@@ -146,7 +147,8 @@ final class LastingActors {
                     .error(
                             "{} This node can't do without it and ends. Start it again: its data are as they were.",
                             what);
-            CoordinatedShutdown.get(system).runAll(new ActorEnded(what)).whenComplete((done, failure) -> endRemoting());
+            Stages.of(system, CoordinatedShutdown.get(system).runAll(new ActorEnded(what)))
+                    .whenComplete((done, failure) -> endRemoting());
         }
     }
 

@@ -9,8 +9,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.pattern.Patterns;
 import org.uitto.LeaderSearch.Leading;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
@@ -93,7 +95,7 @@ final class MembershipCourse {
             MembershipOutcome outcome, Supplier<CompletionStage<MembershipOutcome>> next) {
         return deadline.isOverIn(PAUSE)
                 ? CompletableFuture.completedFuture(outcome)
-                : Patterns.after(PAUSE, system, next::get);
+                : Stages.direct(Patterns.after(PAUSE, system, next::get));
     }
 
     private CompletionStage<MembershipOutcome> begin() {
@@ -115,7 +117,8 @@ final class MembershipCourse {
             return beginAt(leader);
         }
         hasLooked = true;
-        return new WhoIsThere(inquiry, group, patienceToLook())
+        return new WhoIsThere(
+                        inquiry, group, patienceToLook(), system.dispatchers().lookup(DispatcherSelector.blocking()))
                 .objectionTo(change, present)
                 .thenCompose(objection -> objection.isPresent()
                         ? CompletableFuture.completedFuture(

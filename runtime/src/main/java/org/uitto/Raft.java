@@ -15,6 +15,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.access.Connections;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
@@ -149,7 +150,9 @@ public final class Raft implements Extension {
      * Consistency#after after} it, on any node, sees all of that.
      */
     public CompletionStage<ReadToken> token(String name, Duration timeout) {
-        return AskPattern.ask(proxies.<Object>of(new GroupId(name)), GetToken::new, timeout, system.scheduler());
+        return Stages.of(
+                system,
+                AskPattern.ask(proxies.<Object>of(new GroupId(name)), GetToken::new, timeout, system.scheduler()));
     }
 
     /**

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.core.RoleState;
 import org.uitto.damage.DamagedEvents;
 import org.uitto.damage.DamagedSnapshot;
@@ -130,9 +131,11 @@ final class StartingOver {
         public void onStarted(RoleState initial, LogView log) {
             String raft = "/system/" + Members.replicaName(group, startNumber) + "/" + PeerTransport.RAFT + "/";
             for (String part : List.of("log-*", PeerTransport.SNAPSHOTS)) {
-                Adapter.toClassic(system)
-                        .actorSelection(raft + part)
-                        .resolveOne(LONGEST_PAUSE)
+                Stages.of(
+                                system,
+                                Adapter.toClassic(system)
+                                        .actorSelection(raft + part)
+                                        .resolveOne(LONGEST_PAUSE))
                         .thenAccept(found -> lasting.whenEnded(Adapter.toTyped(found), () -> partEnded(found)));
             }
         }

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.uitto.log.Configuration;
@@ -30,10 +31,14 @@ final class WhoIsThere {
     private final GroupId group;
     private final Duration patience;
 
-    WhoIsThere(Inquiry inquiry, GroupId group, Duration patience) {
+    /** Runs DNS look-ups, which block. */
+    private final Executor resolver;
+
+    WhoIsThere(Inquiry inquiry, GroupId group, Duration patience, Executor resolver) {
         this.inquiry = inquiry;
         this.group = group;
         this.patience = patience;
+        this.resolver = resolver;
     }
 
     /** Why {@code change} of {@code present} can't be meant, in words for the operator; empty if nothing speaks against it. */
@@ -79,17 +84,19 @@ final class WhoIsThere {
     }
 
     /** The other member whose address has another name and is the same all the same. */
-    private static CompletionStage<Optional<NodeId>> namesake(NodeId node, String contact, Map<NodeId, Member> others) {
-        return CompletableFuture.supplyAsync(() -> {
-            Set<String> places = places(contact);
-            return others.entrySet().stream()
-                    .filter(other -> !other.getKey().equals(node))
-                    .filter(other -> other.getValue().contact().stream()
-                            .flatMap(known -> places(known).stream())
-                            .anyMatch(places::contains))
-                    .map(Map.Entry::getKey)
-                    .findFirst();
-        });
+    private CompletionStage<Optional<NodeId>> namesake(NodeId node, String contact, Map<NodeId, Member> others) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    Set<String> places = places(contact);
+                    return others.entrySet().stream()
+                            .filter(other -> !other.getKey().equals(node))
+                            .filter(other -> other.getValue().contact().stream()
+                                    .flatMap(known -> places(known).stream())
+                                    .anyMatch(places::contains))
+                            .map(Map.Entry::getKey)
+                            .findFirst();
+                },
+                resolver);
     }
 
     private static Set<String> places(String contact) {

@@ -11,6 +11,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.annotation.InternalApi;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
@@ -83,7 +84,7 @@ public final class Balancing {
         CompletableFuture<MoveOutcome> outcome = CompletableFuture.supplyAsync(
                         () -> new MoveCourse(system, access, move, timeout).run(), threads)
                 .thenCompose(Function.identity());
-        system.getWhenTerminated()
+        Stages.direct(system.getWhenTerminated())
                 .thenRun(() -> outcome.completeExceptionally(
                         new IllegalStateException("The actor system has ended before the move was over")));
         return outcome;

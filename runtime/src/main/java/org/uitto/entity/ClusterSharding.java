@@ -15,6 +15,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.uitto.Raft;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
 
@@ -107,9 +108,11 @@ public final class ClusterSharding implements Extension {
         return ofEach(
                 typeKey,
                 timeout,
-                (group, left) -> Raft.get(system)
-                        .<EntityCommand<?>, Integer>read(
-                                group, Consistency.linearizable(), EntityCommand.Count::new, left),
+                (group, left) -> Stages.of(
+                        system,
+                        Raft.get(system)
+                                .<EntityCommand<?>, Integer>read(
+                                        group, Consistency.linearizable(), EntityCommand.Count::new, left)),
                 counts -> counts.stream().mapToInt(Integer::intValue).sum());
     }
 

@@ -9,6 +9,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.pattern.StatusReply;
 import org.uitto.Raft;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.replicated.Consistency;
 
 /**
@@ -71,14 +72,14 @@ public final class EntityRef<Command> {
             Consistency consistency, Function<ActorRef<Reply>, Command> command, Duration timeout) {
         return groups.ask(timeout, (count, left) -> {
             Part part = Part.of(typeKey.slotOf(entityId), count);
-            return Raft.get(system)
+            return Stages.direct(Raft.get(system)
                     .read(
                             part.groupOf(typeKey),
                             consistency instanceof Consistency.After after
                                     ? Consistency.after(after.token().of(part.number()))
                                     : consistency,
                             replyTo -> new ShardingEnvelope<>(entityId, command.apply(replyTo)),
-                            left);
+                            left));
         });
     }
 
@@ -88,8 +89,10 @@ public final class EntityRef<Command> {
      * @return whether there was anything to delete
      */
     public CompletionStage<Boolean> delete(Duration timeout) {
-        return AskPattern.ask(
-                host, replyTo -> new EntityCommand.Delete<>(entityId, replyTo), timeout, system.scheduler());
+        return Stages.of(
+                system,
+                AskPattern.ask(
+                        host, replyTo -> new EntityCommand.Delete<>(entityId, replyTo), timeout, system.scheduler()));
     }
 
     @Override

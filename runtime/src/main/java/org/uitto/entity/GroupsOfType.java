@@ -13,6 +13,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.CommandRouter;
@@ -145,9 +146,14 @@ final class GroupsOfType {
     }
 
     private CompletionStage<Integer> settled(Consistency consistency) {
-        return Raft.get(system)
-                .<EntityCommand<?>, Integer>read(
-                        key.group(), consistency, replyTo -> new EntityCommand.GetGroups<>(false, replyTo), patience);
+        return Stages.of(
+                system,
+                Raft.get(system)
+                        .<EntityCommand<?>, Integer>read(
+                                key.group(),
+                                consistency,
+                                replyTo -> new EntityCommand.GetGroups<>(false, replyTo),
+                                patience));
     }
 
     /** Has it settled if nobody has asked before. */
@@ -155,11 +161,13 @@ final class GroupsOfType {
         return settled()
                 .thenCompose(groups -> groups > 0
                         ? CompletableFuture.completedFuture(groups)
-                        : AskPattern.<Object, Integer>ask(
-                                first(),
-                                replyTo -> new EntityCommand.GetGroups<>(true, replyTo),
-                                patience,
-                                system.scheduler()));
+                        : Stages.of(
+                                system,
+                                AskPattern.<Object, Integer>ask(
+                                        first(),
+                                        replyTo -> new EntityCommand.GetGroups<>(true, replyTo),
+                                        patience,
+                                        system.scheduler())));
     }
 
     private int slotOf(Object command) {

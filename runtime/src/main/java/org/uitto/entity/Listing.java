@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.Raft;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.replicated.Consistency;
 
 /** Makes a page of ids of what the groups of a type list, one after the other. */
@@ -52,11 +53,13 @@ final class Listing {
     }
 
     private CompletionStage<EntityPage> ask(int number, Optional<String> after, int limit) {
-        return Raft.get(system)
-                .read(
-                        new Part(number, groups).groupOf(key),
-                        Consistency.linearizable(),
-                        replyTo -> new EntityCommand.ListIds<>(after, limit, replyTo),
-                        GroupsOfType.left(timeout, beganNanos));
+        return Stages.of(
+                system,
+                Raft.get(system)
+                        .read(
+                                new Part(number, groups).groupOf(key),
+                                Consistency.linearizable(),
+                                replyTo -> new EntityCommand.ListIds<>(after, limit, replyTo),
+                                GroupsOfType.left(timeout, beganNanos)));
     }
 }

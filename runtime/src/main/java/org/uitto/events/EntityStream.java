@@ -40,7 +40,8 @@ final class EntityStream {
     /** @param streams makes the stream of a group that begins after an offset */
     Source<EventEnvelope<EntityEvent>, NotUsed> after(
             EventOffset after, BiFunction<String, EventOffset, Source<EventEnvelope<EntityEvent>, NotUsed>> streams) {
-        return Source.lazyCompletionStageSource(() -> groups().thenApply(groups -> from(groups, after, streams)))
+        return Source.lazySource(
+                        () -> Source.completionStageSource(groups().thenApply(groups -> from(groups, after, streams))))
                 .mapMaterializedValue(started -> NotUsed.getInstance())
                 .mapError(
                         CompletionException.class, wrapped -> wrapped.getCause() == null ? wrapped : wrapped.getCause())

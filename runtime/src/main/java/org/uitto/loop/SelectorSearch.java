@@ -68,7 +68,7 @@ final class SelectorSearch extends AbstractExtensionId<Extension> implements Ext
                 system.deadLetters(),
                 registry -> Props.create(Seeker.class, () -> new Seeker(registry, new Visitor(found))));
         Patterns.ask(manager, new Identify(visit), PATIENCE) // Once it answers, it has its children.
-                .thenRun(() -> selectors.tell(visit, ActorRef.noSender()));
+                .thenRunAsync(() -> selectors.tell(visit, ActorRef.noSender()), Runnable::run);
     }
 
     /** Stands for the channel, as Pekko wants it; has nothing to do. */

@@ -8,6 +8,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.projection.javadsl.SourceProvider;
 import org.apache.pekko.stream.javadsl.Source;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.events.EventEnvelope;
@@ -41,7 +42,7 @@ public final class EventProvider {
         @Override
         public CompletionStage<Source<EventEnvelope<Event>, NotUsed>> source(
                 Supplier<CompletionStage<Optional<String>>> offset) {
-            return offset.get()
+            return Stages.direct(offset.get())
                     .thenApply(stored ->
                             events.apply(stored.map(EventOffset::parse).orElse(EventOffset.NONE)));
         }

@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.SequentialSemantics.Reply;
@@ -69,10 +70,10 @@ final class Clientele<Command> {
             throw new IllegalStateException("Client " + client + " has not started");
         }
         Asking asking = new Asking(client);
-        CompletionStage<Object> answer = AskPattern.<Object, Object>ask(
-                proxy, asker -> asking.about(command.apply(asker), asker), PATIENCE, system.scheduler());
+        CompletionStage<Object> answer = Stages.direct(AskPattern.<Object, Object>ask(
+                proxy, asker -> asking.about(command.apply(asker), asker), PATIENCE, system.scheduler()));
         asking.answer = answer.toCompletableFuture();
-        answer.whenCompleteAsync( // Plain whenComplete would run on a thread of the JVM's.
+        answer.whenCompleteAsync(
                 (reply, failure) -> ended.accept(asking.ended(reply, failure)), system.executionContext());
         return answer;
     }

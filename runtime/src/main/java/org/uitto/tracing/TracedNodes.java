@@ -20,6 +20,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.uitto.Raft;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.failure.internal.UserFailures;
 
 /**
@@ -126,7 +127,7 @@ final class TracedNodes extends AbstractBehavior<Object> {
         for (ActorSelection member : members) {
             getContext()
                     .pipeToSelf(
-                            member.resolveOne(ANSWERED_WITHIN),
+                            Stages.direct(member.resolveOne(ANSWERED_WITHIN)),
                             (found, failure) -> new Found(member, failure == null && isElsewhere(found)));
         }
         return this;

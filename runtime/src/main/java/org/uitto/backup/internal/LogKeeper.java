@@ -24,6 +24,7 @@ import org.uitto.backup.KeeperMessage.GetExtent;
 import org.uitto.backup.KeeperMessage.GetPiece;
 import org.uitto.backup.KeeperMessage.Piece;
 import org.uitto.backup.KeeperMessage.Question;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.kryo.MessageRoom;
 import org.uitto.log.GroupId;
 import org.uitto.log.internal.SnapshotInfo;
@@ -105,12 +106,12 @@ public final class LogKeeper extends AbstractBehavior<Question> {
 
     private Behavior<Question> onGetExtent(GetExtent question) {
         raft(question).ifPresent(raft -> {
-            CompletionStage<Object> status =
-                    Patterns.askWithReplyTo(raft, answer -> new RaftInput.GetStatus(Adapter.toTyped(answer)), PATIENCE);
-            CompletionStage<Object> snapshot = Patterns.askWithReplyTo(
+            CompletionStage<Object> status = Stages.direct(Patterns.askWithReplyTo(
+                    raft, answer -> new RaftInput.GetStatus(Adapter.toTyped(answer)), PATIENCE));
+            CompletionStage<Object> snapshot = Stages.direct(Patterns.askWithReplyTo(
                     snapshots(question).orElseThrow(),
                     answer -> new SnapshotStorage.Describe(Adapter.toTyped(answer)),
-                    PATIENCE);
+                    PATIENCE));
             troubles.apply(question.group())
                     .thenCompose(trouble -> status.thenAcceptBothAsync(
                             snapshot,

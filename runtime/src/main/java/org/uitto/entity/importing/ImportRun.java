@@ -13,6 +13,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.entity.EntityCommand.Import;
 import org.uitto.entity.ImportAnswer;
 import org.uitto.kryo.KryoCodec;
@@ -61,10 +62,12 @@ final class ImportRun {
                         PROGRESS_INTERVAL,
                         () -> plan.progress().accept(tally.outcome()),
                         system.executionContext());
-        return journal.persistenceIds()
-                .filter(this::isWanted)
-                .mapAsyncUnordered(plan.parallelism(), this::bring)
-                .runWith(Sink.ignore(), system)
+        return Stages.of(
+                        system,
+                        journal.persistenceIds()
+                                .filter(this::isWanted)
+                                .mapAsyncUnordered(plan.parallelism(), this::bring)
+                                .runWith(Sink.ignore(), system))
                 .whenComplete((done, failure) -> telling.cancel())
                 .thenApply(done -> outcome());
     }
@@ -119,8 +122,9 @@ final class ImportRun {
 
     /** An entity that takes no more is complete all the same if there is no more. */
     private CompletionStage<Done> requireNothingNew(String persistenceId, ImportAnswer standing) {
-        return journal.events(persistenceId, standing.upTo() + 1)
-                .runWith(Sink.headOption(), system)
+        return Stages.of(
+                        system,
+                        journal.events(persistenceId, standing.upTo() + 1).runWith(Sink.headOption(), system))
                 .thenApply(next -> {
                     if (next.isPresent()) {
                         throw new LeftOutException(standing.refusal().orElseThrow());
@@ -131,13 +135,16 @@ final class ImportRun {
 
     private CompletionStage<Done> bring(String persistenceId, String entityId, long known) {
         OldHistory history = new OldHistory(codec, plan, entityId, known, maxBytes);
-        return journal.events(persistenceId, history.from())
-                .map(Optional::of)
-                .concat(Source.single(Optional.empty())) // Not after a failure: then what came last may lack a part.
-                .map(next -> next.isPresent() ? history.add(next.get()) : history.rest())
-                .filter(batch -> batch.isEnd() || !batch.events().isEmpty())
-                .mapAsync(1, batch -> bring(entityId, batch, history))
-                .runWith(Sink.ignore(), system);
+        return Stages.of(
+                system,
+                journal.events(persistenceId, history.from())
+                        .map(Optional::of)
+                        .concat(Source.single(
+                                Optional.empty())) // Not after a failure: then what came last may lack a part.
+                        .map(next -> next.isPresent() ? history.add(next.get()) : history.rest())
+                        .filter(batch -> batch.isEnd() || !batch.events().isEmpty())
+                        .mapAsync(1, batch -> bring(entityId, batch, history))
+                        .runWith(Sink.ignore(), system));
     }
 
     private CompletionStage<Done> bring(String entityId, Batch batch, OldHistory history) {

@@ -6,14 +6,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.japi.function.Function;
 import org.uitto.Raft;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityGroup;
@@ -28,7 +27,7 @@ final class Recipients {
     /** How long nobody may answer, in a failover or a rolling restart: then the run ends. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-    private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
+    private static final Duration PAUSE = Duration.ofMillis(500);
 
     private final ActorSystem<?> system;
     private final EntityTypeKey<?> key;
@@ -52,7 +51,7 @@ final class Recipients {
     }
 
     static CompletionStage<Recipients> of(ActorSystem<?> system, EntityTypeKey<?> key) {
-        return untilAnswered(() -> ClusterSharding.get(system).groups(key, timeout(system)), System.nanoTime())
+        return untilAnswered(system, () -> ClusterSharding.get(system).groups(key, timeout(system)), System.nanoTime())
                 .thenApply(groups -> new Recipients(system, key, groups));
     }
 
@@ -66,26 +65,28 @@ final class Recipients {
             String entityId, Function<ActorRef<ImportAnswer>, EntityCommand<Object>> command) {
         ActorRef<Object> group = groups.floorEntry(key.slotOf(entityId)).getValue();
         return untilAnswered(
-                () -> AskPattern.ask(group, command::apply, timeout(system), system.scheduler()), System.nanoTime());
+                system,
+                () -> Stages.of(system, AskPattern.ask(group, command::apply, timeout(system), system.scheduler())),
+                System.nanoTime());
     }
 
-    private static <T> CompletionStage<T> untilAnswered(Supplier<CompletionStage<T>> question, long beganNanos) {
+    private static <T> CompletionStage<T> untilAnswered(
+            ActorSystem<?> system, Supplier<CompletionStage<T>> question, long beganNanos) {
         return question.get()
                 .handle((answer, failure) -> failure == null
                         ? CompletableFuture.completedFuture(answer)
-                        : again(question, beganNanos, causeOf(failure)))
+                        : again(system, question, beganNanos, causeOf(failure)))
                 .thenCompose(next -> next);
     }
 
-    private static <T> CompletableFuture<T> again(
-            Supplier<CompletionStage<T>> question, long beganNanos, Throwable failure) {
+    private static <T> CompletionStage<T> again(
+            ActorSystem<?> system, Supplier<CompletionStage<T>> question, long beganNanos, Throwable failure) {
         if (failure instanceof Rejected) {
             return CompletableFuture.failedFuture(new LeftOutException(String.valueOf(failure.getMessage())));
         } else if (System.nanoTime() - beganNanos > PATIENCE.toNanos()) {
             return CompletableFuture.failedFuture(new RunFailedException(failure));
         }
-        return CompletableFuture.supplyAsync(() -> untilAnswered(question, beganNanos), AFTER_A_PAUSE)
-                .thenCompose(next -> next);
+        return Stages.after(system, PAUSE).thenCompose(paused -> untilAnswered(system, question, beganNanos));
     }
 
     static Throwable causeOf(Throwable failure) {

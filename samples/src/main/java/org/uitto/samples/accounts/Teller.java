@@ -6,9 +6,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.pattern.StatusReply;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityRef;
@@ -31,9 +34,13 @@ public final class Teller {
 
     private final ClusterSharding sharding;
 
+    /** Runs the callbacks of asks, which would otherwise use the JVM's common pool. */
+    private final Executor executor;
+
     /** One that works on {@code system}, which need host no account. */
     public Teller(ActorSystem<?> system) {
         this.sharding = ClusterSharding.get(system);
+        this.executor = system.executionContext();
     }
 
     /** Refuses, with an {@link IllegalArgumentException}, what the key of a table in a database could not hold. */
@@ -55,12 +62,14 @@ public final class Teller {
         account(to); // Refuses what can be no account before anything has left.
         return account(from)
                 .<Transfer>askWithStatus(replyTo -> new Send(to, amount, replyTo), TIMEOUT)
-                .thenCompose(sent -> finish(from));
+                .thenComposeAsync(sent -> finish(from), executor);
     }
 
     /** Brings all that is on its way from an account to where it is to go. */
     public CompletionStage<Done> finish(String from) {
-        return account(from).<State>ask(Account.Look::new, TIMEOUT).thenCompose(state -> bring(state.onTheWay()));
+        return account(from)
+                .<State>ask(Account.Look::new, TIMEOUT)
+                .thenComposeAsync(state -> bring(state.onTheWay()), executor);
     }
 
     private CompletionStage<Done> bring(List<Transfer> transfers) {
@@ -72,24 +81,25 @@ public final class Teller {
     }
 
     private CompletionStage<Done> bring(Transfer transfer) {
-        return untilKnown(() ->
-                        account(transfer.to()).<Long>askWithStatus(replyTo -> new Receive(transfer, replyTo), TIMEOUT))
-                .thenCompose(received -> untilKnown(() -> account(transfer.from())
-                        .<Long>askWithStatus(replyTo -> new Settle(transfer, replyTo), TIMEOUT)))
+        return untilKnown(transfer.to(), replyTo -> new Receive(transfer, replyTo))
+                .thenCompose(received -> untilKnown(transfer.from(), replyTo -> new Settle(transfer, replyTo)))
                 .thenApply(settled -> Done.getInstance());
     }
 
     /** Asks again if nobody can tell what came of it: this may be done twice. */
-    private static <T> CompletionStage<T> untilKnown(Supplier<CompletionStage<T>> question) {
-        return question.get()
-                .handle((answer, failure) -> {
-                    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                    return cause instanceof ReplicationException.UnknownOutcome
-                            ? untilKnown(question)
-                            : failure == null
-                                    ? CompletableFuture.completedFuture(answer)
-                                    : CompletableFuture.<T>failedFuture(failure);
-                })
+    private CompletionStage<Long> untilKnown(String id, Function<ActorRef<StatusReply<Long>>, Command> command) {
+        return account(id)
+                .askWithStatus(command, TIMEOUT)
+                .handleAsync(
+                        (answer, failure) -> {
+                            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+                            return cause instanceof ReplicationException.UnknownOutcome
+                                    ? untilKnown(id, command)
+                                    : failure == null
+                                            ? CompletableFuture.completedFuture(answer)
+                                            : CompletableFuture.<Long>failedFuture(failure);
+                        },
+                        executor)
                 .thenCompose(next -> next);
     }
 

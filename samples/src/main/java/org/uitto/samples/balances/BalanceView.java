@@ -34,7 +34,8 @@ public final class BalanceView {
         } catch (Exception e) {
             throw new IllegalStateException("The table of the balances can't be made", e);
         }
-        return JdbcProjection.createTablesIfNotExists(() -> new Transaction(database), system);
+        return JdbcProjection.createTablesIfNotExists(() -> new Transaction(database), system)
+                .thenApplyAsync(done -> done, system.executionContext());
     }
 
     /** Keeps the balances of some accounts up to date, as long as it runs. */

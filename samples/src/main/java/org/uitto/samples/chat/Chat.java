@@ -118,7 +118,10 @@ public final class Chat {
                         new StringBuilder(),
                         (text, part) -> length.get() <= ChatSocket.MAX_FRAME_BYTES ? text.append(part) : text,
                         system)
-                .thenApply(text ->
-                        length.get() <= ChatSocket.MAX_FRAME_BYTES ? Optional.of(text.toString()) : Optional.empty());
+                .thenApplyAsync(
+                        text -> length.get() <= ChatSocket.MAX_FRAME_BYTES
+                                ? Optional.of(text.toString())
+                                : Optional.empty(),
+                        system.executionContext());
     }
 }

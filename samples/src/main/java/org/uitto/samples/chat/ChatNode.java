@@ -202,13 +202,13 @@ final class ChatNode extends AbstractBehavior<ChatNode.Input> {
                 .flatMap(Optional::stream)
                 .filter(place -> place.room().equals(room.id()))
                 .forEach(place -> names.add(place.name()));
-        getContext()
-                .ask(
-                        Room.Present.class,
-                        room.actor(),
-                        PRESENT_WITHIN,
-                        replyTo -> new Room.Here(web.node(), new ArrayList<>(names), replyTo),
-                        (answer, failure) -> new PresentAre(room.id(), Optional.ofNullable(answer)));
+        Asks.toSelf(
+                getContext(),
+                Room.Present.class,
+                room.actor(),
+                PRESENT_WITHIN,
+                replyTo -> new Room.Here(web.node(), new ArrayList<>(names), replyTo),
+                (answer, failure) -> new PresentAre(room.id(), Optional.ofNullable(answer)));
     }
 
     private Behavior<Input> onPresent(PresentAre answer) {

@@ -319,13 +319,13 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
         }
         asksHowFar = true;
         String room = ahead.get().id();
-        getContext()
-                .ask(
-                        Room.EndsAt.class,
-                        ahead.get().actor(),
-                        COMMAND_WITHIN,
-                        Room.HowFar::new,
-                        (end, failure) -> new Ends(room, Optional.ofNullable(end)));
+        Asks.toSelf(
+                getContext(),
+                Room.EndsAt.class,
+                ahead.get().actor(),
+                COMMAND_WITHIN,
+                Room.HowFar::new,
+                (end, failure) -> new Ends(room, Optional.ofNullable(end)));
     }
 
     private Behavior<Input> onEnds(Ends ends) {
@@ -365,13 +365,13 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
         unsettled++;
         view.posts(posting.room(), posting.session());
         long since = request.path("since").asLong();
-        getContext()
-                .ask(
-                        Room.Outcome.class,
-                        room.get().actor(),
-                        COMMAND_WITHIN,
-                        replyTo -> new Room.Post(posting.session(), posting.number(), since, name, text, replyTo),
-                        (outcome, failure) -> new Settled(posting, outcome, failure));
+        Asks.toSelf(
+                getContext(),
+                Room.Outcome.class,
+                room.get().actor(),
+                COMMAND_WITHIN,
+                replyTo -> new Room.Post(posting.session(), posting.number(), since, name, text, replyTo),
+                (outcome, failure) -> new Settled(posting, outcome, failure));
         return tell();
     }
 
@@ -416,13 +416,13 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
             view.answer(BrowserView.message("not-opened").put("reason", problem.get()));
             return tell();
         }
-        getContext()
-                .ask(
-                        Directory.Opening.class,
-                        directory,
-                        COMMAND_WITHIN,
-                        replyTo -> new Directory.OpenRoom(title, replyTo),
-                        OpeningEnded::new);
+        Asks.toSelf(
+                getContext(),
+                Directory.Opening.class,
+                directory,
+                COMMAND_WITHIN,
+                replyTo -> new Directory.OpenRoom(title, replyTo),
+                OpeningEnded::new);
         return tell();
     }
 

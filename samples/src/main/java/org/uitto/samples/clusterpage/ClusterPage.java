@@ -137,10 +137,12 @@ public final class ClusterPage {
                 .filter(Optional::isPresent)
                 .map(Optional::get)
                 .watchTermination((ticks, done) -> {
-                    done.whenComplete((ignored, failure) -> {
-                        onlooker.close();
-                        onlookers.decrementAndGet();
-                    });
+                    done.whenCompleteAsync(
+                            (ignored, failure) -> {
+                                onlooker.close();
+                                onlookers.decrementAndGet();
+                            },
+                            Runnable::run);
                     return NotUsed.getInstance();
                 });
     }

@@ -15,13 +15,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicationException;
@@ -38,7 +38,7 @@ final class EtcdNode {
     /** How long etcd lets a request wait: five seconds, and two elections. */
     private static final Duration PATIENCE = Duration.ofSeconds(7);
 
-    private static final Executor LATER = CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
     /** Between the thread of a connection and the actors'. */
     private record Ways(Executor toStore, Executor back) {}
@@ -71,11 +71,13 @@ final class EtcdNode {
 
     /** What {@code look} finds: it is tried again until it succeeds, or {@code isOver}, or the node ends. */
     CompletionStage<Store> atLast(Supplier<CompletionStage<Store>> look, BooleanSupplier isOver) {
-        CompletableFuture<Done> end = system.getWhenTerminated().toCompletableFuture();
         return look.get()
-                .exceptionallyCompose(failure -> isOver.getAsBoolean() || end.isDone()
+                .exceptionallyCompose(failure -> isOver.getAsBoolean()
+                                || system.getWhenTerminated()
+                                        .toCompletableFuture()
+                                        .isDone()
                         ? CompletableFuture.failedStage(failure)
-                        : CompletableFuture.runAsync(() -> {}, LATER).thenCompose(waited -> atLast(look, isOver)));
+                        : Stages.after(system, RETRY_PAUSE).thenCompose(waited -> atLast(look, isOver)));
     }
 
     /** Done once this node has all that the cluster had when it started: before, it has nothing to say. */
@@ -138,11 +140,11 @@ final class EtcdNode {
     /** The state with all that was acknowledged to anybody before this call, from this node's replica. */
     CompletionStage<Store> fresh() {
         return answered(
-                        raft.<Command, Answer>read(
+                        Stages.direct(raft.<Command, Answer>read(
                                 RevisionedStore.NAME,
                                 Consistency.linearizable(),
                                 RevisionedStore.Locate::new,
-                                PATIENCE),
+                                PATIENCE)),
                         executor)
                 .thenCompose(answer -> {
                     long position = ((RevisionedStore.Located) answer).position();
@@ -179,7 +181,8 @@ final class EtcdNode {
         Ways ways = this.ways.computeIfAbsent(Caller.current().thread(), this::waysOf);
         // What was read together is asked together, once all of it was looked at: so it travels in one message.
         CompletionStage<Answer> asked = CompletableFuture.supplyAsync(
-                        () -> AskPattern.<Command, Answer>ask(store, command::apply, PATIENCE, system.scheduler()),
+                        () -> Stages.direct(
+                                AskPattern.<Command, Answer>ask(store, command::apply, PATIENCE, system.scheduler())),
                         ways.toStore())
                 .thenCompose(Function.identity());
         return answered(asked, ways.back()).thenApply(expected::cast);

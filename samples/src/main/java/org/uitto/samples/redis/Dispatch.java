@@ -189,12 +189,9 @@ final class Dispatch {
                 requests.add(question.request);
             }
         }
-        // Without an executor each answer of an ask would get a thread of its own where there are two cores or fewer.
         ask.apply(requests)
-                .whenCompleteAsync(
-                        (answers, failure) ->
-                                later.execute(() -> listener.accept(new Answered(batch, answers, failure))),
-                        Runnable::run);
+                .whenComplete((answers, failure) ->
+                        later.execute(() -> listener.accept(new Answered(batch, answers, failure))));
     }
 
     /** One batch is no longer under way. */

@@ -13,6 +13,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.samples.redis.ReplicatedRedis.Answers;
 import org.uitto.samples.redis.ReplicatedRedis.Task;
 
@@ -66,11 +67,11 @@ final class Store {
     }
 
     private CompletionStage<Answers> ask(int group, String from, List<Request> requests) {
-        return AskPattern.ask(
+        return Stages.direct(AskPattern.ask(
                 actors.get(group),
                 replyTo -> new ReplicatedRedis.Execute(from, requests, replyTo),
                 PATIENCE,
-                system.scheduler());
+                system.scheduler()));
     }
 
     /** Lets clients' requests through: the keys are where this node looks for them. */

@@ -76,7 +76,8 @@ public final class NodeCommand implements Callable<Integer> {
             endWith(System.in, line -> faults.ifPresent(told -> told.obey(line)));
         }
         try {
-            refused.applyToEither(system.getWhenTerminated(), ended -> ended).get();
+            refused.applyToEitherAsync(system.getWhenTerminated(), ended -> ended, Runnable::run)
+                    .get();
             return wasStopped(system) ? ExitCode.OK : ExitCode.FAILED;
         } catch (ExecutionException e) {
             SampleSystem.stop(system);

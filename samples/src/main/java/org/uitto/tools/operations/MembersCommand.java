@@ -234,8 +234,8 @@ public final class MembersCommand {
             } catch (IllegalArgumentException e) { // An address is none.
                 throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
             }
-            CompletableFuture<ClusterView> all =
-                    CompletableFuture.supplyAsync(() -> ClusterView.ask(raft, cluster.timeout()));
+            CompletableFuture<ClusterView> all = CompletableFuture.supplyAsync(
+                    () -> ClusterView.ask(raft, cluster.timeout()), MembersCommand::inBackground);
             // A name that nobody knows is not waited for: while the one looks for a leader, the other looks for the
             // group.
             CompletableFuture<Optional<String>> unknown = all.handle((view, failure) ->
@@ -248,6 +248,12 @@ public final class MembersCommand {
                     .join();
             return changed.isDone() ? told(changing, change, changed.join(), all) : nobodyHas(changing, unknown.join());
         });
+    }
+
+    private static void inBackground(Runnable task) {
+        Thread thread = new Thread(task, "uitto-cluster-view");
+        thread.setDaemon(true);
+        thread.start();
     }
 
     private int nobodyHas(Changing changing, Optional<String> words) {

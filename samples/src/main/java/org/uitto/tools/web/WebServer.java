@@ -25,7 +25,8 @@ public final class WebServer {
         return Http.get(system)
                 .newServerAt(bindHost, address.port())
                 .bind(route)
-                .thenApply(binding -> binding.addToCoordinatedShutdown(END_WITHIN, system))
+                .thenApplyAsync(
+                        binding -> binding.addToCoordinatedShutdown(END_WITHIN, system), system.executionContext())
                 .exceptionally(failure -> {
                     throw new SettingsRefused("uitto-web.addresses: can't listen at " + bindHost + ":" + address.port()
                             + " for the pages: " + failure.getMessage()

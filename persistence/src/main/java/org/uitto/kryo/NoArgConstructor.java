@@ -4,10 +4,24 @@ import com.esotericsoftware.kryo.KryoException;
 import java.lang.reflect.Constructor;
 import java.util.function.Supplier;
 import org.apache.pekko.ConfigurationException;
+import org.objenesis.instantiator.ObjectInstantiator;
+import org.objenesis.strategy.StdInstantiatorStrategy;
 
-/** Makes empty collections and maps of a class that a user registered. */
+/** Creates the empty objects, collections and maps that deserialization fills. */
 final class NoArgConstructor {
     private NoArgConstructor() {}
+
+    /**
+     * Calls the constructor without parameters, whatever its visibility, or no constructor if there is none. Kryo's own strategy
+     * generates a class that cannot access a non-public class of another class loader.
+     */
+    static <T> ObjectInstantiator<T> instantiator(Class<T> type) {
+        try {
+            return NoArgConstructor.<T>of(type)::get;
+        } catch (ConfigurationException e) {
+            return new StdInstantiatorStrategy().newInstantiatorOf(type);
+        }
+    }
 
     static <T> Supplier<T> of(Class<? extends T> type) {
         Constructor<? extends T> constructor;

@@ -4,14 +4,12 @@ import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.Registration;
 import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Output;
-import com.esotericsoftware.kryo.util.DefaultInstantiatorStrategy;
 import java.lang.reflect.InaccessibleObjectException;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.objenesis.strategy.StdInstantiatorStrategy;
 
 /** Kryo with fixed ids, our own layouts in place of Kryo's for all that holds a count, and no references. */
 @SuppressWarnings({"rawtypes", "unchecked"})
@@ -45,7 +43,7 @@ final class UittoKryo extends Kryo {
         setRegistrationRequired(true);
         setMaxDepth(limits.maxDepth());
         setOptimizedGenerics(false);
-        setInstantiatorStrategy(new DefaultInstantiatorStrategy(new StdInstantiatorStrategy()));
+        setInstantiatorStrategy(NoArgConstructor::instantiator);
         resolver.open();
     }
 

@@ -15,7 +15,7 @@ final class KryoDependenciesTest {
         noClasses()
                 .should()
                 .dependOnClassesThat(JavaClass.Predicates.resideInAPackage("org.uitto..")
-                        .and(JavaClass.Predicates.resideOutsideOfPackages("org.uitto.kryo", "org.uitto.failure..")))
+                        .and(JavaClass.Predicates.resideOutsideOfPackages("org.uitto.kryo..", "org.uitto.failure..")))
                 .check(classes);
     }
 }

@@ -1,0 +1,76 @@
+package org.uitto.kryo.internal;
+
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.Spliterator;
+import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.pattern.StatusReply;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A uniform view of a container: a collection, a map, an array of objects, or a wrapper such as {@code Optional}.
+ *
+ * @param items the elements, or for a map its {@link Map.Entry entries}
+ * @param isMap whether the items are the entries of a map
+ * @param isOrdered whether the order of the items is part of the value
+ * @param comparator the comparator of a sorted container; null if it has none or uses the natural order
+ */
+public record Contents(
+        Iterable<?> items,
+        boolean isMap,
+        boolean isOrdered,
+        @Nullable Object comparator) {
+    /** Returns the view of {@code value}, or null if it is not a container. */
+    public static @Nullable Contents of(Object value) {
+        if (value instanceof List<?> list) {
+            return sequence(list);
+        } else if (value instanceof Map<?, ?> map) {
+            return new Contents(map.entrySet(), true, isOrdered(map.entrySet()), comparatorOf(map));
+        } else if (value instanceof Collection<?> collection) {
+            return new Contents(collection, false, isOrdered(collection), comparatorOf(collection));
+        } else if (value instanceof Object[] array) {
+            return sequence(Arrays.asList(array));
+        } else if (value instanceof Optional<?> optional) {
+            return sequence(optional.isPresent() ? List.of(optional.get()) : List.of());
+        } else if (value instanceof AtomicReference<?> reference) {
+            return sequence(Collections.singletonList(reference.get()));
+        } else if (value instanceof Map.Entry<?, ?> entry && ClassFields.isJdk(value.getClass())) {
+            return sequence(Arrays.asList(entry.getKey(), entry.getValue()));
+        } else if (value instanceof StatusReply<?> reply) {
+            return sequence(reply.isSuccess() ? Collections.singletonList(reply.getValue()) : List.of());
+        }
+        return null;
+    }
+
+    /** Returns the comparator of a sorted collection or map of the JDK; null for any other, and for the natural order. */
+    public static @Nullable Comparator<?> comparatorOf(Object container) {
+        Comparator<?> comparator = null;
+        if (container instanceof SortedMap<?, ?> map) {
+            comparator = map.comparator();
+        } else if (container instanceof SortedSet<?> set) {
+            comparator = set.comparator();
+        } else if (container instanceof PriorityQueue<?> queue) {
+            comparator = queue.comparator();
+        } else if (container instanceof PriorityBlockingQueue<?> queue) {
+            comparator = queue.comparator();
+        }
+        return Comparator.naturalOrder().equals(comparator) ? null : comparator;
+    }
+
+    private static Contents sequence(Iterable<?> items) {
+        return new Contents(items, false, true, null);
+    }
+
+    private static boolean isOrdered(Collection<?> collection) {
+        return collection.spliterator().hasCharacteristics(Spliterator.ORDERED);
+    }
+}

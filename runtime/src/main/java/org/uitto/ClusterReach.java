@@ -25,6 +25,8 @@ import org.uitto.log.GroupId;
 import org.uitto.node.ReplicaAddress;
 import org.uitto.pieces.PatientAsk;
 import org.uitto.recovery.Recovery;
+import org.uitto.recovery.RecoveryMessage.Order;
+import org.uitto.recovery.RecoveryMessage.Outcome;
 import org.uitto.recovery.internal.NewBeginnings;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.EntryTimes;
@@ -121,18 +123,27 @@ final class ClusterReach implements Reach, Recovery.Access {
 
     @Override
     public <T> CompletionStage<T> ask(String contact, Function<ActorRef<T>, KeeperMessage> question, Duration timeout) {
-        ActorSelection keeper = select(contact, LogKeeper.NAME);
-        return RepeatedAsk.ask(system, LogKeeper.PATIENCE, () -> PatientAsk.ask(system, keeper, question, timeout));
+        return RepeatedAsk.ask(
+                system,
+                LogKeeper.PATIENCE,
+                () -> inquiry.logins()
+                        .ask(
+                                path(contact, LogKeeper.NAME),
+                                timeout,
+                                (keeper, wrap) -> PatientAsk.<T>ask(system, keeper, question.andThen(wrap), timeout)));
     }
 
     @Override
     public ActorSelection newBeginnings(String contact) {
-        return select(contact, NewBeginnings.NAME);
+        return Adapter.toClassic(system).actorSelection(path(contact, NewBeginnings.NAME));
     }
 
-    private ActorSelection select(String contact, String actor) {
-        return Adapter.toClassic(system)
-                .actorSelection(
-                        Inquiry.parsed(contact).address(settings.members().systemName()) + "/system/" + actor);
+    @Override
+    public CompletionStage<Outcome> order(String contact, Function<ActorRef<Outcome>, Order> order, Duration timeout) {
+        return inquiry.askAsOperator(path(contact, NewBeginnings.NAME), Outcome.class, order, timeout);
+    }
+
+    private String path(String contact, String actor) {
+        return Inquiry.parsed(contact).address(settings.members().systemName()) + "/system/" + actor;
     }
 }

@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.pattern.Patterns;
+import org.uitto.access.Connections;
 import org.uitto.concurrent.internal.Stages;
 import org.uitto.log.GroupId;
 import org.uitto.node.Contact;
@@ -25,6 +26,7 @@ import org.uitto.node.ReplicaAddress;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.ReplicaInput;
 import org.uitto.replicated.internal.ReplicaInput.GetReplicaStatus;
+import org.uitto.tls.internal.OperatorLogins;
 
 /**
  * Asks replicas, wherever they are, and nodes which they have. Others are asked by path, which also reaches a node that was stopped and started
@@ -33,10 +35,35 @@ import org.uitto.replicated.internal.ReplicaInput.GetReplicaStatus;
 final class Inquiry {
     private final ActorSystem<?> system;
     private final UittoSettings settings;
+    private final OperatorLogins logins;
 
     Inquiry(ActorSystem<?> system, UittoSettings settings) {
         this.system = system;
         this.settings = settings;
+        this.logins = new OperatorLogins(
+                system, Connections.of(system.settings().config()).encrypted());
+    }
+
+    OperatorLogins logins() {
+        return logins;
+    }
+
+    /** Sends a request that is reserved for operators to the actor at {@code path}; see {@link OperatorLogins#ask}. */
+    <Answer> CompletionStage<Answer> askAsOperator(
+            String path, Class<Answer> answer, Function<ActorRef<Answer>, ?> request, Duration timeout) {
+        return logins.ask(
+                        path,
+                        timeout,
+                        (to, wrap) -> Stages.of(
+                                system,
+                                Patterns.askWithReplyTo(
+                                        to, asker -> wrap.apply(request.apply(Adapter.toTyped(asker))), timeout)))
+                .thenApply(answer::cast);
+    }
+
+    /** Returns the path of the replica of {@code group} at {@code contact}. */
+    String replicaPath(GroupId group, String contact) {
+        return settings.members().replicaPath(group, ReplicaAddress.at(parsed(contact)));
     }
 
     /**
@@ -51,8 +78,7 @@ final class Inquiry {
             Class<Answer> answer,
             Function<ActorRef<Answer>, ReplicaInput> question,
             Duration timeout) {
-        ActorSelection replica = Adapter.toClassic(system)
-                .actorSelection(settings.members().replicaPath(group, ReplicaAddress.at(parsed(contact))));
+        ActorSelection replica = Adapter.toClassic(system).actorSelection(replicaPath(group, contact));
         return Stages.of(
                         system,
                         Patterns.askWithReplyTo(replica, asker -> question.apply(Adapter.toTyped(asker)), timeout))

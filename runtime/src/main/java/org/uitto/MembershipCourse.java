@@ -21,6 +21,7 @@ import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.MembershipOutcome.Result;
 import org.uitto.replicated.internal.ReplicaInput.ChangeMembers;
 import org.uitto.role.GroupStatus;
+import org.uitto.tls.internal.OperatorRefusedException;
 
 /**
  * One change of a group's members, from the question to the leader until it is committed and no longer joint, as far as that can
@@ -157,13 +158,14 @@ final class MembershipCourse {
                     leader.status().term(),
                     Optional.of(leader.contact()));
         }
-        return inquiry.ask(
-                        group,
-                        leader.contact(),
+        return inquiry.askAsOperator(
+                        inquiry.replicaPath(group, leader.contact()),
                         MembershipOutcome.class,
                         asker -> new ChangeMembers(change, asker),
                         patience())
-                .handle((answer, failure) -> Optional.ofNullable(answer))
+                .handle((answer, failure) -> OperatorRefusedException.reasonIn(failure)
+                        .map(reason -> MembershipOutcome.of(Result.REFUSED, reason + "."))
+                        .or(() -> Optional.ofNullable(answer)))
                 .thenCompose(answer -> {
                     // Without an answer it may have been begun: then the configuration says so.
                     Result result = answer.map(MembershipOutcome::result).orElse(Result.UNDER_WAY);

@@ -33,7 +33,8 @@ import org.uitto.tls.Certificates;
 
 /**
  * What whoever operates a cluster asks of it and has it do, from any actor system that reaches it: {@link Raft#operations()}. The
- * commands for operators are made of this. Thread-safe.
+ * commands for operators are made of this. Nodes with {@code uitto.remoting.require-operator-certificate} refuse backups, membership changes
+ * and recovery unless this system's TLS certificate is an operator's. Thread-safe.
  */
 public final class Operations {
     private final ActorSystem<?> system;

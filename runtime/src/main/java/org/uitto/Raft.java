@@ -10,6 +10,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -30,6 +31,8 @@ import org.uitto.replicated.internal.EventPages;
 import org.uitto.replicated.internal.ProxyInput.GetToken;
 import org.uitto.replicated.internal.Read;
 import org.uitto.tls.Certificates;
+import org.uitto.tls.internal.OperatorAccess;
+import org.uitto.tls.internal.OperatorGateway;
 
 /**
  * Replicated actors on this actor system: the one door. Thread-safe.
@@ -53,6 +56,10 @@ public final class Raft implements Extension {
         StartCheck.run(system, settings);
         this.lasting = new LastingActors(system, settings.node().isPresent());
         lasting.add(LargeMessages.get(system).hub());
+        if (settings.node().isPresent() && OperatorAccess.get(system).isRequired()) {
+            lasting.add(system.systemActorOf(
+                    OperatorGateway.create(), OperatorGateway.NAME, DispatcherSelector.blocking()));
+        }
         Inquiry inquiry = new Inquiry(system, settings);
         ProtocolTap tap = new ProtocolTap();
         this.proxies = new Proxies(system, settings, lasting, inquiry);

@@ -53,11 +53,9 @@ final class StartCheck {
         if (!settings.contacts().isEmpty()) {
             findings.addAll(AccessReview.of(config));
         }
-        for (Finding finding : findings) {
-            if (finding.isRefused()) {
-                throw InvalidSettings.at(config, finding.path(), finding.text());
-            }
-        }
+        refuseAny(config, findings); // The next check reads a setting that must be valid.
+        TlsReview.ofOperators(config).ifPresent(findings::add);
+        refuseAny(config, findings);
         for (Finding finding : findings) {
             system.log()
                     .warn(
@@ -67,6 +65,14 @@ final class StartCheck {
         }
         if (settings.node().isPresent()) {
             EmbeddedStores.check(config);
+        }
+    }
+
+    private static void refuseAny(Config config, List<Finding> findings) {
+        for (Finding finding : findings) {
+            if (finding.isRefused()) {
+                throw InvalidSettings.at(config, finding.path(), finding.text());
+            }
         }
     }
 

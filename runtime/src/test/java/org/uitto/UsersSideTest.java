@@ -156,6 +156,7 @@ class UsersSideTest {
                     "org.uitto.kryo.RestingValue",
                     "org.uitto.kryo.ShapeReader",
                     "org.uitto.kryo.SizeLimit",
+                    "org.uitto.tls.OperatorKeys",
                     "org.uitto.tls.TlsReview"));
 
     private static final JavaClasses ALL =

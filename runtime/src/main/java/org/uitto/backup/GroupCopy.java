@@ -28,6 +28,7 @@ import org.uitto.log.Member;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.SnapshotInfo;
+import org.uitto.tls.internal.OperatorRefusedException;
 
 /**
  * Copies what one replica has on its disk: the snapshot in use, and the committed entries behind it. So nothing has to be made for a backup, and no
@@ -58,6 +59,7 @@ final class GroupCopy {
     private final Duration timeout;
     private final Set<String> silent;
     private long touchedNanos;
+    private volatile Optional<String> refusal = Optional.empty();
 
     /** @param silent where nobody has answered a moment ago: with many groups it would take hours to ask there for each */
     GroupCopy(Reach reach, GroupId group, Duration timeout, Set<String> silent) {
@@ -89,6 +91,8 @@ final class GroupCopy {
                             .thenComparing(answer -> answer.extent().commitIndex()));
             if (best.isPresent()) {
                 return best.get();
+            } else if (refusal.isPresent()) {
+                throw new UnusableBackupException(refusal.get() + ".");
             } else if (System.nanoTime() > untilNanos) {
                 throw new UnusableBackupException(
                         answers.isEmpty()
@@ -121,7 +125,10 @@ final class GroupCopy {
                             Optional.of(extent.snapshot())
                                     .filter(bytes -> bytes.length > 0)
                                     .map(BackupLayout::toSnapshot)))
-                    .handle((source, failure) -> Optional.ofNullable(source))
+                    .handle((source, failure) -> {
+                        OperatorRefusedException.reasonIn(failure).ifPresent(reason -> refusal = Optional.of(reason));
+                        return Optional.ofNullable(source);
+                    })
                     .toCompletableFuture());
         }
         return asked.stream().flatMap(answer -> answer.join().stream()).toList();

@@ -10,13 +10,20 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.apache.pekko.actor.ActorSelection;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.annotation.InternalApi;
+import org.apache.pekko.pattern.Patterns;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.platform.Platform;
+import org.uitto.recovery.RecoveryMessage.Order;
+import org.uitto.recovery.RecoveryMessage.Outcome;
 import org.uitto.recovery.internal.NewBeginnings;
 import org.uitto.replicated.ReplicaStatus;
 
@@ -45,6 +52,15 @@ public final class Recovery {
 
         /** The {@link NewBeginnings} of the node at {@code contact}. */
         ActorSelection newBeginnings(String contact);
+
+        /** Sends an order to the node at {@code contact}, and returns its reply. */
+        @InternalApi
+        default CompletionStage<Outcome> order(
+                String contact, Function<ActorRef<Outcome>, Order> order, Duration timeout) {
+            return Stages.direct(Patterns.askWithReplyTo(
+                            newBeginnings(contact), asker -> order.apply(Adapter.toTyped(asker)), timeout))
+                    .thenApply(Outcome.class::cast);
+        }
     }
 
     /** For Uitto alone: see {@link org.uitto.Operations#recovery()}. */

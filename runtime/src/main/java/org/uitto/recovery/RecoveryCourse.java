@@ -8,8 +8,6 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.pattern.Patterns;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -24,6 +22,7 @@ import org.uitto.recovery.RecoveryMessage.Outcome;
 import org.uitto.recovery.RecoveryOutcome.Result;
 import org.uitto.recovery.RecoveryPlan.Survivor;
 import org.uitto.role.GroupStatus;
+import org.uitto.tls.internal.OperatorRefusedException;
 
 /** Carries a plan out: first the best survivor begins again; once it leads, the others give up what they have, and get its data. Blocks its thread. */
 final class RecoveryCourse {
@@ -107,12 +106,9 @@ final class RecoveryCourse {
 
     private Optional<Outcome> ask(Survivor survivor, Function<ActorRef<Outcome>, Order> order) {
         try {
-            return Optional.of((Outcome) platform.join(Patterns.askWithReplyTo(
-                    access.newBeginnings(survivor.contact()),
-                    answer -> order.apply(Adapter.toTyped(answer)),
-                    timeout)));
+            return Optional.of(platform.join(access.order(survivor.contact(), order, timeout)));
         } catch (CompletionException e) {
-            return Optional.empty();
+            return OperatorRefusedException.reasonIn(e).map(reason -> new Outcome(reason, Optional.empty()));
         }
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyFiles {
     static final String KEY_STORE = "key-store";
     private static final String KEY_STORE_PASSWORD = "key-store-password";
-    private static final String KEY_PASSWORD = "key-password";
+    static final String KEY_PASSWORD = "key-password";
     private static final String TRUST_STORE = "trust-store";
     private static final String TRUST_STORE_PASSWORD = "trust-store-password";
     private static final String MAKE = " config/make-certificates makes such files, see docs/SECURITY.md.";
@@ -29,6 +29,7 @@ final class KeyFiles {
     private final byte[] trustBytes;
     private final KeyStore keys;
     private final KeyStore trusted;
+    private final String alias;
     private final X509Certificate own;
 
     private KeyFiles(Config settings) throws UnusableStore {
@@ -36,8 +37,9 @@ final class KeyFiles {
         this.trustBytes = bytes(settings, TRUST_STORE);
         this.keys = opened(settings, KEY_STORE, keyBytes, KEY_STORE_PASSWORD);
         this.trusted = opened(settings, TRUST_STORE, trustBytes, TRUST_STORE_PASSWORD);
-        this.own = own(settings, keys);
+        this.alias = aliasOfKey(settings, keys);
         try {
+            this.own = (X509Certificate) keys.getCertificate(alias);
             if (trusted.size() == 0) {
                 throw new UnusableStore(
                         TRUST_STORE,
@@ -74,6 +76,11 @@ final class KeyFiles {
         return trusted;
     }
 
+    /** Returns the alias of the private key in {@link #keys}. */
+    String alias() {
+        return alias;
+    }
+
     /** The certificate that this process shows. */
     X509Certificate own() {
         return own;
@@ -82,8 +89,8 @@ final class KeyFiles {
     /** Whether whoever has the same trust store would accept the certificate of this process, if it has not ended. */
     boolean isOfATrustedAuthority() {
         try {
-            for (String alias : Collections.list(trusted.aliases())) {
-                if (isSignedBy(trusted.getCertificate(alias))) {
+            for (String authority : Collections.list(trusted.aliases())) {
+                if (isSignedBy(trusted.getCertificate(authority))) {
                     return true;
                 }
             }
@@ -150,14 +157,14 @@ final class KeyFiles {
                 + " of the process: set that to the one with which the file was made.";
     }
 
-    private static X509Certificate own(Config settings, KeyStore keys) throws UnusableStore {
+    private static String aliasOfKey(Config settings, KeyStore keys) throws UnusableStore {
         String file = settings.getString(KEY_STORE);
         try {
             for (String alias : Collections.list(keys.aliases())) {
                 if (keys.isKeyEntry(alias)
                         && keys.getKey(alias, settings.getString(KEY_PASSWORD).toCharArray()) != null
-                        && keys.getCertificate(alias) instanceof X509Certificate certificate) {
-                    return certificate;
+                        && keys.getCertificate(alias) instanceof X509Certificate) {
+                    return alias;
                 }
             }
         } catch (UnrecoverableKeyException e) {

@@ -4,10 +4,13 @@ import com.typesafe.config.Config;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.remote.artery.tcp.ConfigSSLEngineProvider;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 import org.uitto.settings.Finding;
+import org.uitto.tls.internal.OperatorAccess;
 
 /** Looks at the keys of a system before it is used: without them it could talk to nobody, and would not say why. */
 public final class TlsReview {
@@ -21,10 +24,11 @@ public final class TlsReview {
         String provider = config.getString(PROVIDER);
         boolean isPekkos = provider.equals(ConfigSSLEngineProvider.class.getName());
         boolean isByFiles = isPekkos || provider.equals(NodeKeys.class.getName());
-        if (!config.getString("pekko.remote.artery.transport").equals("tls-tcp")
-                || !isByFiles
-                || system.settings().setup().get(SSLEngineProviderSetup.class).isPresent()) {
+        if (!usesTls(config)) {
             return List.of();
+        } else if (!isByFiles
+                || system.settings().setup().get(SSLEngineProviderSetup.class).isPresent()) {
+            return requiresOperators(config) ? ofOperatorsStores(config) : List.of();
         }
         Config settings = isPekkos ? config.getConfig(NodeKeys.SETTINGS) : NodeKeys.settings(config);
         List<Finding> findings = new ArrayList<>();
@@ -52,5 +56,47 @@ public final class TlsReview {
             findings.add(new Finding(NodeKeys.SETTINGS + "." + e.setting(), String.valueOf(e.getMessage()), true));
         }
         return findings;
+    }
+
+    /** Returns a warning if a node with TLS treats every client as an operator, or a refusal if it requires certificates without TLS. */
+    @InternalApi
+    public static Optional<Finding> ofOperators(Config config) {
+        if (config.getString("uitto.node").isEmpty() || requiresOperators(config) == usesTls(config)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                usesTls(config)
+                        ? new Finding(
+                                OperatorAccess.REQUIRED,
+                                "any client's certificate can take backups, change members, upgrade and recover. To restrict that,"
+                                        + " create an operator's key store with \"config/make-certificates tls operator\", set this to"
+                                        + " on and restart the nodes one by one; see docs/SECURITY.md.",
+                                false)
+                        : new Finding(
+                                OperatorAccess.REQUIRED,
+                                "without TLS there are no certificates. Add include required(\"tls.conf\") as the last include, or set"
+                                        + " this to off.",
+                                true));
+    }
+
+    private static List<Finding> ofOperatorsStores(Config config) {
+        try {
+            KeyFiles.read(NodeKeys.settings(config));
+            return List.of();
+        } catch (UnusableStore e) {
+            return List.of(new Finding(
+                    OperatorAccess.REQUIRED,
+                    "operators are verified with the stores in " + NodeKeys.SETTINGS + ", also with another SSL engine"
+                            + " provider. " + e.setting() + ": " + e.getMessage(),
+                    true));
+        }
+    }
+
+    private static boolean usesTls(Config config) {
+        return config.getString("pekko.remote.artery.transport").equalsIgnoreCase("tls-tcp");
+    }
+
+    private static boolean requiresOperators(Config config) {
+        return !config.getString("uitto.node").isEmpty() && config.getBoolean(OperatorAccess.REQUIRED);
     }
 }

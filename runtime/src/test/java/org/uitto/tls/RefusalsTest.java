@@ -8,6 +8,7 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
+import org.uitto.tls.internal.Refusals;
 
 class RefusalsTest {
     @Test

@@ -33,6 +33,7 @@ import org.uitto.pieces.LargeMessages;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RaftInput;
+import org.uitto.tls.internal.OperatorAccess;
 
 /**
  * Shows what a node keeps of its groups, snapshot and log, to whoever makes a backup. One for each node. It only hands questions on to the
@@ -86,7 +87,9 @@ public final class LogKeeper extends AbstractBehavior<Question> {
 
     @Override
     public Receive<Question> createReceive() {
+        OperatorAccess access = OperatorAccess.get(getContext().getSystem());
         return newReceiveBuilder()
+                .onMessage(Question.class, question -> access.refusal(question).isPresent(), refused -> this)
                 .onMessage(GetExtent.class, this::onGetExtent)
                 .onMessage(GetEntries.class, this::onGetEntries)
                 .onMessage(GetPiece.class, this::onGetPiece)

@@ -2,6 +2,7 @@ package org.uitto.recovery.internal;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,6 +24,7 @@ import org.uitto.recovery.RecoveryMessage.Identify;
 import org.uitto.recovery.RecoveryMessage.JoinAnew;
 import org.uitto.recovery.RecoveryMessage.Order;
 import org.uitto.recovery.RecoveryMessage.Outcome;
+import org.uitto.tls.internal.OperatorAccess;
 
 /**
  * Does on a node what {@link Recovery} has decided for a group of which most nodes are lost. One for each node. The replica is stopped meanwhile, and
@@ -48,7 +50,11 @@ public final class NewBeginnings {
     public static Behavior<Order> create(BeginningsSetup setup) {
         return Behaviors.supervise(Behaviors.<Order>setup(context -> Behaviors.receive(Order.class)
                         .onAnyMessage(order -> {
-                            carryOut(context.getSystem(), setup, order);
+                            OperatorAccess.get(context.getSystem())
+                                    .refusal(order)
+                                    .ifPresentOrElse(
+                                            reason -> order.replyTo().tell(new Outcome(reason, Optional.empty())),
+                                            () -> carryOut(context.getSystem(), setup, order));
                             return Behaviors.same();
                         })
                         .build()))

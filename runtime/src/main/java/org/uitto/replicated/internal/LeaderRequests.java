@@ -13,6 +13,7 @@ import org.uitto.replicated.internal.ReplicaInput.HandOver;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.ChangeReply;
 import org.uitto.role.internal.RaftInput.TransferLeadership;
+import org.uitto.tls.internal.OperatorAccess;
 
 /**
  * What an operator asks of a leader: that another node lead, or that other nodes take part. Raft decides, and whoever has asked hears what has come
@@ -20,12 +21,14 @@ import org.uitto.role.internal.RaftInput.TransferLeadership;
  */
 final class LeaderRequests {
     private final NodeId self;
+    private final OperatorAccess access;
     private final ActorRef<ReplicaInput> replica;
     private final ActorRef<RaftInput> raft;
     private final List<ActorRef<TransferOutcome>> awaitSuccessor = new ArrayList<>();
 
     /** @param replica is told what Raft says of handing over, for {@link #answered} */
-    LeaderRequests(NodeId self, ActorRef<ReplicaInput> replica, ActorRef<RaftInput> raft) {
+    LeaderRequests(NodeId self, ActorRef<ReplicaInput> replica, ActorRef<RaftInput> raft, OperatorAccess access) {
+        this.access = access;
         this.self = self;
         this.replica = replica;
         this.raft = raft;
@@ -58,6 +61,11 @@ final class LeaderRequests {
 
     /** Whoever asks hears whether it was begun. How far it is the configuration shows. */
     void changeMembers(ChangeMembers request) {
+        Optional<String> refusal = access.refusal(request);
+        if (refusal.isPresent()) {
+            request.replyTo().tell(MembershipOutcome.of(MembershipOutcome.Result.REFUSED, refusal.get() + "."));
+            return;
+        }
         raft.tell(new RaftInput.ChangeMembers(
                 request.change(), reply -> request.replyTo().tell(outcome(reply))));
     }

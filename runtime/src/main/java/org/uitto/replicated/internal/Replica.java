@@ -72,6 +72,7 @@ import org.uitto.role.internal.RaftNotice.SnapshotRestored;
 import org.uitto.role.internal.RaftNotice.StateReplaced;
 import org.uitto.role.internal.RaftNotice.TransferAbandoned;
 import org.uitto.role.internal.RaftNotice.TransferBegun;
+import org.uitto.tls.internal.OperatorAccess;
 
 /**
  * Runs a replicated behavior on one node: applies what is committed and, while its node leads, handles commands. Its child
@@ -188,7 +189,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         this.door = new CommandDoor<>(setup, raft, codec, answers, signals::awaitsOlder, tracing, limits);
         this.events = new EventDoor(context, raft, applied, setup.keeping(), setup.clock());
         this.snapshots = new SnapshotTaking(setup.self(), setup.settings(), applied, context, events::kept, raft::tell);
-        this.requests = new LeaderRequests(setup.self(), context.getSelf(), raft);
+        this.requests =
+                new LeaderRequests(setup.self(), context.getSelf(), raft, OperatorAccess.get(context.getSystem()));
         this.givingWay = new GivingWay(setup.self(), applied, raft, context);
         this.repair = new StateRepair(
                 new ComparisonMessage.Whereabouts(

@@ -1,0 +1,258 @@
+package org.uitto.samples;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.pattern.Patterns;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.uitto.InvalidSettings;
+import org.uitto.Operations;
+import org.uitto.Raft;
+import org.uitto.backup.Backups.Wanted;
+import org.uitto.backup.KeeperMessage.Extent;
+import org.uitto.backup.KeeperMessage.GetExtent;
+import org.uitto.backup.internal.LogKeeper;
+import org.uitto.laboratory.cluster.LoopbackPorts;
+import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.log.GroupId;
+import org.uitto.log.Member;
+import org.uitto.log.MembershipChange;
+import org.uitto.log.NodeId;
+import org.uitto.node.Members;
+import org.uitto.recovery.RecoveryMessage.Identify;
+import org.uitto.recovery.RecoveryMessage.Outcome;
+import org.uitto.recovery.RecoveryOutcome;
+import org.uitto.recovery.RecoveryPlan;
+import org.uitto.recovery.internal.NewBeginnings;
+import org.uitto.replicated.MembershipOutcome;
+import org.uitto.replicated.internal.ReplicaInput.ChangeMembers;
+import org.uitto.samples.docs.OneNode;
+import org.uitto.tls.OperatorKeys;
+import org.uitto.tls.OperatorKeys.Proof;
+import org.uitto.tls.TlsReview;
+import org.uitto.tls.internal.OperatorAccess;
+import org.uitto.tls.internal.OperatorGateway;
+import org.uitto.tls.internal.OperatorMessage.Authorized;
+import org.uitto.tools.commandline.SampleSystem;
+
+/** With the shipped TLS configuration, nodes reserve backups, membership changes and recovery for operators. */
+@Tag("thorough")
+@Timeout(600)
+class OperatorCertificateTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final GroupId COUNTER = new GroupId("counter");
+    private static final String NEEDS = "need an operator's certificate";
+
+    @TempDir
+    private static Path keys = Path.of("");
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private final List<ActorSystem<?>> systems = new ArrayList<>();
+    private final String first = "127.0.0.1:" + LoopbackPorts.one();
+
+    @BeforeAll
+    static void makeCertificates() throws IOException, InterruptedException {
+        assertEquals(
+                0,
+                Certificates.make(Certificates.PASSWORD, keys, "node", "client", "operator")
+                        .exitCode());
+    }
+
+    @AfterEach
+    void stop() {
+        systems.forEach(ActorSystem::terminate);
+        systems.forEach(SampleSystem::stop);
+    }
+
+    private static Config tls(Path stores, String name) {
+        return ConfigFactory.parseString("""
+                pekko.remote.artery.ssl.config-ssl-engine {
+                  key-store = "%1$s/%2$s.p12", trust-store = "%1$s/trust.p12"
+                  key-store-password = %3$s, key-password = %3$s, trust-store-password = %3$s
+                }
+                """.formatted(stores, name, Certificates.PASSWORD))
+                .withFallback(ConfigFactory.parseFile(
+                        Certificates.CONFIG.resolve("tls.conf").toFile()))
+                .withFallback(SampleSystem.load(Certificates.CONFIG.resolve("client.conf")))
+                .resolve();
+    }
+
+    private ActorSystem<Void> start(String name, String settings) {
+        ActorSystem<Void> system = SampleSystem.start(
+                ConfigFactory.parseString(settings).withFallback(tls(keys, name)), Behaviors.empty());
+        systems.add(system);
+        return system;
+    }
+
+    private ActorSystem<Void> node(String id, String contact, String settings) {
+        ActorSystem<Void> node =
+                start("node", """
+                uitto { node = %1$s, contact-points = [] }
+                uitto.journal { directory = "%2$s/journal", segment-size = 1 MiB, reserve = 1 MiB }
+                uitto.snapshot-store.directory = "%2$s/snapshots"
+                pekko.remote.artery.canonical.port = %3$s
+                """.formatted(id, folder.resolve(id), contact.replaceFirst(".*:", "")) + settings);
+        SampleActor.COUNTER.start(node);
+        return node;
+    }
+
+    private ActorSystem<Void> firstNode(String settings) {
+        return node("a", first, "uitto.members.a = \"" + first + "\"\n" + settings);
+    }
+
+    private ActorSystem<Void> client(String name) {
+        return start(name, "uitto { contact-points = [\"" + first + "\"], proxy.give-up-after = 2 m }");
+    }
+
+    private static Operations operations(ActorSystem<?> system) {
+        return Raft.get(system).operations();
+    }
+
+    private static <T> T joined(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().join();
+    }
+
+    private Path backup(ActorSystem<?> system) {
+        Wanted wanted = new Wanted(List.of(), folder.resolve("backup"), Optional.empty(), PATIENCE);
+        return joined(operations(system).backups().make(wanted)).file();
+    }
+
+    private static MembershipOutcome change(ActorSystem<?> system, MembershipChange change) {
+        return joined(operations(system).changeMembers(COUNTER.value(), change, PATIENCE));
+    }
+
+    private static RecoveryOutcome recover(ActorSystem<?> system) {
+        while (true) {
+            RecoveryPlan plan = joined(operations(system)
+                    .recovery()
+                    .plan(COUNTER.value(), List.of(new NodeId("b")), Duration.ofSeconds(1)));
+            if (plan.obstacle().isEmpty()) {
+                return joined(operations(system).recovery().carryOut(plan, PATIENCE));
+            }
+        }
+    }
+
+    /** Sends a request without a login, as version 0.2 does. */
+    private <T> CompletableFuture<T> askDirectly(
+            ActorSystem<?> from, String actor, Class<T> reply, Function<ActorRef<T>, Object> request) {
+        return Patterns.askWithReplyTo(
+                        Adapter.toClassic(from).actorSelection("pekko://uitto@" + first + "/system/" + actor),
+                        replyTo -> request.apply(Adapter.toTyped(replyTo)),
+                        PATIENCE)
+                .thenApply(reply::cast)
+                .toCompletableFuture();
+    }
+
+    @Test
+    void onlyAnOperatorBacksUpChangesMembersAndRecovers() {
+        String second = "127.0.0.1:" + LoopbackPorts.one();
+        ActorSystem<Void> a = firstNode("");
+        ActorSystem<Void> b = node("b", second, "uitto.contact-points = [\"" + first + "\"]");
+        ActorSystem<Void> client = client("client");
+        ActorSystem<Void> operator = client("operator");
+        MembershipChange adding = MembershipChange.NONE.adding(new NodeId("b"), Member.at(second));
+
+        String denied =
+                assertThrows(CompletionException.class, () -> backup(client)).toString();
+        assertTrue(denied.contains("the certificate CN=client lacks OU=uitto-operator"), denied);
+        assertTrue(change(client, adding).reason().contains(NEEDS));
+        assertTrue(change(a, MembershipChange.NONE.agreeingOn(2)).reason().contains("CN=node lacks"));
+
+        CompletableFuture<Extent> plain =
+                askDirectly(client, LogKeeper.NAME, Extent.class, replyTo -> new GetExtent(COUNTER, replyTo));
+        CompletableFuture<Extent> unknownToken = askDirectly(
+                client,
+                OperatorGateway.NAME,
+                Extent.class,
+                replyTo -> new Authorized("unknown", "/system/" + LogKeeper.NAME, new GetExtent(COUNTER, replyTo)));
+        assertTrue(askDirectly(
+                        client,
+                        Members.gateName(COUNTER),
+                        MembershipOutcome.class,
+                        replyTo -> new ChangeMembers(adding, replyTo))
+                .join()
+                .reason()
+                .contains(NEEDS));
+        assertTrue(askDirectly(client, NewBeginnings.NAME, Outcome.class, replyTo -> new Identify(COUNTER, replyTo))
+                .join()
+                .trouble()
+                .contains(NEEDS));
+
+        assertTrue(Files.exists(backup(operator)));
+        assertEquals(MembershipOutcome.Result.DONE, change(operator, adding).result());
+        assertFalse(plain.isDone() && !plain.isCompletedExceptionally());
+        assertFalse(unknownToken.isDone() && !unknownToken.isCompletedExceptionally());
+
+        SampleSystem.stop(b);
+        RecoveryOutcome refused = recover(client);
+        assertTrue(refused.reason().contains(NEEDS), refused::toString);
+        assertEquals(RecoveryOutcome.Result.DONE, recover(operator).result());
+    }
+
+    @Test
+    void anExistingClusterKeepsWorkingAndWarns() {
+        ActorSystem<Void> node = firstNode(OperatorAccess.REQUIRED + " = off");
+
+        assertTrue(Files.exists(backup(client("client"))));
+        assertTrue(TlsReview.ofOperators(node.settings().config())
+                .orElseThrow()
+                .text()
+                .contains("config/make-certificates tls operator"));
+    }
+
+    @Test
+    void theSettingIsRefusedWithoutTls() {
+        Config settings =
+                ConfigFactory.parseString(OperatorAccess.REQUIRED + " = on").withFallback(OneNode.settings(folder));
+        ActorSystem<Void> node = SampleSystem.start(settings, Behaviors.empty());
+        systems.add(node);
+
+        assertTrue(assertThrows(InvalidSettings.class, () -> Raft.get(node))
+                .toString()
+                .contains("without TLS"));
+    }
+
+    @Test
+    void aProofCountsOnlyForItsTextItsKeyAndATrustedAuthority() throws Exception {
+        assertEquals(
+                0,
+                Certificates.make(Certificates.PASSWORD, folder, "operator.eve").exitCode());
+        OperatorKeys node = new OperatorKeys(tls(keys, "node"));
+        Proof genuine = new OperatorKeys(tls(keys, "operator")).sign("login");
+        Proof otherKey = new Proof(genuine.chain(), node.sign("login").signature());
+        Proof otherAuthority = new OperatorKeys(tls(folder, "operator.eve")).sign("login");
+
+        assertEquals("CN=operator,OU=uitto-operator", node.verify("login", genuine));
+        assertThrows(GeneralSecurityException.class, () -> node.verify("another login", genuine));
+        for (Proof proof : List.of(otherKey, otherAuthority, new Proof(new byte[0], new byte[0]))) {
+            assertThrows(GeneralSecurityException.class, () -> node.verify("login", proof));
+        }
+    }
+}

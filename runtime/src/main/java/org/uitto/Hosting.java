@@ -40,6 +40,7 @@ import org.uitto.node.Members;
 import org.uitto.node.NodeHub;
 import org.uitto.node.NodeHub.HubSetup;
 import org.uitto.node.ReplicaAddress;
+import org.uitto.pieces.PatientAsk;
 import org.uitto.recovery.internal.NewBeginnings;
 import org.uitto.recovery.internal.NewBeginnings.BeginningsSetup;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -58,6 +59,7 @@ import org.uitto.role.internal.AgreedVersion;
 import org.uitto.role.internal.Participation;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftNotice;
+import org.uitto.role.internal.RoleObserver;
 import org.uitto.role.internal.StartTurns;
 
 /**
@@ -347,6 +349,27 @@ final class Hosting {
                 giveUpAfter));
     }
 
+    private Optional<HistoryCheck> historyCheck(GroupId group) {
+        if (!settings.events().isKept()) {
+            return Optional.empty();
+        }
+        RemoteReplicas replicas =
+                new RemoteReplicas(system, settings, group, contactsOf.apply(group), Optional.empty());
+        return Optional.of(new HistoryCheck(
+                group,
+                (contact, index) -> PatientAsk.ask(
+                        system,
+                        replicas.selection(ReplicaAddress.withoutStart(contact)),
+                        replyTo -> new ReplicaInput.GetEvents(index, replyTo),
+                        PATIENCE_WITH_REPLICA),
+                () -> settings.events()
+                        .keep()
+                        .map(keep -> System.currentTimeMillis() - keep.toMillis())
+                        .orElse(Long.MIN_VALUE),
+                System::nanoTime,
+                system.executionContext()));
+    }
+
     private Behavior<RaftInput> participation(
             GroupId group,
             NodeId self,
@@ -356,6 +379,7 @@ final class Hosting {
             AgreedVersion version,
             ActorRef<RaftNotice> stateMachine) {
         ActorRef<NodeHub.Message> hub = this.hub.orElseThrow();
+        Optional<HistoryCheck> history = historyCheck(group);
         Participation participation = new Participation(
                 group,
                 self,
@@ -371,7 +395,9 @@ final class Hosting {
                         .and(startingOver.observer(group, own.start()))
                         .and(dataWatch)
                         .and(version)
-                        .and(operatorsLog.observer(self)));
+                        .and(history.isPresent() ? history.get() : RoleObserver.NONE)
+                        .and(operatorsLog.observer(self)),
+                index -> history.map(check -> check.isCopied(index)).orElse(true));
         Behavior<RaftInput> behavior = Behaviors.setup(context -> {
             hub.tell(new NodeHub.Hosted(group, context.getSelf()));
             return participation.behaviorInTurn(turns.orElseThrow(), () -> awaitingTurn.remove(group));

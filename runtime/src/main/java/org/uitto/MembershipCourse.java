@@ -229,9 +229,15 @@ final class MembershipCourse {
     private String waiting(Configuration present) {
         TreeSet<NodeId> coming = new TreeSet<>(present.target());
         coming.removeAll(present.voters());
-        return present.isJoint() || coming.isEmpty()
+        String log = present.isJoint() || coming.isEmpty()
                 ? "The old voters and the new are to agree: " + present + "."
                 : "It waits until " + coming + " have the log of " + group
                         + ". Are they up, do they run it, and can all nodes reach each other?";
+        boolean removesVoters = !present.target().isEmpty() && !present.target().containsAll(present.voters());
+        return removesVoters
+                ? log + " If the leader keeps events (uitto.events.keep), "
+                        + (coming.isEmpty() ? "one of " + present.target() : coming)
+                        + " must also have the event history; the leader logs the progress. Keep the old nodes running."
+                : log;
     }
 }

@@ -211,7 +211,20 @@ public record Membership(NodeView node, Leader leader, long nowNanos) {
         ready.removeIf(peer -> present.isVoter(peer) ? !hasTheChange(peer) : !hasCaughtUp(peer));
         Set<NodeId> coming = new TreeSet<>(present.target());
         coming.removeAll(present.voters());
-        return ready.containsAll(coming) && Configuration.isMajority(present.target(), ready);
+        return ready.containsAll(coming) && Configuration.isMajority(present.target(), ready) && keepsHistory(present);
+    }
+
+    /**
+     * Returns whether the event history survives the change. A voter that leaves may have the only copy, and is not asked for it once it is no
+     * member. The mere removal of unreachable voters does not wait: nothing can be copied from them.
+     */
+    private boolean keepsHistory(Configuration present) {
+        Set<NodeId> leaving = new TreeSet<>(present.voters());
+        leaving.removeAll(present.target());
+        if (present.voters().containsAll(present.target())) {
+            leaving.retainAll(answering());
+        }
+        return leaving.isEmpty() || node.isHistoryCopied().test(node.log().configurationIndex());
     }
 
     /** Up to where a node's own disk, or that of a peer whose word counts, is known to have the log; else 0. */

@@ -2,6 +2,7 @@ package org.uitto.core;
 
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import org.uitto.log.Configuration;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
@@ -17,6 +18,7 @@ import org.uitto.log.internal.NodeStart;
  * @param storages on which storages the nodes are
  * @param limits the numbers to go by
  * @param startedAtNanos when this node has started, on its monotonic clock
+ * @param isHistoryCopied tests whether the voters that the configuration at an index is moving to have the group's event history
  */
 public record NodeView(
         NodeId self,
@@ -24,7 +26,19 @@ public record NodeView(
         LogView log,
         StorageView storages,
         ProtocolLimits limits,
-        long startedAtNanos) {
+        long startedAtNanos,
+        LongPredicate isHistoryCopied) {
+    /** Creates the view of a node that keeps no event history. */
+    public NodeView(
+            NodeId self,
+            Configuration initial,
+            LogView log,
+            StorageView storages,
+            ProtocolLimits limits,
+            long startedAtNanos) {
+        this(self, initial, log, storages, limits, startedAtNanos, index -> true);
+    }
+
     /** Who takes part: the newest configuration in the log, committed or not (paper §6). */
     public Configuration configuration() {
         return log.configurationAt(Long.MAX_VALUE).orElse(initial);

@@ -85,6 +85,7 @@ final class SimulatedCluster {
     private final Map<NodeId, NodeId> misdirected = new HashMap<>();
     private final Map<NodeId, Integer> versions = new HashMap<>();
     private boolean comparesStates;
+    private boolean isHistoryCopied = true;
 
     /** @param members who take part, for ever */
     SimulatedCluster(
@@ -216,6 +217,11 @@ final class SimulatedCluster {
         versions.put(node, version);
     }
 
+    /** Sets whether leaders find the event history on the voters that a membership change leads to. */
+    void historyCopied(boolean isCopied) {
+        isHistoryCopied = isCopied;
+    }
+
     /** Has the replicas that start from now on compare their states. */
     void compareStates() {
         comparesStates = true;
@@ -292,7 +298,8 @@ final class SimulatedCluster {
                 notices,
                 node.clock(),
                 world.chance("elections of " + id + " " + node.incarnationNumber()),
-                witness.and(observer).and(version).and(Hushed.ROLE));
+                witness.and(observer).and(version).and(Hushed.ROLE),
+                index -> isHistoryCopied);
         Behavior<RaftInput> witnessed = InputTap.watched(participation.behavior(), witness);
         return observer instanceof NodeObserver watcher ? InputTap.watched(witnessed, watcher) : witnessed;
     }

@@ -228,4 +228,42 @@ class MemberChangeTest extends ScriptedGroup {
         assertVoteCounts(node);
         assertHas(80);
     }
+
+    @Test
+    void noVoterIsReplacedBeforeTheEventHistoryIsCopiedAlsoUnderTheNextLeader() {
+        startGroup();
+        put(5);
+        cluster.historyCopied(false);
+        NodeId first = leader();
+        NodeId leaving = follower();
+        MembershipChange change = MembershipChange.NONE.replacing(leaving, N4, AT_N4);
+
+        ask(first, change);
+        world.runFor(LONG);
+        world.node(first).kill();
+        start(first);
+        world.runFor(LONG);
+
+        assertTrue(change.isUnderWayIn(committed()) && !committed().isJoint(), committed()::toString);
+        put(6);
+        cluster.historyCopied(true);
+        await("the change", () -> change.isFulfilledBy(committed()));
+    }
+
+    @Test
+    void addingAVoterAndRemovingADeadOneDoNotWaitForTheEventHistory() {
+        startGroup();
+        put(5);
+        cluster.historyCopied(false);
+        NodeId dead = follower();
+
+        change(MembershipChange.NONE.adding(N4, AT_N4));
+        world.node(dead).kill();
+        change(MembershipChange.NONE.removing(dead));
+        ask(leader(), MembershipChange.NONE.removing(N4));
+        world.runFor(LONG);
+
+        assertTrue(committed().isVoter(N4), "a voter that is up may have the only copy");
+        assertEquals(2, committed().target().size());
+    }
 }

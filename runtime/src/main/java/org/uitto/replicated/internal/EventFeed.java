@@ -128,7 +128,7 @@ final class EventFeed extends AbstractBehavior<EventFeed.Input> {
             waiting = new ArrayList<>();
             before.forEach(this::onAsked);
         }
-        history.ifPresent(kept -> kept.applied(news.lastIndex()));
+        history.ifPresent(kept -> kept.applied(news.firstIndex() - 1, news.lastIndex()));
         return this;
     }
 

@@ -29,6 +29,7 @@ import org.uitto.replicated.internal.EventFeed.ToHistory;
  */
 final class EventHistory {
     private static final Duration PAUSE = Duration.ofSeconds(5);
+    private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(30);
 
     /** The log has the events meanwhile. What is copied one by one takes several times the room: each page says how its classes looked. */
@@ -124,10 +125,16 @@ final class EventHistory {
         goOn();
     }
 
-    /** More may be kept. */
-    void applied(long lastIndex) {
+    /**
+     * More may be kept.
+     *
+     * @param restoredIndex the index of the last snapshot that replaced the state; the events before it are fetched without delay
+     */
+    void applied(long restoredIndex, long lastIndex) {
         appliedIndex = lastIndex;
-        if (!timers.isTimerActive("gathered")) {
+        if (restoredIndex > gatheredIndex) {
+            onGathered();
+        } else if (!timers.isTimerActive("gathered")) {
             boolean isFirst = gatheredIndex == 0; // It may lack much that others have.
             timers.startSingleTimer("gathered", new ToHistory(this::onGathered), isFirst ? Duration.ZERO : GATHERING);
         }
@@ -178,8 +185,14 @@ final class EventHistory {
         }
     }
 
-    /** If nobody answers, this node does without: whoever has them tells those who ask. */
+    /** A gap in the store is permanent, so this node asks again if no other replies: until its own log has to be compacted. */
     private void onPageOfOthers(Optional<EventPage> found, EventPage ownNext) {
+        if (found.isEmpty() && awaited.isEmpty()) {
+            isBusy = false;
+            isBehind = false;
+            timers.startSingleTimer("retry", new ToHistory(this::goOn), RETRY);
+            return;
+        }
         EventPage next =
                 found.filter(page -> page.firstIndex() < ownNext.firstIndex()).orElse(ownNext);
         boolean isMissing = next.firstIndex() > keptIndex + 1;

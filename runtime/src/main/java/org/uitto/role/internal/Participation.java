@@ -1,5 +1,6 @@
 package org.uitto.role.internal;
 
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -21,6 +22,7 @@ import org.uitto.log.NodeId;
  * @param clock monotonic nanoseconds
  * @param random draws election timeouts
  * @param observer watches each decision
+ * @param isHistoryCopied see {@link org.uitto.core.NodeView#isHistoryCopied()}
  */
 public record Participation(
         GroupId group,
@@ -32,7 +34,8 @@ public record Participation(
         ActorRef<RaftNotice> stateMachine,
         LongSupplier clock,
         RandomGenerator random,
-        RoleObserver observer) {
+        RoleObserver observer,
+        LongPredicate isHistoryCopied) {
     /** The same, with another observer beside the present one. */
     Participation watchedBy(RoleObserver other) {
         return new Participation(
@@ -45,7 +48,8 @@ public record Participation(
                 stateMachine,
                 clock,
                 random,
-                observer.and(other));
+                observer.and(other),
+                isHistoryCopied);
     }
 
     /** The actor that takes part once {@code turns} says that it may begin; it runs {@code onTurn} then. */

@@ -73,7 +73,8 @@ final class RoleContext {
                 log,
                 peers.storages(),
                 given.settings().limits(),
-                given.clock().getAsLong());
+                given.clock().getAsLong(),
+                given.isHistoryCopied());
         this.writes = new Writes(log, peers.storages(), new Written());
         this.outbox = new Outbox(peers::send);
         this.snapshots = new Snapshots(given, this::say, snapshotStorage, log);

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -266,5 +267,31 @@ class EventFeedTest {
         assertEquals(events(31, 45), read(feed, 31, 45));
         feed.tell(new Asked(new GetEvents(1, reader.getRef())));
         assertEquals(31, reader.receiveMessage().firstIndex());
+    }
+
+    @Test
+    void asksAgainIfNoOtherNodeRepliesAtFirst() {
+        baseIndex = 30;
+        AtomicBoolean isReachable = new AtomicBoolean();
+        ActorRef<EventFeed.Input> feed = feed("retried", new EventPages() {
+            @Override
+            public CompletionStage<EventPage> from(long index) {
+                return isReachable.getAndSet(true)
+                        ? others(1).from(index)
+                        : CompletableFuture.failedFuture(new TimeoutException("as asked"));
+            }
+
+            @Override
+            public CompletionStage<Long> committedIndex() {
+                throw new AssertionError("Not used.");
+            }
+        });
+
+        feed.tell(new Applied(31, 2, 45, Map.of()));
+
+        KIT.createTestProbe().awaitAssert(() -> {
+            assertEquals(events(1, 45), read(feed, 1, 45));
+            return null;
+        });
     }
 }

@@ -150,7 +150,8 @@ final class NodeBench implements AutoCloseable {
                     public void onHalted(org.uitto.core.RoleState state, String reason, Throwable cause) {
                         halted.set(reason);
                     }
-                });
+                },
+                index -> true);
         node = kit.spawn(participation.behavior());
         return this;
     }

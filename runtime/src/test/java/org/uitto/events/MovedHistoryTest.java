@@ -1,0 +1,124 @@
+package org.uitto.events;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.typesafe.config.ConfigFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.uitto.Counter;
+import org.uitto.LoopbackCluster;
+import org.uitto.Operations;
+import org.uitto.Raft;
+import org.uitto.ReplicatedActor;
+import org.uitto.log.Member;
+import org.uitto.log.MembershipChange;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.MembershipOutcome;
+import org.uitto.replicated.SnapshotOutcome;
+
+/** The event history of a compacted log follows its group to another node. */
+@Tag("thorough")
+@Timeout(300)
+class MovedHistoryTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final String NAME = "count";
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private final LoopbackCluster cluster =
+            new LoopbackCluster(ConfigFactory.parseString("""
+                    uitto.log.snapshot-store = "uitto.snapshot-store"
+                    uitto.snapshot.retained-log-bytes = 1 B
+                    uitto.proxy.give-up-after = 90 s
+                    """), "a", "d").withJoining("d");
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private String settings(String directory, String keep) {
+        return """
+                uitto.events.keep = %s
+                uitto.journal { directory = "%s", segment-size = 1 MiB, reserve = 1 MiB }
+                uitto.snapshot-store.directory = "%s"
+                """.formatted(keep, folder.resolve(directory + "/journal"), folder.resolve(directory + "/snapshots"));
+    }
+
+    private Operations start(String node, String settings) {
+        Raft raft = Raft.get(cluster.startNode(node, settings));
+        raft.start(ReplicatedActor.of(NAME, Counter::new));
+        return raft.operations();
+    }
+
+    private static <T> T joined(CompletionStage<T> stage) throws Exception {
+        return stage.toCompletableFuture().get(2, TimeUnit.MINUTES);
+    }
+
+    private void add(long first, long last) throws Exception {
+        ActorSystem<Void> system = cluster.system("a");
+        for (long value = first; value <= last; value++) {
+            long by = value;
+            joined(AskPattern.<Counter.Command, Long>ask(
+                    Raft.get(system).ref(Counter.Command.class, NAME),
+                    replyTo -> new Counter.Increment(by, replyTo),
+                    PATIENCE,
+                    system.scheduler()));
+        }
+    }
+
+    private void compact(Operations operations) throws Exception {
+        assertEquals(
+                SnapshotOutcome.Result.TAKEN,
+                joined(operations.takeSnapshot(NAME, cluster.contact("a"), PATIENCE))
+                        .result());
+    }
+
+    private void assertEventsUpTo(long last, String node) throws Exception {
+        ActorSystem<Void> system = cluster.system(node);
+        List<Long> values = joined(Events.of(system)
+                .currentEvents(Counter.Incremented.class, NAME, EventOffset.NONE)
+                .map(envelope -> envelope.event().by())
+                .runWith(Sink.seq(), system));
+        assertEquals(LongStream.rangeClosed(1, last).boxed().toList(), values);
+    }
+
+    @Test
+    void aReplacementIsDoneOnlyWhenTheNewNodeHasTheHistory() throws Exception {
+        Operations operations = start("a", settings("a", "all"));
+        add(1, 30);
+        compact(operations);
+        Operations ofNewNode = start("d", settings("d", "log"));
+        MembershipChange change =
+                MembershipChange.NONE.replacing(new NodeId("a"), new NodeId("d"), Member.at(cluster.contact("d")));
+
+        MembershipOutcome waiting;
+        do {
+            waiting = joined(operations.changeMembers(NAME, change, Duration.ofSeconds(2)));
+        } while (joined(ofNewNode.status(NAME, cluster.contact("d"), PATIENCE)).appliedIndex() == 0);
+        assertEquals(MembershipOutcome.Result.UNDER_WAY, waiting.result(), waiting::toString);
+        assertTrue(waiting.reason().contains("[d] must also have the event history"), waiting::toString);
+
+        cluster.stop("d");
+        start("d", settings("d", "all"));
+        assertEquals(
+                MembershipOutcome.Result.DONE,
+                joined(operations.changeMembers(NAME, change, PATIENCE)).result());
+        cluster.stop("a");
+        assertEventsUpTo(30, "d");
+    }
+}

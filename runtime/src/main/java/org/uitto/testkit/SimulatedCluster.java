@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.TimeUnit;
@@ -215,6 +216,11 @@ final class SimulatedCluster {
     /** {@code node} speaks this version of the protocol from its next start on. */
     void update(NodeId node, int version) {
         versions.put(node, version);
+    }
+
+    /** Sends a message to the replica of {@code node}, which must be up. */
+    void tellReplica(NodeId node, ReplicaInput message) {
+        Objects.requireNonNull(replicas.get(node)).tell(message);
     }
 
     /** Sets whether leaders find the event history on the voters that a membership change leads to. */

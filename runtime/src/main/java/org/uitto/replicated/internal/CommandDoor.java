@@ -42,7 +42,7 @@ final class CommandDoor<Command, Event, State> {
     private boolean isHandingOver;
     private final List<CommandBatch> held = new ArrayList<>();
 
-    /** @param awaitsOlder whether commands of earlier leaders are still to come into the state, and go first */
+    /** @param awaitsOlder whether commands wait, because those of earlier leaders are still to be applied or the state is in doubt */
     CommandDoor(
             ReplicaSetup setup,
             ActorRef<RaftInput> raft,

@@ -99,6 +99,30 @@ public sealed interface ComparisonMessage {
         }
     }
 
+    /** No verdict on the restored state is to be expected. */
+    record NotComparable() implements ComparisonMessage {
+        @Override
+        public void reach(StateComparison comparison, StateRepair repair) {
+            repair.verification().end();
+        }
+    }
+
+    /** Requests have waited long enough for the verification of the restored state. */
+    record HoldExpired(int number) implements ComparisonMessage {
+        @Override
+        public void reach(StateComparison comparison, StateRepair repair) {
+            repair.verification().onHoldExpired(number);
+        }
+    }
+
+    /** The checksum of an unverified state, or the verdict on it, may have been lost. */
+    record VerdictOverdue(Whereabouts proposer, StateIs checksum, int attempt) implements ComparisonMessage {
+        @Override
+        public void reach(StateComparison comparison, StateRepair repair) {
+            comparison.onVerdictOverdue(this);
+        }
+    }
+
     /** It may be time to compare. */
     record MayBeDue() implements ComparisonMessage {
         @Override

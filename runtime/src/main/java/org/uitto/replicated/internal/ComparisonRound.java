@@ -35,8 +35,9 @@ final class ComparisonRound {
         return index;
     }
 
-    /** A replica has said what its state is. */
+    /** Adds a replica's checksum. A replica that repeats it gets its verdict again. */
     void add(StateIs answer) {
+        told.remove(answer.from().node());
         answers.put(answer.from().node(), answer);
     }
 

@@ -39,6 +39,14 @@ final class ComparisonSchedule {
         lastChangeAtNanos = nowNanos;
     }
 
+    /** Makes a comparison due after the pause, whether or not anything has changed or writes go on. */
+    void expedite(long nowNanos) {
+        long dueNanos = Math.min(pauseNanos, nanosUntilDue(nowNanos));
+        changed(nowNanos);
+        firstChangeAtNanos = nowNanos + dueNanos - intervalNanos;
+        notBeforeNanos = nowNanos;
+    }
+
     /** How long it is until the states are to be compared, 0 if they are now; {@link #NEVER} until something changes. */
     long nanosUntilDue(long nowNanos) {
         if (!isChanged) {

@@ -13,24 +13,27 @@ final class ReadDoor<Command, Event, State> {
     private final WaitingReads<Command, Event, State> waiting;
     private final Applied<Event, State> applied;
     private final CommandDoor<Command, Event, State> commands;
-    private final BooleanSupplier isAstray;
+    private final BooleanSupplier isLeftOut;
+    private final StateRepair repair;
     private final ActorRef<RaftInput> raft;
 
     /**
      * @param waiting has those who were let in
      * @param commands knows whether this node leads
-     * @param isAstray whether this replica's state is wrong, or gets nothing new since the node is no member
+     * @param isLeftOut whether this replica's state gets nothing new since the node is no member
      */
     ReadDoor(
             WaitingReads<Command, Event, State> waiting,
             Applied<Event, State> applied,
             CommandDoor<Command, Event, State> commands,
-            BooleanSupplier isAstray,
+            BooleanSupplier isLeftOut,
+            StateRepair repair,
             ActorRef<RaftInput> raft) {
         this.waiting = waiting;
         this.applied = applied;
         this.commands = commands;
-        this.isAstray = isAstray;
+        this.isLeftOut = isLeftOut;
+        this.repair = repair;
         this.raft = raft;
     }
 
@@ -43,19 +46,22 @@ final class ReadDoor<Command, Event, State> {
         } else if (leading != null && isByLease) {
             raft.tell(new ConfirmReads(leading.term(), leading.awaitLease(batch), true));
         } else {
-            waiting.add(batch);
+            waiting.add(batch, repair.holdsRequests());
         }
     }
 
     /** Whether this replica's state is astray, or lacks what its classes have no place for. Such a node does not lead for long. */
     private boolean othersKnowBetter() {
         return commands.leadership() == null
-                && (isAstray.getAsBoolean() || applied.gaps().isBehind() || applied.isBroken());
+                && (isLeftOut.getAsBoolean()
+                        || repair.redirectsReads(commands.leader().isPresent())
+                        || applied.gaps().isBehind()
+                        || applied.isBroken());
     }
 
     /** This node leads still, for which {@code batch} has waited. */
     void confirmed(ReadBatch batch) {
-        waiting.add(batch.withMinIndex(applied.index()));
+        waiting.add(batch.withMinIndex(applied.index()), repair.holdsRequests());
     }
 
     /** This node does not lead any more, for which {@code batch} has waited. */
@@ -67,7 +73,7 @@ final class ReadDoor<Command, Event, State> {
     void stateChanged() {
         if (othersKnowBetter()) {
             waiting.refuseAll();
-        } else {
+        } else if (!repair.holdsRequests()) {
             waiting.onApplied();
         }
     }

@@ -186,7 +186,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         ActorRef<GroupStatus> raftStatus = context.messageAdapter(GroupStatus.class, FromRaftStatus::new);
         this.raft = context.spawn(setup.raft().apply(notices), PeerTransport.RAFT, setup.raftProps());
         CommandTracing tracing = CommandTracing.of(context.getSystem());
-        this.door = new CommandDoor<>(setup, raft, codec, answers, signals::awaitsOlder, tracing, limits);
+        this.door = new CommandDoor<>(setup, raft, codec, answers, this::holdsCommands, tracing, limits);
         this.events = new EventDoor(context, raft, applied, setup.keeping(), setup.clock());
         this.snapshots = new SnapshotTaking(setup.self(), setup.settings(), applied, context, events::kept, raft::tell);
         this.requests =
@@ -210,7 +210,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                         overloaded),
                 applied,
                 door,
-                () -> setup.isLeftOut().getAsBoolean() || repair.isAstray(),
+                setup.isLeftOut(),
+                repair,
                 raft);
         Runnable askRaft = () -> raft.tell(new GetStatus(raftStatus));
         this.statuses = new StatusAnswers<>(context, askRaft, applied, snapshots, repair, givingWay);
@@ -219,7 +220,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 new HandlerClasses(behavior, applied.state())::checksum,
                 askRaft,
                 door::proposeOwn,
-                this::onComparison);
+                this::onComparison,
+                repair.verification());
         this.comparison = new StateComparison(setup.self(), parts, applied, context);
         ActorRef<ReplicaInput> self = context.getSelf();
         setup.version().whenAtLeast(ProtocolVersion.SECOND, () -> self.tell(new PiecesAgreed()));
@@ -286,6 +288,10 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         };
     }
 
+    private boolean holdsCommands() {
+        return signals.awaitsOlder() || repair.holdsRequests();
+    }
+
     private void onPiecesAgreed() {
         door.takesPieces();
         snapshots.takeAnySize();
@@ -295,7 +301,13 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     public Behavior<ReplicaInput> onLogRecovered(LogRecovered recovered) {
         applied.replaysUpTo(recovered.last().index());
         signals.recovered(recovered.last());
-        comparison.recovered(recovered.lastIndex());
+        comparison.recovered(recovered.last(), !setup.version().isAtLeast(ProtocolVersion.THIRD));
+        return this;
+    }
+
+    @Override
+    public Behavior<ReplicaInput> onPeerStarted(RaftNotice.PeerStarted started) {
+        comparison.peerStarted();
         return this;
     }
 
@@ -378,7 +390,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         Leadership<Command, Event, State> leading = door.leadership();
         if (leading == null) {
             return; // It runs on the next leader.
-        } else if (door.isHandingOver() || leading.isFull()) {
+        } else if (door.isHandingOver() || leading.isFull() || repair.holdsRequests()) {
             timers.postpone(timer.key());
             return;
         }
@@ -405,6 +417,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                     "The snapshot of the state after index " + restored.index(), "restored", UserFailures.contain(e));
         }
         events.restored();
+        repair.verification().end();
         snapshots.restored(applied.index(), restored.bytes().lengthBytes());
         onApplied();
         signals.applied(restored.position());
@@ -451,6 +464,9 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     private void onComparison(ComparisonMessage message) {
         message.reach(comparison, repair);
+        if (!holdsCommands()) {
+            door.handleHeld();
+        }
         reads.stateChanged();
     }
 
@@ -540,6 +556,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         endLeadership();
         applied.isLedBy(changed.leader());
         door.isLed(changed.term(), changed.leader());
+        reads.stateChanged();
         if (changed.leader().isPresent()) {
             answerHandOvers(TransferOutcome.Result.TRANSFERRED);
         }

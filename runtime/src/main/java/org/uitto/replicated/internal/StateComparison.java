@@ -20,6 +20,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.log.Configuration;
+import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.EntryKind;
 import org.uitto.log.internal.Payloads;
@@ -28,9 +29,11 @@ import org.uitto.replicated.internal.ComparisonMessage.Closes;
 import org.uitto.replicated.internal.ComparisonMessage.HasItsTurn;
 import org.uitto.replicated.internal.ComparisonMessage.Judged;
 import org.uitto.replicated.internal.ComparisonMessage.MayBeDue;
+import org.uitto.replicated.internal.ComparisonMessage.NotComparable;
 import org.uitto.replicated.internal.ComparisonMessage.StateChecksum;
 import org.uitto.replicated.internal.ComparisonMessage.StateIs;
 import org.uitto.replicated.internal.ComparisonMessage.Summed;
+import org.uitto.replicated.internal.ComparisonMessage.VerdictOverdue;
 import org.uitto.replicated.internal.ComparisonMessage.Whereabouts;
 import org.uitto.replicated.internal.ReplicaInput.Comparison;
 import org.uitto.role.GroupStatus;
@@ -42,6 +45,13 @@ import org.uitto.role.GroupStatus;
  */
 final class StateComparison {
     private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(5);
+    private static final Duration RESEND_AFTER = Duration.ofSeconds(1);
+
+    /** Covers {@link #ANSWERS_WITHIN}, after which a dispute is declared. */
+    private static final int MAX_ATTEMPTS = 7;
+
+    /** The replica's state at an entry that asks for a comparison. */
+    private record Sample(long index, Whereabouts proposer, SnapshotLayout.Content content) {}
 
     /**
      * What it is given.
@@ -50,13 +60,15 @@ final class StateComparison {
      * @param askStatus has Raft say how it stands, see {@link #onStatus}
      * @param propose puts entries into the log, if this node still leads that term
      * @param verdict is told what came of a comparison for this replica
+     * @param verification of the state that this replica has restored
      */
     record ComparisonSetup(
             Comparing comparing,
             Supplier<String> shape,
             Runnable askStatus,
             ObjLongConsumer<Payloads> propose,
-            Consumer<Judged> verdict) {}
+            Consumer<ComparisonMessage> verdict,
+            StateVerification verification) {}
 
     private final Whereabouts self;
     private final ComparisonSetup setup;
@@ -65,7 +77,10 @@ final class StateComparison {
     private final ActorContext<ReplicaInput> context;
 
     /** Up to here the log is from before this start: what was to be compared there has long been. */
-    private long oldUpToIndex;
+    private LogPosition oldUpTo = LogPosition.ZERO;
+
+    /** The latest sample that was taken while the checksum of an earlier one was being computed. */
+    private @Nullable Sample queued;
 
     private long seenIndex;
     private long seenNoOps;
@@ -102,8 +117,11 @@ final class StateComparison {
     }
 
     /** The log was read back, and reaches this far. */
-    void recovered(long lastIndex) {
-        oldUpToIndex = lastIndex;
+    void recovered(LogPosition last, boolean mayHaveOldNodes) {
+        oldUpTo = last;
+        if (applied.index() > 0 && applied.gaps().isEmpty() && !budget.isOff()) { // Restored from a snapshot.
+            setup.verification().start(mayHaveOldNodes);
+        }
     }
 
     /** This node leads from now on. What was compared before is not known. */
@@ -114,6 +132,20 @@ final class StateComparison {
             schedule = new ComparisonSchedule(budget.interval(), budget.pause(), budget.nowNanos());
             schedule.changed(budget.nowNanos());
             setAlarm();
+        }
+        if (setup.verification()
+                .isPending()) { // Requests wait for this comparison, so it does not wait for the budget.
+            setup.verification().hold();
+            isProposing = true;
+            setup.askStatus().run();
+        }
+    }
+
+    /** A follower has started, possibly from a divergent snapshot, and may be able to settle a dispute. */
+    void peerStarted() {
+        if (term > 0 && !budget.isOff()) {
+            schedule.expedite(budget.nowNanos());
+            setAlarm(schedule.nanosUntilDue(budget.nowNanos()));
         }
     }
 
@@ -181,6 +213,8 @@ final class StateComparison {
             members = status.configuration();
             schedule.begun(budget.nowNanos());
             setup.propose().accept(Payloads.single(EntryKind.NO_OP, remark()), term);
+        } else if (isProposing && leads) {
+            setup.verdict().accept(new NotComparable());
         }
         isProposing = false;
     }
@@ -195,8 +229,9 @@ final class StateComparison {
     private void onNoOp(byte[] array, int offset, int length) {
         seenNoOps++;
         boolean isWhole = applied.gaps().isEmpty(); // Else it is another than that of the others, and no fault.
-        if (length > 0 && applied.index() > oldUpToIndex && !isSumming && isWhole && applied.hasState()) {
-            proposer(array, offset, length).ifPresent(this::sum);
+        boolean isNew = applied.index() > oldUpTo.index() || applied.shapes().term() > oldUpTo.term();
+        if (length > 0 && isNew && isWhole && applied.hasState()) {
+            proposer(array, offset, length).ifPresent(this::sample);
         }
     }
 
@@ -211,24 +246,36 @@ final class StateComparison {
         }
     }
 
-    private void sum(Whereabouts proposer) {
+    private void sample(Whereabouts proposer) {
         long index = applied.index();
         if (proposer.equals(self)) {
             round = new ComparisonRound(index, members);
             early.stream().filter(answer -> answer.index() == index).forEach(round::add);
             early.clear();
         }
+        Sample sample = new Sample(index, proposer, applied.content());
+        if (isSumming) {
+            queued = sample;
+        } else {
+            sum(sample);
+        }
+    }
+
+    private void sum(Sample sample) {
         isSumming = true;
         long beganNanos = budget.nowNanos();
-        SnapshotLayout.Content content = applied.content();
+        SnapshotLayout.Content content = sample.content();
         ActorSystem<?> system = context.getSystem();
         Executor aside = system.dispatchers().lookup(DispatcherSelector.blocking());
         context.pipeToSelf(
                 CompletableFuture.supplyAsync(() -> checksum(system, content.sessions(), content.state()), aside),
                 (checksum, failure) -> {
                     tellUnwritable(failure);
-                    return new Comparison(
-                            new Summed(index, proposer, Optional.ofNullable(checksum), budget.nowNanos() - beganNanos));
+                    return new Comparison(new Summed(
+                            sample.index(),
+                            sample.proposer(),
+                            Optional.ofNullable(checksum),
+                            budget.nowNanos() - beganNanos));
                 });
     }
 
@@ -265,7 +312,27 @@ final class StateComparison {
             } else {
                 send(summed.proposer(), answer);
             }
+            if (setup.verification().isPending()) {
+                tellLater(RESEND_AFTER, new VerdictOverdue(summed.proposer(), answer, 1));
+            }
         });
+        Sample next = queued;
+        queued = null;
+        if (next != null) {
+            sum(next);
+        }
+    }
+
+    /** There is no verdict at all if the majority runs other classes, so the attempts are limited. */
+    void onVerdictOverdue(VerdictOverdue overdue) {
+        if (overdue.attempt() == MAX_ATTEMPTS) {
+            setup.verification().end();
+        } else if (setup.verification().isPending()) {
+            if (!overdue.proposer().equals(self)) {
+                send(overdue.proposer(), overdue.checksum());
+            }
+            tellLater(RESEND_AFTER, new VerdictOverdue(overdue.proposer(), overdue.checksum(), overdue.attempt() + 1));
+        }
     }
 
     private void send(Whereabouts to, ComparisonMessage.Sent message) {
@@ -301,6 +368,9 @@ final class StateComparison {
             } else {
                 send(each.getKey(), each.getValue());
             }
+        }
+        if (open.isComplete()) { // If that brought no verdict, the majority runs other classes.
+            setup.verdict().accept(new NotComparable());
         }
     }
 }

@@ -37,6 +37,7 @@ final class StateRepair {
     private final SnapshotTaking snapshots;
     private final ActorContext<ReplicaInput> context;
     private final Consumer<RaftInput> raft;
+    private final StateVerification verification;
 
     /** One that differs knows why; so does one that takes part in a dispute. */
     private Optional<String> trouble = Optional.empty();
@@ -70,10 +71,33 @@ final class StateRepair {
         this.snapshots = snapshots;
         this.context = context;
         this.raft = raft;
+        this.verification = new StateVerification(
+                (delay, message) -> context.scheduleOnce(delay, context.getSelf(), new Comparison(message)));
     }
 
-    /** Whether this replica's state is wrong: then nobody is to be told anything of it. */
-    boolean isAstray() {
+    StateVerification verification() {
+        return verification;
+    }
+
+    /** Returns whether a follower passes reads to the leader, because its state is divergent, disputed, or unverified while a leader is known. */
+    boolean redirectsReads(boolean isLeaderKnown) {
+        return trouble.isPresent() || (isLeaderKnown && verification.isPending());
+    }
+
+    /** Returns whether reads, commands and timers wait: until a restored state is verified, or a divergent leader has stepped down. */
+    boolean holdsRequests() {
+        return isAstray() || verification.isHolding();
+    }
+
+    /** Returns why the state must not be copied to a backup, if there is a reason. */
+    Optional<String> objectionToBackup() {
+        return trouble.or(() -> verification.isPending()
+                ? Optional.of("Its state has not been compared with the other replicas' since its restart.")
+                : Optional.empty());
+    }
+
+    /** Returns whether this replica's state differs from the majority's. */
+    private boolean isAstray() {
         return astray != null;
     }
 
@@ -97,6 +121,7 @@ final class StateRepair {
         if (judged.index() <= replacedUpToIndex || !isOfUse) {
             return;
         }
+        verification.end();
         switch (judged.verdict()) {
             case ALIKE -> alike();
             case DISPUTED -> disputed(judged.index());

@@ -47,7 +47,7 @@ final class StatusAnswers<Event, State> {
     void tellStateTrouble(GetStateTrouble question) {
         Gaps gaps = applied.gaps();
         question.replyTo()
-                .tell(repair.trouble()
+                .tell(repair.objectionToBackup()
                         .orElse(gaps.isEmpty() ? "" : "Its classes have no place for " + gaps + ". Update them."));
     }
 

@@ -66,9 +66,13 @@ final class WaitingReads<Command, Event, State> {
                 settings.maxAnswerBytes(), gathered -> new ReadAnswers(gathered, applied.index()), overloaded, limits);
     }
 
-    /** Answers {@code batch} as soon as the state is fresh enough. */
-    void add(ReadBatch batch) {
-        if (batch.minIndex() <= applied.index()) {
+    /**
+     * Answers {@code batch} as soon as the state is fresh enough.
+     *
+     * @param isHeld whether it waits for the next {@link #onApplied} in any case
+     */
+    void add(ReadBatch batch, boolean isHeld) {
+        if (!isHeld && batch.minIndex() <= applied.index()) {
             run(batch);
             answers.send();
         } else if (waitingCount >= settings.maxUncommittedCommands()) {

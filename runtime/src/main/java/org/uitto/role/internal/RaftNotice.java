@@ -32,6 +32,8 @@ public sealed interface RaftNotice extends NoSerializationVerificationNeeded {
 
         R onLeaderChanged(LeaderChanged notice);
 
+        R onPeerStarted(PeerStarted notice);
+
         R onTransferBegun(TransferBegun notice);
 
         R onTransferAbandoned(TransferAbandoned notice);
@@ -173,6 +175,14 @@ public sealed interface RaftNotice extends NoSerializationVerificationNeeded {
         @Override
         public <R> R accept(Handler<R> handler) {
             return handler.onLeaderChanged(this);
+        }
+    }
+
+    /** This node leads, and has received the first message of a peer since that peer started. */
+    record PeerStarted() implements RaftNotice {
+        @Override
+        public <R> R accept(Handler<R> handler) {
+            return handler.onPeerStarted(this);
         }
     }
 

@@ -161,6 +161,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         if (origin != Strangers.Speaker.PEER) {
             return onStranger(envelope, origin);
         }
+        boolean isFirst = node.storages().latestStart(message.from()).isEmpty();
         SenderStart start = node.peers().startOf(envelope);
         if (start != SenderStart.SAME) {
             node.forgetWhatWaitsFor(message.from());
@@ -169,8 +170,12 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
             return decide(rules -> rules.onBygone(message.from(), envelope.start()));
         }
         node.given.transport().heardFrom(message.from(), envelope.contact());
-        if (start == SenderStart.RESTARTED || start == SenderStart.ELSEWHERE) {
+        boolean hasRestarted = start == SenderStart.RESTARTED || start == SenderStart.ELSEWHERE;
+        if (hasRestarted) {
             onPeerRestarted(message.from(), start == SenderStart.ELSEWHERE);
+        }
+        if ((isFirst || hasRestarted) && state instanceof RoleState.Leader) {
+            node.given.stateMachine().tell(new RaftNotice.PeerStarted());
         }
         return isLateAnswer(message) ? this : decide(rules -> rules.onMessage(message));
     }

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.SteppedTime;
 import org.uitto.core.PeerMessage;
 import org.uitto.core.PeerMessage.Hello;
@@ -142,7 +143,12 @@ final class NodeBench implements AutoCloseable {
                         // No peer of this bench has or wants a snapshot.
                     }
                 },
-                stateMachine.getRef(),
+                kit.spawn(Behaviors.<RaftNotice>receiveMessage(notice -> {
+                    if (!(notice instanceof RaftNotice.PeerStarted)) { // DivergentSnapshotTest covers it.
+                        stateMachine.getRef().tell(notice);
+                    }
+                    return Behaviors.same();
+                })),
                 nowNanos::get,
                 new java.util.Random(1),
                 new RoleObserver() {

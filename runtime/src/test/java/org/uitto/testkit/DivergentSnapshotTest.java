@@ -1,0 +1,157 @@
+package org.uitto.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.internal.ProxyInput.ReadAnswers;
+import org.uitto.replicated.internal.ProxyInput.RepliedHere;
+import org.uitto.replicated.internal.ReplicaInput;
+import org.uitto.replicated.internal.WatchedBehavior;
+
+/** A divergent state gets into a snapshot while a third node is down, so that no majority can replace it. Nothing is written afterwards. */
+class DivergentSnapshotTest extends ScriptedGroup {
+    private static final RegisterModel.Get GET = new RegisterModel.Get("key");
+
+    private final SpoiledStates states = new SpoiledStates();
+    private final AtomicReference<ActorRef<Object>> reader = new AtomicReference<>();
+    private final List<Object> values = new ArrayList<>();
+    private final List<String> backupObjections = new ArrayList<>();
+    private NodeId absent = N1;
+    private NodeId divergent = N1;
+    private NodeId intact = N1;
+
+    @Override
+    void start(NodeId node) {
+        cluster.start(node, new WatchedBehavior<>(new RegisterStore(), states.on(node)));
+    }
+
+    @BeforeEach
+    void storeADivergentSnapshot() {
+        cluster.compareStates();
+        startGroup();
+        system.spawn("reader", Behaviors.receiveMessage(this::received), reader::set);
+        done(new RegisterModel.Put("key", "old"));
+        world.runFor(LONG);
+        intact = leader();
+        absent = follower();
+        world.node(absent).kill();
+        divergent = follower();
+        states.spoil(divergent);
+        done(new RegisterModel.Put("key", "new"));
+        world.runFor(LONG);
+        cluster.tellReplica(
+                divergent, new ReplicaInput.TakeSnapshot(system.system().ignoreRef()));
+        await("the snapshot", () -> compactedAt.containsKey(divergent));
+        world.runFor(Duration.ofSeconds(1));
+    }
+
+    private Behavior<Object> received(Object message) {
+        if (message instanceof ReadAnswers answers && answers.answers().get(0) instanceof RepliedHere reply) {
+            values.add(reply.reply());
+        } else if (message instanceof String objection) {
+            backupObjections.add(objection);
+        }
+        return Behaviors.same();
+    }
+
+    private ActorRef<Object> reader() {
+        return Objects.requireNonNull(reader.get());
+    }
+
+    /** Reads from the divergent node every 50 ms. */
+    private void readFor(Duration time) {
+        for (long millis = 0; millis < time.toMillis(); millis += 50) {
+            world.runFor(Duration.ofMillis(50));
+            var read = new ReplicaInput.LocalCommands(List.of(new RegisterStore.Execute(GET, reader().narrow())));
+            cluster.tellReplica(divergent, new ReplicaInput.ReadBatch(reader().narrow(), 1, 1, 1, read, true));
+        }
+    }
+
+    private String backupObjection() {
+        backupObjections.clear();
+        cluster.tellReplica(divergent, new ReplicaInput.GetStateTrouble(reader().narrow()));
+        await("a reply", () -> !backupObjections.isEmpty());
+        return backupObjections.get(0);
+    }
+
+    private void restart(NodeId node) {
+        world.node(node).kill();
+        start(node);
+    }
+
+    @Test
+    void theReturnOfTheThirdNodeSettlesTheDispute() {
+        readFor(Duration.ofSeconds(1));
+        assertEquals(List.of(), values, "a disputed follower redirects reads");
+
+        start(absent);
+        readFor(LONG);
+
+        assertEquals(Set.of("new"), Set.copyOf(values));
+    }
+
+    @Test
+    void aRestartDoesNotClearTheDispute() {
+        restart(divergent);
+        readFor(Duration.ofMillis(200));
+        assertNotEquals("", backupObjection());
+
+        readFor(LONG);
+
+        assertEquals(List.of(), values);
+        assertTrue(status(divergent).group().trouble().isPresent());
+        assertNotEquals("", backupObjection());
+    }
+
+    @Test
+    void aRestartedFollowerIsRepairedBeforeItAnswersARead() {
+        world.node(divergent).kill();
+        start(absent);
+        world.runFor(LONG);
+
+        start(divergent);
+        readFor(LONG);
+
+        assertEquals(Set.of("new"), Set.copyOf(values));
+        assertEquals("", backupObjection());
+    }
+
+    @Test
+    void aRestartedLeaderIsRepairedBeforeItAnswersAReadOrACommand() {
+        world.node(intact).kill();
+        restart(divergent);
+        start(absent); // Its log is shorter, so the divergent node is elected.
+        await("its election", () -> hasLeader() && leader().equals(divergent));
+        var command = asked(GET).toCompletableFuture();
+        readFor(Duration.ofMillis(500));
+
+        start(intact);
+        readFor(LONG);
+
+        assertEquals("new", command.getNow("no reply"));
+        assertEquals(Set.of("new"), Set.copyOf(values));
+    }
+
+    @Test
+    void aNodeWithoutAnyPeerAnswersLocalReadsAfterAWhile() {
+        world.node(intact).kill();
+        restart(divergent);
+
+        readFor(Duration.ofSeconds(4));
+
+        assertEquals(Set.of("old"), Set.copyOf(values));
+    }
+}

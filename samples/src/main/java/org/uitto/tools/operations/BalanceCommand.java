@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.uitto.Raft;
 import org.uitto.balance.BalanceGoal;
 import org.uitto.balance.BalancePlan;
 import org.uitto.balance.BalancePlan.Move;
@@ -86,9 +87,15 @@ public final class BalanceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        BalanceGoal goal = goal();
+        goal(); // Refuses a wrong command line before any node is asked.
         cluster.seconds("--wait", waitSeconds);
         return cluster.ask(raft -> {
+            if (groups != null
+                    && groups.contains(AllGroups.NAME)
+                    && AllGroups.areMeantBy(AllGroups.NAME, ClusterView.ask(raft, cluster.timeout()))) {
+                groups = null;
+            }
+            BalanceGoal goal = goal();
             Balancing balancing = raft.operations().balancing();
             BalancePlan plan = plan(balancing, goal);
             if (plan.obstacle().isPresent()) {
@@ -98,7 +105,7 @@ public final class BalanceCommand implements Callable<Integer> {
                 return ExitCode.FAILED;
             }
             plan.remarks().forEach(this::complain);
-            return yes ? carryOut(balancing, goal, plan) : preview(plan);
+            return yes ? carryOut(balancing, goal, plan, released(raft)) : preview(plan);
         });
     }
 
@@ -144,7 +151,7 @@ public final class BalanceCommand implements Callable<Integer> {
     }
 
     /** Plans anew after each move: by then others may have moved something too, or begun to use another actor. */
-    private int carryOut(Balancing balancing, BalanceGoal goal, BalancePlan first) {
+    private int carryOut(Balancing balancing, BalanceGoal goal, BalancePlan first, String released) {
         BalancePlan plan = first;
         Set<String> asked = new HashSet<>();
         while (true) {
@@ -167,7 +174,7 @@ public final class BalanceCommand implements Callable<Integer> {
         if (plan.obstacle().isEmpty()
                 && plan.moves().isEmpty()
                 && plan.remarks().isEmpty()) {
-            answer.say(out(), "Each node has its share." + released());
+            answer.say(out(), "Each node has its share." + released);
             if (!coming.isEmpty() || leaving != null) {
                 answer.say(
                         out(),
@@ -197,9 +204,14 @@ public final class BalanceCommand implements Callable<Integer> {
         }
     }
 
-    /** Whoever has left some groups only is needed for the others. */
-    private String released() {
-        return leaving == null || groups != null ? "" : " " + leaving + " can be stopped for good.";
+    /** Returns what to print once the leaving nodes have left all groups. They are asked now, while the groups know their addresses. */
+    private String released(Raft raft) {
+        List<NodeId> nodes = leaving;
+        if (nodes == null || groups != null) {
+            return "";
+        }
+        ClusterView before = ClusterView.ask(raft, cluster.timeout());
+        return new FormerMembers(before.groups(), before).inWords(nodes);
     }
 
     /** Such as {@code counter: d comes, a leaves}. */

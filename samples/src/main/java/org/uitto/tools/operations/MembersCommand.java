@@ -4,13 +4,18 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.uitto.Raft;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.Member;
@@ -60,7 +65,12 @@ public final class MembersCommand {
                 description = "Change it although the nodes that are to decide don't answer as a majority just now.")
         private boolean force;
 
-        @Parameters(index = "0", paramLabel = "GROUP", converter = GroupConverter.class, description = "The group.")
+        @Parameters(
+                index = "0",
+                paramLabel = AllGroups.LABEL,
+                converter = GroupConverter.class,
+                completionCandidates = AllGroups.class,
+                description = "The group; \"all\" for each group that the change applies to.")
         private GroupId group = new GroupId("none");
     }
 
@@ -73,13 +83,15 @@ public final class MembersCommand {
             @Mixin Answer answer,
             @Parameters(
                             arity = "0..1",
-                            paramLabel = "GROUP",
+                            paramLabel = AllGroups.LABEL,
+                            completionCandidates = AllGroups.class,
                             converter = GroupConverter.class,
-                            description = "Only this group.")
+                            description = "Only this group. Default: all.")
                     @Nullable
                     GroupId group) {
         ClusterView view = cluster.ask(raft -> ClusterView.ask(raft, cluster.timeout()));
-        Collection<GroupId> groups = group == null ? view.groups() : List.of(group);
+        Collection<GroupId> groups =
+                group == null || AllGroups.areMeantBy(group, view) ? view.groups() : List.of(group);
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("GROUP", "NODE", "PART", "CONTACT", "NOTES"));
         PrintWriter out = spec.commandLine().getOut();
@@ -150,7 +162,8 @@ public final class MembersCommand {
                     ? change.addingLearner(node.node(), node.member())
                     : change.adding(node.node(), node.member());
         }
-        return run(cluster, changing, change);
+        MembershipChange adding = change;
+        return run(cluster, changing, List.of(), isMember -> adding);
     }
 
     @Command(name = "remove", mixinStandardHelpOptions = true, description = "Removes nodes from GROUP.")
@@ -164,7 +177,7 @@ public final class MembersCommand {
                             converter = NodeConverter.class,
                             description = "The nodes.")
                     List<NodeId> nodes) {
-        return run(cluster, changing, each(nodes, MembershipChange::removing));
+        return run(cluster, changing, nodes, isMember -> each(nodes, isMember, MembershipChange::removing));
     }
 
     @Command(
@@ -181,7 +194,7 @@ public final class MembersCommand {
                             converter = NodeConverter.class,
                             description = "The nodes.")
                     List<NodeId> nodes) {
-        return run(cluster, changing, each(nodes, MembershipChange::promoting));
+        return run(cluster, changing, nodes, isMember -> each(nodes, isMember, MembershipChange::promoting));
     }
 
     @Command(
@@ -202,40 +215,57 @@ public final class MembersCommand {
                                     "Who leaves, who comes instead, and where that is reached. If it is the same node, it"
                                             + " stays, and is reached there.")
                     List<Replacement> replacements) {
-        MembershipChange change = MembershipChange.NONE;
-        for (Replacement each : replacements) {
-            change = change.replacing(
-                    each.leaving(), each.newcomer().node(), each.newcomer().member());
-        }
-        return run(cluster, changing, change);
+        return run(
+                cluster,
+                changing,
+                replacements.stream().map(Replacement::leaving).toList(),
+                isMember -> {
+                    MembershipChange change = MembershipChange.NONE;
+                    for (Replacement each : replacements) {
+                        if (isMember.test(each.leaving())) {
+                            change = change.replacing(
+                                    each.leaving(),
+                                    each.newcomer().node(),
+                                    each.newcomer().member());
+                        }
+                    }
+                    return change;
+                });
     }
 
     private interface Step {
         MembershipChange and(MembershipChange change, NodeId node);
     }
 
-    private static MembershipChange each(List<NodeId> nodes, Step step) {
+    private static MembershipChange each(List<NodeId> nodes, Predicate<NodeId> isMember, Step step) {
         MembershipChange change = MembershipChange.NONE;
         for (NodeId node : nodes) {
-            change = step.and(change, node);
+            change = isMember.test(node) ? step.and(change, node) : change;
         }
         return change;
     }
 
-    private int run(ClusterAccess cluster, Changing changing, MembershipChange change) {
+    /**
+     * @param members the present members that the change is about; empty if it only adds nodes
+     * @param changes gives the change for a group, restricted to the nodes that are its members
+     */
+    private int run(
+            ClusterAccess cluster,
+            Changing changing,
+            List<NodeId> members,
+            Function<Predicate<NodeId>, MembershipChange> changes) {
         Duration wait = cluster.seconds("--wait", changing.waitSeconds);
         GroupId group = changing.group;
+        MembershipChange change = changes.apply(node -> true);
         return cluster.ask(raft -> {
-            CompletableFuture<MembershipOutcome> changed;
-            try {
-                changed = raft.operations()
-                        .changeMembers(group.value(), changing.force ? change.byForce() : change, wait)
-                        .toCompletableFuture();
-            } catch (IllegalArgumentException e) { // An address is none.
-                throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
-            }
             CompletableFuture<ClusterView> all = CompletableFuture.supplyAsync(
                     () -> ClusterView.ask(raft, cluster.timeout()), MembersCommand::inBackground);
+            if (group.equals(AllGroups.NAME) && AllGroups.areMeantBy(group, all.join())) {
+                return runForAll(raft, changing, wait, all.join(), members, changes);
+            } else if (!change.removed().isEmpty()) {
+                all.join(); // Asks the leaving nodes while the group still knows their addresses.
+            }
+            CompletableFuture<MembershipOutcome> changed = begin(raft, changing, group, change, wait);
             // A name that nobody knows is not waited for: while the one looks for a leader, the other looks for the
             // group.
             CompletableFuture<Optional<String>> unknown = all.handle((view, failure) ->
@@ -246,8 +276,52 @@ public final class MembersCommand {
                                     ? CompletableFuture.completedFuture(words)
                                     : changed.thenApply(outcome -> words)))
                     .join();
-            return changed.isDone() ? told(changing, change, changed.join(), all) : nobodyHas(changing, unknown.join());
+            if (!changed.isDone()) {
+                return nobodyHas(changing, unknown.join());
+            }
+            String removed = change.removed().isEmpty()
+                    ? ""
+                    : new FormerMembers(Set.of(group), all.join()).inWords(change.removed());
+            return told(changing, group, change, changed.join(), removed);
         });
+    }
+
+    private int runForAll(
+            Raft raft,
+            Changing changing,
+            Duration wait,
+            ClusterView view,
+            List<NodeId> members,
+            Function<Predicate<NodeId>, MembershipChange> changes) {
+        Set<GroupId> done = new HashSet<>();
+        Set<NodeId> removed = new TreeSet<>();
+        int exitCode = AllGroups.forEach(view, members, spec.commandLine().getErr(), group -> {
+            MembershipChange change = changes.apply(node -> AllGroups.mayHave(view, group, node));
+            MembershipOutcome outcome =
+                    begin(raft, changing, group, change, wait).join();
+            if (outcome.result() == MembershipOutcome.Result.DONE) {
+                done.add(group);
+                removed.addAll(change.removed());
+            }
+            return told(changing, group, change, outcome, "");
+        });
+        if (!removed.isEmpty()) {
+            changing.answer.say(
+                    spec.commandLine().getOut(),
+                    new FormerMembers(done, view).inWords(removed).strip());
+        }
+        return exitCode;
+    }
+
+    private CompletableFuture<MembershipOutcome> begin(
+            Raft raft, Changing changing, GroupId group, MembershipChange change, Duration wait) {
+        try {
+            return raft.operations()
+                    .changeMembers(group.value(), changing.force ? change.byForce() : change, wait)
+                    .toCompletableFuture();
+        } catch (IllegalArgumentException e) { // An address is none.
+            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+        }
     }
 
     private static void inBackground(Runnable task) {
@@ -258,32 +332,27 @@ public final class MembersCommand {
 
     private int nobodyHas(Changing changing, Optional<String> words) {
         GroupId group = changing.group;
-        tell(changing, MembershipOutcome.of(MembershipOutcome.Result.NOT_LEADER, words.orElse("")));
+        tell(changing, group, MembershipOutcome.of(MembershipOutcome.Result.NOT_LEADER, words.orElse("")));
         complain("Nobody that answers leads " + group + ". " + words.orElse("") + " Nothing has changed.");
         return ExitCode.NO_LEADER;
     }
 
-    private void tell(Changing changing, MembershipOutcome outcome) {
-        changing.answer.tell(spec.commandLine().getOut(), () -> MembersJson.of(changing.group, outcome));
+    private void tell(Changing changing, GroupId group, MembershipOutcome outcome) {
+        changing.answer.tell(spec.commandLine().getOut(), () -> MembersJson.of(group, outcome));
     }
 
-    /** @param all how the cluster stood when the change began; waited for if nodes were removed, for others may need them */
+    /** @param removed printed after a change that is done: what may become of the nodes that were removed */
     private int told(
-            Changing changing, MembershipChange change, MembershipOutcome outcome, CompletableFuture<ClusterView> all) {
-        GroupId group = changing.group;
-        tell(changing, outcome);
+            Changing changing, GroupId group, MembershipChange change, MembershipOutcome outcome, String removed) {
+        tell(changing, group, outcome);
+        String which = group.equals(changing.group) ? "" : group + ": ";
         switch (outcome.result()) {
-            case DONE -> {
-                String removed = change.removed().isEmpty() || changing.answer.isJson()
-                        ? ""
-                        : new FormerMembers(group, all.join()).inWords(change.removed());
-                changing.answer.say(spec.commandLine().getOut(), done(group, change, outcome) + removed);
-            }
+            case DONE -> changing.answer.say(spec.commandLine().getOut(), done(group, change, outcome) + removed);
             case UNDER_WAY ->
                 complain("Begun, and not done yet; " + group + " goes on with it by itself. " + outcome.reason()
                         + " Look at \"members list " + group + "\".");
             case REFUSED, BUSY ->
-                complain("Refused, and nothing has changed: " + outcome.reason() + nearest(change, outcome));
+                complain(which + "Refused, and nothing has changed: " + outcome.reason() + nearest(change, outcome));
             case LOST -> complain(outcome.reason());
             case NOT_LEADER -> complain(outcome.reason() + " Nothing has changed. Look at \"status " + group + "\".");
         }

@@ -38,8 +38,13 @@ public final class SnapshotCommand implements Callable<Integer> {
     @Mixin
     private Answer answer = new Answer();
 
-    @Parameters(index = "0", paramLabel = "GROUP", converter = GroupConverter.class, description = "The group.")
-    private GroupId group = new GroupId("none");
+    @Parameters(
+            index = "0",
+            paramLabel = AllGroups.LABEL,
+            converter = GroupConverter.class,
+            completionCandidates = AllGroups.class,
+            description = "The group, or \"all\".")
+    private GroupId named = new GroupId("none");
 
     @Parameters(
             index = "1",
@@ -53,27 +58,39 @@ public final class SnapshotCommand implements Callable<Integer> {
     public Integer call() {
         return cluster.ask(raft -> {
             ClusterView all = ClusterView.ask(raft, cluster.timeout());
-            ClusterView view = all.of(group);
-            List<Replica> replicas = view.replicas().stream()
-                    .filter(replica -> node == null || replica.node().equals(node))
-                    .toList();
-            if (replicas.isEmpty()) {
-                String reason = all.absenceOf(group)
-                        .orElseGet(() -> "No replica of " + group + (node == null ? "" : " on node " + node)
-                                + " answers. " + members(view));
-                tell(node, "no-answer", Optional.empty(), reason);
-                complain(reason);
-                return ExitCode.FAILED;
+            if (!AllGroups.areMeantBy(named, all)) {
+                return take(raft, all, named, "");
             }
-            int failed = node == null ? missed(view) : 0;
-            for (Replica replica : replicas) {
-                failed += isTaken(raft, replica) ? 0 : 1;
-            }
-            return failed == 0 ? ExitCode.OK : ExitCode.FAILED;
+            return AllGroups.forEach(
+                    all,
+                    Optional.ofNullable(node).stream().toList(),
+                    spec.commandLine().getErr(),
+                    group -> take(raft, all, group, group + ", "));
         });
     }
 
-    private String members(ClusterView view) {
+    /** @param prefix begins each line about a node */
+    private int take(Raft raft, ClusterView all, GroupId group, String prefix) {
+        ClusterView view = all.of(group);
+        List<Replica> replicas = view.replicas().stream()
+                .filter(replica -> node == null || replica.node().equals(node))
+                .toList();
+        if (replicas.isEmpty()) {
+            String reason = all.absenceOf(group)
+                    .orElseGet(() -> "No replica of " + group + (node == null ? "" : " on node " + node) + " answers. "
+                            + members(view, group));
+            tell(group, node, "no-answer", Optional.empty(), reason);
+            complain(reason);
+            return ExitCode.FAILED;
+        }
+        int failed = node == null ? missed(view, group, prefix) : 0;
+        for (Replica replica : replicas) {
+            failed += isTaken(raft, replica, prefix) ? 0 : 1;
+        }
+        return failed == 0 ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private String members(ClusterView view, GroupId group) {
         List<String> known = view.members(group).stream()
                 .flatMap(configuration -> configuration.members().keySet().stream())
                 .map(NodeId::value)
@@ -82,17 +99,18 @@ public final class SnapshotCommand implements Callable<Integer> {
     }
 
     /** How many members were not there to be asked; each is named. */
-    private int missed(ClusterView view) {
+    private int missed(ClusterView view, GroupId group, String prefix) {
         Set<NodeId> unheard = view.unheard(group);
         unheard.forEach(each -> {
-            tell(each, "no-answer", Optional.empty(), "");
-            complain("node " + each + ": does not answer, and has taken no snapshot.");
+            tell(group, each, "no-answer", Optional.empty(), "");
+            complain(prefix + "node " + each + ": does not answer, and has taken no snapshot.");
         });
         return unheard.size();
     }
 
-    private boolean isTaken(Raft raft, Replica replica) {
-        String who = "node " + replica.node() + ": ";
+    private boolean isTaken(Raft raft, Replica replica, String prefix) {
+        GroupId group = replica.group();
+        String who = prefix + "node " + replica.node() + ": ";
         try {
             SnapshotOutcome outcome = raft.operations()
                     .takeSnapshot(group.value(), replica.contact(), cluster.timeout())
@@ -101,6 +119,7 @@ public final class SnapshotCommand implements Callable<Integer> {
             boolean isTaken = outcome.result() == SnapshotOutcome.Result.TAKEN
                     || outcome.result() == SnapshotOutcome.Result.NOTHING_NEW;
             tell(
+                    group,
                     replica.node(),
                     StatusTable.inWords(outcome.result()),
                     isTaken ? Optional.of(outcome.index()) : Optional.empty(),
@@ -116,14 +135,14 @@ public final class SnapshotCommand implements Callable<Integer> {
             }
             return isTaken;
         } catch (CompletionException e) {
-            tell(replica.node(), "no-answer", Optional.empty(), "");
+            tell(group, replica.node(), "no-answer", Optional.empty(), "");
             complain(who + "did not say within " + cluster.timeout().toMillis()
                     + " ms that its snapshot is durable. A large state takes longer: see \"status " + group + "\".");
             return false;
         }
     }
 
-    private void tell(@Nullable NodeId on, String result, Optional<Long> index, String reason) {
+    private void tell(GroupId group, @Nullable NodeId on, String result, Optional<Long> index, String reason) {
         answer.tell(
                 spec.commandLine().getOut(),
                 () -> new JsonLine()

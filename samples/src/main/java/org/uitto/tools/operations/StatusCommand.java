@@ -44,10 +44,11 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Parameters(
             arity = "0..1",
-            paramLabel = "GROUP",
+            paramLabel = AllGroups.LABEL,
+            completionCandidates = AllGroups.class,
             converter = GroupConverter.class,
-            description = "Only this group.")
-    private @Nullable GroupId group;
+            description = "Only this group. Default: all.")
+    private @Nullable GroupId named;
 
     @Option(names = "--json", description = "Lines of JSON, one for each replica, instead of a table.")
     private boolean json;
@@ -97,6 +98,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     private int look(Raft raft, ClusterInquiry inquiry) {
         ClusterView all = inquiry.look(contact -> cluster.timeout()).view();
+        GroupId group = named == null || AllGroups.areMeantBy(named, all) ? null : named;
         ClusterView view = group == null ? all : all.of(group);
         PrintWriter out = spec.commandLine().getOut();
         List<String> troubles = new ArrayList<>(view.troubles());

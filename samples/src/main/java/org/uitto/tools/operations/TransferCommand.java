@@ -33,8 +33,13 @@ public final class TransferCommand implements Callable<Integer> {
     @Mixin
     private Answer answer = new Answer();
 
-    @Parameters(index = "0", paramLabel = "GROUP", converter = GroupConverter.class, description = "The group.")
-    private GroupId group = new GroupId("none");
+    @Parameters(
+            index = "0",
+            paramLabel = AllGroups.LABEL,
+            converter = GroupConverter.class,
+            completionCandidates = AllGroups.class,
+            description = "The group, or \"all\".")
+    private GroupId named = new GroupId("none");
 
     @Parameters(
             index = "1",
@@ -48,31 +53,46 @@ public final class TransferCommand implements Callable<Integer> {
     public Integer call() {
         Optional<NodeId> target = Optional.ofNullable(node);
         return cluster.ask(raft -> {
-            try {
-                return told(
-                        raft,
-                        target,
-                        raft.operations()
-                                .transferLeadership(group.value(), target, cluster.timeout())
-                                .toCompletableFuture()
-                                .join());
-            } catch (CompletionException e) {
-                tell("no-answer", Optional.empty(), "");
-                complain("The leader of " + group + " did not say within "
-                        + cluster.timeout().toMillis() + " ms what came of it. Look at \"status " + group + "\".");
-                return ExitCode.FAILED;
+            if (named.equals(AllGroups.NAME)) {
+                ClusterView view = ClusterView.ask(raft, cluster.timeout());
+                if (AllGroups.areMeantBy(named, view)) {
+                    return AllGroups.forEach(
+                            view,
+                            target.stream().toList(),
+                            spec.commandLine().getErr(),
+                            group -> transfer(raft, group, target));
+                }
             }
+            return transfer(raft, named, target);
         });
     }
 
-    private int told(Raft raft, Optional<NodeId> target, TransferOutcome outcome) {
+    private int transfer(Raft raft, GroupId group, Optional<NodeId> target) {
+        try {
+            return told(
+                    raft,
+                    group,
+                    target,
+                    raft.operations()
+                            .transferLeadership(group.value(), target, cluster.timeout())
+                            .toCompletableFuture()
+                            .join());
+        } catch (CompletionException e) {
+            tell(group, "no-answer", Optional.empty(), "");
+            complain("The leader of " + group + " did not say within "
+                    + cluster.timeout().toMillis() + " ms what came of it. Look at \"status " + group + "\".");
+            return ExitCode.FAILED;
+        }
+    }
+
+    private int told(Raft raft, GroupId group, Optional<NodeId> target, TransferOutcome outcome) {
         String leader = outcome.leader().map(NodeId::value).orElse("nobody known");
         if (target.isPresent() && target.equals(outcome.leader())) {
-            tell(StatusTable.inWords(TransferOutcome.Result.TRANSFERRED), outcome.leader(), "");
+            tell(group, StatusTable.inWords(TransferOutcome.Result.TRANSFERRED), outcome.leader(), "");
             answer.say(spec.commandLine().getOut(), leader + " leads " + group + ".");
             return ExitCode.OK; // Whether or not it did before.
         }
-        tell(StatusTable.inWords(outcome.result()), outcome.leader(), outcome.reason());
+        tell(group, StatusTable.inWords(outcome.result()), outcome.leader(), outcome.reason());
         switch (outcome.result()) {
             case TRANSFERRED -> answer.say(spec.commandLine().getOut(), leader + " leads " + group + ".");
             case ABANDONED ->
@@ -97,7 +117,7 @@ public final class TransferCommand implements Callable<Integer> {
         };
     }
 
-    private void tell(String result, Optional<NodeId> leader, String reason) {
+    private void tell(GroupId group, String result, Optional<NodeId> leader, String reason) {
         answer.tell(
                 spec.commandLine().getOut(),
                 () -> new JsonLine()

@@ -3,8 +3,8 @@ package org.uitto.tools.operations;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -17,27 +17,48 @@ import org.uitto.role.GroupStatus.Role;
 /** Whether a node that one group has removed may go. */
 class FormerMembersTest {
     private static final NodeId B = new NodeId("b");
-    private static final NodeId C = new NodeId("c");
 
-    /** What is said of b and c, once kv has removed them in a cluster where b is in all {@code groups}. */
-    private static String said(String... groups) {
-        NodeStatus status = new NodeStatus(
+    private static NodeStatus node(Role role, List<GroupId> silent, String... groups) {
+        return new NodeStatus(
                 Stream.of(groups)
-                        .map(group -> TopPictureTest.replica(group, Role.LEADER, 1, 0, Optional.empty()))
+                        .map(group -> TopPictureTest.replica(group, role, 1, 0, Optional.empty()))
                         .toList(),
-                List.of());
-        ClusterView view = new ClusterView(new TreeMap<>(Map.of("one:1", status)), new TreeSet<>(), new TreeSet<>());
-        return new FormerMembers(new GroupId("kv"), view).inWords(List.of(B, C));
+                silent);
+    }
+
+    /** Returns what is printed once kv has removed b, given the replies of nodes a and b. */
+    private static String said(NodeStatus... replies) {
+        TreeMap<String, NodeStatus> answers = new TreeMap<>();
+        Stream.of(replies).forEach(reply -> answers.put("node:" + answers.size(), reply));
+        ClusterView view = new ClusterView(answers, new TreeSet<>(), new TreeSet<>());
+        return new FormerMembers(Set.of(new GroupId("kv")), view).inWords(List.of(B));
+    }
+
+    private static String saidWithBothIn(String... groups) {
+        return said(node(Role.LEADER, List.of(), groups), node(Role.FOLLOWER, List.of(), groups));
     }
 
     @Test
     void aNodeThatOtherGroupsNeedIsNotToBeStopped() {
-        assertEquals(" [b, c] can be stopped for good.", said("kv"));
+        assertEquals(" [b] can be stopped for good.", saidWithBothIn("kv"));
         assertEquals(
-                " [c] can be stopped for good. b is still a member of chat: replace it there before you stop it for good.",
-                said("chat", "kv"));
+                " b is still a member of chat: replace it there before you stop it for good.",
+                saidWithBothIn("chat", "kv"));
         assertEquals(
-                " [c] can be stopped for good. b is still a member of a and 2 others: replace it there before you stop it for good.",
-                said("a", "chat", "kv", "queue"));
+                " b is still a member of a and 2 others: replace it there before you stop it for good.",
+                saidWithBothIn("a", "chat", "kv", "queue"));
+    }
+
+    @Test
+    void aNodeThatCouldNotBeAskedMayHaveTheOnlyCopyOfAGroup() {
+        NodeStatus a = node(Role.LEADER, List.of(), "kv");
+        NodeStatus withBlockedReplica = node(Role.FOLLOWER, List.of(new GroupId("counter")), "kv");
+
+        for (String said : List.of(said(a), said(a, withBlockedReplica))) {
+            assertEquals(
+                    " b could not be asked for its groups: make sure that it is not the only node of another group before"
+                            + " you delete its data.",
+                    said);
+        }
     }
 }

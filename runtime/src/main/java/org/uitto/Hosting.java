@@ -56,6 +56,7 @@ import org.uitto.replicated.internal.Replica;
 import org.uitto.replicated.internal.Replica.ReplicaSetup;
 import org.uitto.replicated.internal.ReplicaInput;
 import org.uitto.role.internal.AgreedVersion;
+import org.uitto.role.internal.HistoryCheck;
 import org.uitto.role.internal.Participation;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftNotice;

@@ -129,7 +129,8 @@ class FloorsTest {
     @ArchTest
     static final ArchRule NOBODY_KNOWS_THE_ENTITIES = noClasses()
             .that()
-            .resideOutsideOfPackages("org.uitto.entity..", "org.uitto.events..", "org.uitto.projection..")
+            .resideOutsideOfPackages(
+                    "org.uitto.entity..", "org.uitto.events..", "org.uitto.projection..", "org.uitto.testkit..")
             .should()
             .dependOnClassesThat(resideInAPackage("org.uitto.entity.."));
 
@@ -140,7 +141,7 @@ class FloorsTest {
     @ArchTest
     static final ArchRule NOBODY_KNOWS_THE_STREAMS_OF_EVENTS = noClasses()
             .that()
-            .resideOutsideOfPackages("org.uitto.events..", "org.uitto.projection..")
+            .resideOutsideOfPackages("org.uitto.events..", "org.uitto.projection..", "org.uitto.testkit..")
             .should()
             .dependOnClassesThat(resideInAnyPackage("org.uitto.events..", "org.uitto.projection.."));
 

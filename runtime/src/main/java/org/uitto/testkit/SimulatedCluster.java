@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -52,6 +53,7 @@ import org.uitto.replicated.internal.ReplicaInput.WhoLeads;
 import org.uitto.replicated.internal.ReplicaLocator;
 import org.uitto.replicated.internal.ReplicaSettings;
 import org.uitto.role.internal.AgreedVersion;
+import org.uitto.role.internal.HistoryCheck;
 import org.uitto.role.internal.Participation;
 import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RaftInput;
@@ -68,7 +70,7 @@ import org.uitto.role.internal.RoleObserver;
  * and network.
  */
 final class SimulatedCluster {
-    private static final GroupId GROUP = new GroupId("simulated");
+    static final GroupId GROUP = new GroupId("simulated");
 
     private final World world;
     private final SimulatedSystem system;
@@ -193,9 +195,34 @@ final class SimulatedCluster {
     }
 
     private void start(NodeId id, ReplicatedBehavior<?, ?, ?> behavior, RaftInvariants watchedBy) {
+        witnesses.put(id, watchedBy.watch(id));
+        NodeClock clock = world.node(id).clock();
+        start(
+                id,
+                behavior,
+                new NodeSettings(
+                        configuration,
+                        () -> TimeUnit.NANOSECONDS.toMillis(clock.nanoTime()),
+                        EventKeeping.OFF,
+                        Optional.empty()));
+    }
+
+    /**
+     * The settings that may differ between nodes.
+     *
+     * @param firstMembers the voters with which the group bootstraps, as in {@code uitto.members}
+     * @param wallClock milliseconds since 1970
+     */
+    record NodeSettings(
+            Configuration firstMembers,
+            LongSupplier wallClock,
+            EventKeeping keeping,
+            Optional<HistoryCheck> historyCheck) {}
+
+    /** Starts a node that is down. {@link RaftInvariants}, which assume a single history, watch it only if it was started another way before. */
+    void start(NodeId id, ReplicatedBehavior<?, ?, ?> behavior, NodeSettings own) {
         SimulatedNode node = world.node(id);
-        NodeWitness witness = watchedBy.watch(id);
-        witnesses.put(id, witness);
+        Optional<NodeWitness> witness = Optional.ofNullable(witnesses.get(id));
         AgreedVersion version = new AgreedVersion();
         ReplicaSetup setup = new ReplicaSetup(
                 id,
@@ -203,11 +230,11 @@ final class SimulatedCluster {
                         1_000, 1 << 20, 1 << 16, 1 << 16, snapshotAfterBytes, sessions.expiry(), sessions.maxCount()),
                 contact -> Optional.of(contact.value()),
                 List::of,
-                notices -> raftOf(id, node, witness, version, notices),
+                notices -> raftOf(id, own, witness, version, notices),
                 Props.empty(),
-                () -> TimeUnit.NANOSECONDS.toMillis(node.clock().nanoTime()),
+                own.wallClock(),
                 comparesStates ? comparing(id, node) : Comparing.OFF,
-                EventKeeping.OFF,
+                own.keeping(),
                 version,
                 () -> false);
         system.start(node, Replica.create(setup, behavior), replica -> replicas.put(id, replica));
@@ -255,14 +282,19 @@ final class SimulatedCluster {
     }
 
     private Behavior<RaftInput> raftOf(
-            NodeId id, SimulatedNode node, NodeWitness witness, AgreedVersion version, ActorRef<RaftNotice> notices) {
+            NodeId id,
+            NodeSettings own,
+            Optional<NodeWitness> witness,
+            AgreedVersion version,
+            ActorRef<RaftNotice> notices) {
+        SimulatedNode node = world.node(id);
         return Behaviors.setup(context -> {
             Hushed.hush(context);
             ActorRef<NodeHub.Message> hub = context.spawn(Hushed.behavior(hubOf(id, node)), "hub");
             hubs.put(id, hub);
             hub.tell(new NodeHub.Hosted(GROUP, context.getSelf()));
             raftActors.put(id, context.getSelf());
-            return raftOf(id, node, witness, version, notices, hub);
+            return raftOf(id, own, witness, version, notices, hub);
         });
     }
 
@@ -288,25 +320,31 @@ final class SimulatedCluster {
 
     private Behavior<RaftInput> raftOf(
             NodeId id,
-            SimulatedNode node,
-            NodeWitness witness,
+            NodeSettings own,
+            Optional<NodeWitness> witness,
             AgreedVersion version,
             ActorRef<RaftNotice> notices,
             ActorRef<NodeHub.Message> hub) {
+        SimulatedNode node = world.node(id);
         RoleObserver observer = watching.apply(id);
         Participation participation = new Participation(
                 GROUP,
                 id,
                 id.value(),
-                configuration.isMember(id) ? configuration : Configuration.UNKNOWN,
+                own.firstMembers().isMember(id) ? own.firstMembers() : Configuration.UNKNOWN,
                 settings.withVersion(versions.getOrDefault(id, settings.version())),
                 new Transport(id, hub),
                 notices,
                 node.clock(),
                 world.chance("elections of " + id + " " + node.incarnationNumber()),
-                witness.and(observer).and(version).and(Hushed.ROLE),
-                index -> isHistoryCopied);
-        Behavior<RaftInput> witnessed = InputTap.watched(participation.behavior(), witness);
+                witness.map(each -> each.and(observer))
+                        .orElse(observer)
+                        .and(version)
+                        .and(own.historyCheck().map(RoleObserver.class::cast).orElse(RoleObserver.NONE))
+                        .and(Hushed.ROLE),
+                index -> own.historyCheck().map(check -> check.isCopied(index)).orElse(isHistoryCopied));
+        Behavior<RaftInput> witnessed = witness.map(each -> InputTap.watched(participation.behavior(), each))
+                .orElseGet(participation::behavior);
         return observer instanceof NodeObserver watcher ? InputTap.watched(witnessed, watcher) : witnessed;
     }
 
@@ -371,6 +409,11 @@ final class SimulatedCluster {
         });
     }
 
+    /** Returns the replica of {@code node}; empty if the node is down. */
+    Optional<ActorRef<ReplicaInput>> replicaOf(NodeId node) {
+        return Optional.ofNullable(replicas.get(node)).filter(replica -> !world.isGhost(replica.path()));
+    }
+
     /** Tells {@code node}, if it is up, that {@code other} has crashed. */
     void tellCrashed(NodeId node, NodeId other) {
         ActorRef<RaftInput> raft = raftActors.get(node);
@@ -405,17 +448,24 @@ final class SimulatedCluster {
 
     /** Starts a machine of a client, with a proxy on it that talks to the replicas over the network. */
     void startClient(NodeId client, Consumer<ActorRef<Object>> started) {
-        Relays relays = new Relays(client);
+        startClient(client, nodes, started);
+    }
+
+    /** The same for a client whose contact points are {@code contacts}. */
+    void startClient(NodeId client, List<NodeId> contacts, Consumer<ActorRef<Object>> started) {
+        Relays relays = new Relays(client, contacts);
         system.start(world.node(client), relays.behavior(), started);
     }
 
     /** The ways between one client's proxy and the replicas: an actor for each direction and replica. */
     private final class Relays implements ReplicaLocator {
         private final NodeId client;
+        private final List<NodeId> contacts;
         private final Map<NodeId, ActorRef<ReplicaInput>> toReplicas = new HashMap<>();
         private final Map<NodeId, ActorRef<ProxyInput>> fromReplicas = new HashMap<>();
 
-        Relays(NodeId client) {
+        Relays(NodeId client, List<NodeId> contacts) {
+            this.contacts = contacts;
             this.client = client;
         }
 
@@ -501,13 +551,13 @@ final class SimulatedCluster {
 
         @Override
         public Optional<String> own() {
-            return Optional.of(nodes.get(Math.floorMod(client.value().hashCode(), nodes.size()))
+            return Optional.of(contacts.get(Math.floorMod(client.value().hashCode(), contacts.size()))
                     .value());
         }
 
         @Override
         public List<String> contacts() {
-            return new ArrayList<>(nodes.stream().map(NodeId::value).toList());
+            return new ArrayList<>(contacts.stream().map(NodeId::value).toList());
         }
 
         @Override

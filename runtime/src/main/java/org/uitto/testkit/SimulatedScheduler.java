@@ -1,22 +1,34 @@
 package org.uitto.testkit;
 
 import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.AbstractScheduler;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.event.LoggingAdapter;
 import org.jspecify.annotations.Nullable;
+import org.uitto.platform.Platform;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
  * Pekko's timers on the world's virtual clock. Named in the configuration. Its constructor gets nothing that leads to the
- * world, so the booting thread hands it over.
+ * world, so the booting thread hands it over. It is also the {@link Platform} of the simulated actor system: a
+ * blocking wait runs the world.
  */
-final class SimulatedScheduler extends AbstractScheduler {
+final class SimulatedScheduler extends AbstractScheduler implements Platform {
+    /** The time of day at which a world starts. */
+    private static final long EPOCH_MILLIS = 1_700_000_000_000L;
+
+    private static final Duration LONGEST_JOIN = Duration.ofHours(1);
     private static final ThreadLocal<@Nullable World> BOOTING = new ThreadLocal<>();
 
     private final World world;
+    private final SeededRandom random;
 
     SimulatedScheduler(Config config, LoggingAdapter log, ThreadFactory threadFactory) {
         World booting = BOOTING.get();
@@ -24,6 +36,7 @@ final class SimulatedScheduler extends AbstractScheduler {
             throw new IllegalStateException("The simulated scheduler is for actor systems that World.boot starts");
         }
         this.world = booting;
+        this.random = booting.random("platform");
     }
 
     /** Hands {@code world} to the scheduler of a system that this thread starts next; null ends that. */
@@ -50,6 +63,41 @@ final class SimulatedScheduler extends AbstractScheduler {
     @Override
     public double maxFrequency() {
         return 1e9;
+    }
+
+    @Override
+    public long randomLong() {
+        return random.nextLong();
+    }
+
+    @Override
+    public long nanoTime() {
+        return world.nowNanos();
+    }
+
+    @Override
+    public long currentTimeMillis() {
+        return EPOCH_MILLIS + TimeUnit.NANOSECONDS.toMillis(world.nowNanos());
+    }
+
+    @Override
+    public void sleep(Duration duration) {
+        world.blockUntil(() -> false, duration);
+    }
+
+    @Override
+    public <T> T join(CompletionStage<T> stage) {
+        CompletableFuture<T> future = stage.toCompletableFuture();
+        if (!world.blockUntil(future::isDone, LONGEST_JOIN)) {
+            throw new AssertionError("A blocking wait did not end within one simulated hour");
+        }
+        return future.join();
+    }
+
+    @Override
+    public <T> @Nullable T poll(BlockingQueue<T> queue, Duration timeout) {
+        world.blockUntil(() -> !queue.isEmpty(), timeout);
+        return queue.poll();
     }
 
     private record Once(Timed timed) implements Cancellable {

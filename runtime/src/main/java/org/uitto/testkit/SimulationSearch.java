@@ -114,6 +114,18 @@ public final class SimulationSearch {
         }
     }
 
+    private record OfOperators() implements Runs {
+        @Override
+        public RaftSimulation.Report run(long seed) {
+            return OperatorSimulation.run(seed);
+        }
+
+        @Override
+        public void check(long seed) {
+            // These runs are not shrunk: the failure lists the operator's steps.
+        }
+    }
+
     private record OfActor<Command>(ReplicatedTestKit<Command, ?, ?> kit, SequentialSemantics<Command> semantics)
             implements Runs {
         @Override
@@ -142,6 +154,12 @@ public final class SimulationSearch {
      */
     public static Result run(Plan plan, Duration every, Consumer<Result> progress) throws InterruptedException {
         return run(plan, Sabotage.NONE, every, progress);
+    }
+
+    /** The same for runs in which an operator makes backups, restores them, recovers, moves and rebuilds the group. */
+    public static Result runOperators(Plan plan, Duration every, Consumer<Result> progress)
+            throws InterruptedException {
+        return new SimulationSearch(plan, new OfOperators()).run(every, progress);
     }
 
     static Result run(Plan plan, Sabotage sabotage, Duration every, Consumer<Result> progress)

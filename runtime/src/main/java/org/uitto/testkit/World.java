@@ -143,7 +143,7 @@ public final class World {
             } else {
                 TimedQueue.Entry due = timed.pollUntil(endNanos);
                 if (due == null) {
-                    nowNanos = endNanos;
+                    nowNanos = Math.max(nowNanos, endNanos); // A step that blocked may have run past the end.
                     return done.getAsBoolean();
                 }
                 nowNanos = due.atNanos();
@@ -152,6 +152,20 @@ public final class World {
             throwIfFailed();
         }
         return true;
+    }
+
+    /** Like {@link #runUntil}, for a task that blocks in the middle of its step. An actor must not call it. */
+    boolean blockUntil(BooleanSupplier done, Duration limit) {
+        Incarnation blocked = running;
+        int blockedDepth = depth;
+        running = null;
+        depth = 0;
+        try {
+            return runUntil(done, limit);
+        } finally {
+            running = blocked;
+            depth = blockedDepth;
+        }
     }
 
     /** Lets exceptions that {@code kind} accepts pass: they don't end the run. Pekko's supervision deals with them. */

@@ -19,30 +19,38 @@ final class SearchText {
 
     private final SimulationSearch.Plan plan;
     private final String again;
+    private final boolean measuresCoverage;
 
-    /** @param again what a seed is run again with, but for its number */
-    SearchText(SimulationSearch.Plan plan, String again) {
+    /**
+     * @param again what a seed is run again with, but for its number
+     * @param measuresCoverage whether the runs record which Raft rules they reach
+     */
+    SearchText(SimulationSearch.Plan plan, String again, boolean measuresCoverage) {
         this.plan = plan;
         this.again = again;
+        this.measuresCoverage = measuresCoverage;
     }
 
     /** One line on how far it has come. */
     String progress(SimulationSearch.Result soFar) {
         return String.format(
                 Locale.ROOT,
-                "%5ds  %d seeds, %.1f/s, %.1f simulated hours, %s faults, coverage %s",
+                "%5ds  %d seeds, %.1f/s, %.1f simulated hours, %s faults%s",
                 soFar.elapsed().toSeconds(),
                 soFar.seedCount(),
                 soFar.seedsPerSecond(),
                 hours(soFar),
                 sum(soFar.faults()),
-                shares(soFar.coverage()));
+                measuresCoverage ? ", coverage " + shares(soFar.coverage()) : "");
     }
 
     /** What was reached and what was not. */
     String covered(SimulationSearch.Result result) {
         StringBuilder text = new StringBuilder();
         text.append(table("Faults", result.faults())).append(table("Messages", result.messages()));
+        if (!measuresCoverage) {
+            return text.toString();
+        }
         for (Coverage.Kind kind : Coverage.Kind.values()) {
             Coverage coverage = result.coverage();
             text.append(String.format(
@@ -116,7 +124,9 @@ final class SearchText {
         fields.put("fingerprint", String.format("%016x", result.fingerprint()));
         fields.put("faults", result.faults());
         fields.put("messages", result.messages());
-        fields.put("coverage", coverage(result.coverage()));
+        if (measuresCoverage) {
+            fields.put("coverage", coverage(result.coverage()));
+        }
         return fields;
     }
 

@@ -78,6 +78,13 @@ public final class SimulateCommand implements Callable<Integer> {
                             + " five nodes: an entity lives once, each command takes effect once, each timer rings once.")
     private boolean entities;
 
+    @Option(
+            names = "--operators",
+            description =
+                    "Simulates an operator who backs up, restores, recovers, moves and rebuilds a group while clients and"
+                            + " event readers keep running: no acknowledged command is lost, and no event is skipped silently.")
+    private boolean operators;
+
     @Option(names = "--json", description = "Prints the result as one line of JSON, and nothing of the progress.")
     private boolean json;
 
@@ -141,10 +148,10 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private void checkRecording() {
         boolean tooFewOrMany = events < ProtocolTraceRun.MIN_EVENTS || events > ProtocolTraceRun.MAX_EVENTS;
-        if (extent != null || entities || firstSeed() < 1 || tooFewOrMany || operations < 1) {
+        if (extent != null || entities || operators || firstSeed() < 1 || tooFewOrMany || operations < 1) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--trace and --history are of one seed, which is more than 0, and not of --entities; --events must be from "
+                    "--trace and --history are of one seed, which is more than 0, and not of --entities or --operators; --events must be from "
                             + ProtocolTraceRun.MIN_EVENTS + " to " + ProtocolTraceRun.MAX_EVENTS
                             + ", and --operations more than 0.");
         }
@@ -169,16 +176,19 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private int search(SimulationSearch.Plan plan) throws InterruptedException, JsonProcessingException {
         PrintWriter out = spec.commandLine().getOut();
-        SearchText text = new SearchText(plan, again());
+        SearchText text = new SearchText(plan, again(), !operators);
         Consumer<SimulationSearch.Result> progress = soFar -> {
             if (!json) {
                 out.println(text.progress(soFar));
                 out.flush();
             }
         };
-        SimulationSearch.Result result = entities
-                ? SimulationSearch.run(plan, Diaries.kit(Diary::new), Diaries.semantics(), PROGRESS_EVERY, progress)
-                : SimulationSearch.run(plan, PROGRESS_EVERY, progress);
+        SimulationSearch.Result result = operators
+                ? SimulationSearch.runOperators(plan, PROGRESS_EVERY, progress)
+                : entities
+                        ? SimulationSearch.run(
+                                plan, Diaries.kit(Diary::new), Diaries.semantics(), PROGRESS_EVERY, progress)
+                        : SimulationSearch.run(plan, PROGRESS_EVERY, progress);
         if (json) {
             out.println(new ObjectMapper().writeValueAsString(text.fields(result)));
         } else {
@@ -199,7 +209,7 @@ public final class SimulateCommand implements Callable<Integer> {
 
     /** What a seed is run again with, but for its number. */
     private String again() {
-        return entities ? "simulate --entities --seed " : "simulate --seed ";
+        return "simulate " + (operators ? "--operators " : entities ? "--entities " : "") + "--seed ";
     }
 
     private long firstSeed() {
@@ -207,6 +217,10 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private SimulationSearch.Plan plan() {
+        if (entities && operators) {
+            throw new ParameterException(
+                    spec.commandLine(), "--entities and --operators are separate simulations. Choose one.");
+        }
         Extent given = extent == null ? new Extent() : extent;
         long seeds = given.seeds != null ? given.seeds : given.minutes != null ? ENDLESS : seed == null ? 1_000 : 1;
         Duration limit = given.minutes == null ? FOREVER : Duration.ofMillis(Math.round(given.minutes * 60_000));

@@ -1,4 +1,4 @@
-package org.uitto;
+package org.uitto.role.internal;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +21,6 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LogView;
-import org.uitto.role.internal.RoleObserver;
 
 /**
  * Verifies on the leader that the event history survives a membership change that removes voters. Every new voter must have it, or one of the
@@ -30,13 +29,13 @@ import org.uitto.role.internal.RoleObserver;
  * <p>The leader reads the history from these nodes like any reader, so it finds gaps too. A range that a node lacks is accepted only if no
  * present voter has events in it. The Raft actor calls all methods; the reading runs on an executor.
  */
-final class HistoryCheck implements RoleObserver {
+public final class HistoryCheck implements RoleObserver {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryCheck.class);
     private static final long RETRY_NANOS = Duration.ofMillis(200).toNanos();
     private static final long LOG_INTERVAL_NANOS = Duration.ofSeconds(30).toNanos();
 
     /** Reads events from one replica. */
-    interface Replicas {
+    public interface Replicas {
         /** Returns the page of the replica at {@code contact} from {@code index} on, or its oldest later one; fails if it does not reply. */
         CompletionStage<EventPage> read(String contact, long index);
     }
@@ -49,7 +48,7 @@ final class HistoryCheck implements RoleObserver {
     private @Nullable Move move;
 
     /** @param oldestKeptMillis returns the time before which events have expired, in milliseconds since 1970 */
-    HistoryCheck(
+    public HistoryCheck(
             GroupId group,
             Replicas replicas,
             LongSupplier oldestKeptMillis,
@@ -92,7 +91,7 @@ final class HistoryCheck implements RoleObserver {
     }
 
     /** Returns whether the change that the configuration at {@code index} describes may remove its voters. */
-    boolean isCopied(long index) {
+    public boolean isCopied(long index) {
         return move != null && move.index == index && move.isComplete();
     }
 

@@ -1,4 +1,4 @@
-package org.uitto;
+package org.uitto.role.internal;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,0 +1,108 @@
+package org.uitto.testkit;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
+import org.uitto.entity.EntityEvent;
+import org.uitto.events.EventEnvelope;
+import org.uitto.events.EventOffset;
+import org.uitto.events.Events;
+import org.uitto.events.EventsGoneException;
+import org.uitto.log.NodeId;
+import org.uitto.testkit.Ledger.Appended;
+
+/**
+ * Reads the events of the {@link Ledger} with a real stream, as a projection does: after an error it resumes from its stored offset, or from
+ * where the error tells it to. Each event must directly follow the one before.
+ */
+final class LedgerReader {
+    private static final Duration RESTART_DELAY = Duration.ofMillis(500);
+
+    private final World world;
+    private final ActorSystem<?> system;
+    private final OperatorInvariants invariants;
+    private final NodeId name;
+    private final Events events;
+    private final SharedKillSwitch stopped = KillSwitches.shared("reader");
+    private String storedOffset = EventOffset.NONE.toString();
+
+    /** The hash after the last event; empty after an error that reported a gap. */
+    private OptionalLong head = OptionalLong.of(Ledger.EMPTY);
+
+    private Optional<String> gap = Optional.empty();
+
+    /** Starts to read from the first event. */
+    LedgerReader(OperatedCluster nodes, OperatorInvariants invariants, NodeId name, List<NodeId> contacts) {
+        this.world = nodes.world();
+        this.system = nodes.system();
+        this.invariants = invariants;
+        this.name = name;
+        // Waiting for the machines that are down would make a reader slower than these small logs are compacted.
+        this.events = new Events(
+                system,
+                group -> nodes.pages(
+                        name, () -> contacts.stream().filter(nodes::isUp).toList()));
+        read();
+    }
+
+    /** Returns whether it has read {@code event}, or skipped it after an error. */
+    boolean hasPassed(Appended event) {
+        return head.isPresent() && invariants.chainOf(head.getAsLong()).contains(event.hash());
+    }
+
+    /** Returns the message of the first error which reported that events are no longer stored. */
+    Optional<String> gap() {
+        return gap;
+    }
+
+    void stop() {
+        stopped.shutdown();
+    }
+
+    private void read() {
+        events.events(EntityEvent.class, SimulatedCluster.GROUP.value(), EventOffset.parse(storedOffset))
+                .via(stopped.flow())
+                .runForeach(this::onEvent, system)
+                .whenCompleteAsync(
+                        (done, failure) -> {
+                            if (failure != null) {
+                                onError(failure);
+                                world.after(RESTART_DELAY, this::read);
+                            }
+                        },
+                        system.executionContext());
+    }
+
+    private void onEvent(EventEnvelope<EntityEvent> envelope) {
+        if (envelope.event() instanceof EntityEvent.Happened happened && happened.event() instanceof Appended event) {
+            invariants.require(
+                    head.orElse(event.previous()) == event.previous(),
+                    "A reader gets every event or an error",
+                    () -> name + " read offset " + envelope.offset() + ", which does not follow " + storedOffset);
+            head = OptionalLong.of(event.hash());
+        }
+        storedOffset = envelope.offset().toString();
+    }
+
+    private void onError(Throwable failure) {
+        world.trace().add(name + " fails with " + failure.getClass().getSimpleName());
+        if (failure instanceof EventsGoneException gone) {
+            gap = gap.or(() -> Optional.of(String.valueOf(gone.getMessage())));
+            storedOffset = gone.oldest().toString();
+            head = OptionalLong.empty();
+        } else if (failure instanceof IllegalArgumentException) {
+            storedOffset = EventOffset.NONE.toString();
+            head = OptionalLong.of(Ledger.EMPTY);
+        } else {
+            invariants.require(
+                    failure instanceof TimeoutException,
+                    "A stream fails with a documented error",
+                    () -> name + " got " + failure);
+        }
+    }
+}

@@ -7,7 +7,7 @@
   <appender name="STDERR" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
-      <pattern>%d{HH:mm:ss.SSS} %-5level %logger{0}: %text%n%failure{short}</pattern>
+      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0}: %text%n%failure{short}</pattern>
     </encoder>
   </appender>
 
@@ -17,7 +17,7 @@
       <level>${UITTO_LOG_LEVEL:-ERROR}</level>
     </filter>
     <encoder>
-      <pattern>%d{HH:mm:ss.SSS} %-5level %logger{0}: %text%n%failure{short}</pattern>
+      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0}: %text%n%failure{short}</pattern>
     </encoder>
   </appender>
 

@@ -35,6 +35,10 @@ final class FolderName {
             return Optional.of(
                     "\"" + shown + "\" has a line break, a tab or the like in it: in quotes, a backslash begins"
                             + " such a character. Write \"/\" between folders.");
+        } else if (name.indexOf(0xFFFD) >= 0) {
+            return Optional.of(
+                    "\"" + name + "\" has U+FFFD in place of bytes that could not be decoded. Save the"
+                            + " configuration file as UTF-8; for an environment variable, use a locale such as LC_ALL=C.UTF-8.");
         } else if (name.startsWith("~")) {
             return Optional.of("\"" + name
                     + "\" would be a folder named \"~\": only a shell knows the home directory by"

@@ -121,6 +121,7 @@ class SettingsReviewTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+                    "d\ufffdten"                                    | U+FFFD
                     "~/journal"                                     | home directory
                     "data\\new\\table"                              | line break
                     "C:\\\\data\\\\journal"                         | Write "/" between folders

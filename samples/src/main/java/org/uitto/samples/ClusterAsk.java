@@ -11,15 +11,17 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.tools.commandline.EnvironmentSettings;
 import org.uitto.tools.commandline.SampleSystem;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
 /** A client of a running cluster for as long as a command of this jar asks it questions. */
 final class ClusterAsk implements AutoCloseable {
-    static final String CONFIG = "The client's settings, such as config/client.conf.";
+    static final String CONFIG = "The client's settings, such as config/client.conf." + EnvironmentSettings.DEFAULT;
     static final String TIMEOUT = "How long to wait for the answer. Default: ${DEFAULT-VALUE} s.";
 
     /**
@@ -37,20 +39,20 @@ final class ClusterAsk implements AutoCloseable {
     }
 
     /**
-     * A client of the cluster that {@code file} tells of.
+     * A client of the cluster that {@code file} describes, or the environment if that is null.
      *
      * @param seconds how long to wait for an answer
      * @throws ParameterException if it is no time to wait
      * @throws org.uitto.tools.commandline.SettingsRefused if the file is not one of a client
      */
-    static ClusterAsk open(CommandSpec spec, Path file, double seconds) {
+    static ClusterAsk open(CommandSpec spec, @Nullable Path file, double seconds) {
         if (!(seconds >= 0.001 && seconds <= 1_000_000)) {
             throw new ParameterException(
                     spec.commandLine(), "--timeout: " + seconds + " must be 0.001 or more seconds.");
         }
         Duration timeout = Duration.ofMillis((long) (seconds * 1000));
         Config settings = ConfigFactory.parseMap(Map.of("uitto.proxy.give-up-after", timeout), "--timeout")
-                .withFallback(SampleSystem.load(file));
+                .withFallback(EnvironmentSettings.ofClient(spec, file));
         return new ClusterAsk(SampleSystem.startClient(settings), timeout);
     }
 

@@ -3,6 +3,7 @@ package org.uitto.samples;
 import java.nio.file.Path;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 import org.uitto.samples.counter.Counter;
 import org.uitto.tools.commandline.ExitCode;
 import picocli.CommandLine.Command;
@@ -25,8 +26,7 @@ final class CounterCommand {
             mixinStandardHelpOptions = true,
             description = "Prints the value: a linearizable read, which holds all additions acknowledged before.")
     int get(
-            @Option(names = "--config", required = true, paramLabel = "FILE", description = ClusterAsk.CONFIG)
-                    Path config,
+            @Option(names = "--config", paramLabel = "FILE", description = ClusterAsk.CONFIG) @Nullable Path config,
             @Option(names = "--timeout", defaultValue = "10", paramLabel = "SECONDS", description = ClusterAsk.TIMEOUT)
                     double timeout) {
         return ask(config, timeout, Counter.Get::new);
@@ -38,14 +38,13 @@ final class CounterCommand {
             description = "Adds N and prints the value after that, when it is on the disks of a majority.")
     int add(
             @Parameters(paramLabel = "N", description = "What to add; may be negative.") long amount,
-            @Option(names = "--config", required = true, paramLabel = "FILE", description = ClusterAsk.CONFIG)
-                    Path config,
+            @Option(names = "--config", paramLabel = "FILE", description = ClusterAsk.CONFIG) @Nullable Path config,
             @Option(names = "--timeout", defaultValue = "10", paramLabel = "SECONDS", description = ClusterAsk.TIMEOUT)
                     double timeout) {
         return ask(config, timeout, replyTo -> new Counter.Add(amount, replyTo));
     }
 
-    private int ask(Path file, double seconds, Function<ActorRef<Counter.Value>, Counter.Command> command) {
+    private int ask(@Nullable Path file, double seconds, Function<ActorRef<Counter.Value>, Counter.Command> command) {
         try (ClusterAsk cluster = ClusterAsk.open(spec, file, seconds)) {
             Counter.Value value = cluster.ask(Counter.Command.class, Counter.NAME, command);
             spec.commandLine().getOut().println(value.value());

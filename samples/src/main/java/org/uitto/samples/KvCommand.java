@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.kv.KeyedStore;
 import org.uitto.tools.commandline.ExitCode;
@@ -26,13 +27,8 @@ final class KvCommand {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(
-            names = "--config",
-            required = true,
-            paramLabel = "FILE",
-            scope = ScopeType.INHERIT,
-            description = ClusterAsk.CONFIG)
-    private Path config = Path.of("");
+    @Option(names = "--config", paramLabel = "FILE", scope = ScopeType.INHERIT, description = ClusterAsk.CONFIG)
+    private @Nullable Path config;
 
     @Option(
             names = "--timeout",

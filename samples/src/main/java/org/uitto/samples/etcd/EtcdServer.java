@@ -11,7 +11,6 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
@@ -44,6 +43,9 @@ final class EtcdServer {
         NodePages pages = new NodePages(node, settings.limits());
         WaitingLine line = new WaitingLine(node);
         Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+        FrontDoor door = new FrontDoor(
+                settings.tls(),
+                connection -> JsonGateway.serve(connection, methods, executor, pages, maxRequestBytes * 2));
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
                 .directExecutor() // Nothing is done there that takes long.
                 .intercept(Caller::note)
@@ -52,9 +54,7 @@ final class EtcdServer {
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .handshakeTimeout(36_500, TimeUnit.DAYS) // Who speaks JSON never shakes hands.
-                .protocolNegotiator(new FrontDoor(
-                        settings.tls(),
-                        connection -> JsonGateway.serve(connection, methods, executor, pages, maxRequestBytes * 2)));
+                .protocolNegotiator(door);
         for (BindableService service : List.of(
                 new KvService(node, maxRequestBytes),
                 new LeaseService(node),
@@ -71,7 +71,7 @@ final class EtcdServer {
             }
         }
         try {
-            endWith(system, builder.build().start());
+            endWith(system, builder.build().start(), door);
             return new ReplicaWatch(system, node::look, node.caughtUp());
         } catch (IOException e) {
             throw ServingNode.cannotListen("an etcd", address, e);
@@ -92,10 +92,13 @@ final class EtcdServer {
     }
 
     /** At once: watches last for ever. */
-    private static void endWith(ActorSystem<?> system, Server server) {
+    private static void endWith(ActorSystem<?> system, Server server, FrontDoor door) {
         CoordinatedShutdown.get(system).addTask(CoordinatedShutdown.PhaseServiceUnbind(), "etcd-api", () -> {
-            server.shutdownNow();
-            return CompletableFuture.completedFuture(Done.getInstance());
+            server.shutdown();
+            return door.disconnectAll().handle((closed, failure) -> {
+                server.shutdownNow();
+                return Done.getInstance();
+            });
         });
     }
 }

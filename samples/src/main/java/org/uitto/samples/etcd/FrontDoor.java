@@ -9,18 +9,23 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
+import io.grpc.netty.shaded.io.netty.channel.group.ChannelGroup;
+import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
 import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.timeout.ReadTimeoutHandler;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import io.grpc.netty.shaded.io.netty.util.concurrent.ImmediateEventExecutor;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Lets clients of gRPC and of JSON over HTTP in at one port, as etcd does: each is known by the first that it says. */
 final class FrontDoor implements InternalProtocolNegotiator.ProtocolNegotiator {
     private final InternalProtocolNegotiator.ProtocolNegotiator grpc = InternalProtocolNegotiators.serverPlaintext();
+    private final ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
     private final Optional<SslContext> tls;
     private final Consumer<ChannelPipeline> json;
 
@@ -48,6 +53,17 @@ final class FrontDoor implements InternalProtocolNegotiator.ProtocolNegotiator {
         grpc.close();
     }
 
+    /**
+     * Closes all connections without gRPC's handler, which would cancel their calls. Clients then see UNAVAILABLE and resume their watches
+     * on another node; after CANCELLED they give up.
+     */
+    CompletableFuture<Void> disconnectAll() {
+        return CompletableFuture.allOf(connections.stream()
+                .map(connection -> CompletableFuture.runAsync(
+                        () -> connection.unsafe().close(connection.newPromise()), connection.eventLoop()))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
     private final class Greeting extends ByteToMessageDecoder {
         private final ChannelHandler grpcConnection;
         private Object beginning = "";
@@ -58,6 +74,7 @@ final class FrontDoor implements InternalProtocolNegotiator.ProtocolNegotiator {
 
         @Override
         public void handlerAdded(ChannelHandlerContext client) {
+            connections.add(client.channel());
             client.pipeline().addBefore(client.name(), null, new ReadTimeoutHandler(2, TimeUnit.MINUTES));
             tls.ifPresent(
                     context -> client.pipeline().addBefore(client.name(), null, context.newHandler(client.alloc())));

@@ -46,14 +46,19 @@ public final class SampleSystem {
             // Absolute, so that what it includes is looked for beside it.
             Config own = ConfigFactory.parseFile(
                     file.toAbsolutePath().toFile(),
-                    ConfigParseOptions.defaults().setAllowMissing(false));
-            return ConfigFactory.load(own.withFallback(ConfigFactory.parseResources("application.conf")));
+                    ConfigParseOptions.defaults().setAllowMissing(false).setIncluder(FileEncoding.checkingIncluder()));
+            return withDefaults(own);
         } catch (ConfigException.IO e) {
             throw new SettingsRefused(file + ": it, or a file that it includes, can't be read: " + e.getMessage()
                     + ". Included files are looked for beside the one that includes them.");
         } catch (ConfigException e) {
             throw new SettingsRefused(FileEncoding.problem(e).orElse(String.valueOf(e.getMessage())));
         }
+    }
+
+    /** Resolves {@code own} over the defaults of the samples and of the libraries. */
+    static Config withDefaults(Config own) {
+        return ConfigFactory.load(own.withFallback(ConfigFactory.parseResources("application.conf")));
     }
 
     /**

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
+import org.uitto.access.internal.ListeningHost;
 import org.uitto.node.Contact;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Model.CommandSpec;
@@ -71,7 +72,8 @@ public abstract class ServiceCommand implements Callable<Integer> {
         @Option(
                 names = "--config",
                 paramLabel = "FILE",
-                description = "The settings of one node of a cluster, such as config/node-a.conf.")
+                description = "The settings of one node of a cluster, such as config/node-a.conf."
+                        + EnvironmentSettings.DEFAULT)
         private @Nullable Path config;
     }
 
@@ -98,8 +100,9 @@ public abstract class ServiceCommand implements Callable<Integer> {
         Config settings = settings();
         Contact address =
                 addresses(settings).getOrDefault(settings.getString("uitto.node"), new Contact(LOOPBACK, defaultPort));
-        try (ServingNode node =
-                start(settings, host == null ? address.host() : host, port == null ? address.port() : port)) {
+        String atHost = host == null ? address.host() : host;
+        warnIfOpen(settings, new ListeningHost(atHost));
+        try (ServingNode node = start(settings, atHost, port == null ? address.port() : port)) {
             PrintWriter out = spec.commandLine().getOut();
             out.println(name + ": ready at " + node.uri() + ", data in "
                     + Path.of(settings.getString("uitto.journal.directory"))
@@ -118,9 +121,25 @@ public abstract class ServiceCommand implements Callable<Integer> {
         }
     }
 
+    private void warnIfOpen(Config settings, ListeningHost listening) {
+        Config service = settings.getConfig("uitto-" + name);
+        boolean canHavePassword = service.hasPath("password");
+        boolean authenticates = !service.getString("tls.trusted-ca-file").isEmpty()
+                || (canHavePassword && !service.getString("password").isEmpty());
+        if (listening.isOpenToOthers() && !authenticates) {
+            spec.commandLine()
+                    .getErr()
+                    .println("Warning: " + name + " listens at " + listening
+                            + " without authentication, so anyone who reaches the port can read and change all data. Require client"
+                            + " certificates with --cert-file, --key-file and --trusted-ca-file"
+                            + (canHavePassword ? ", or set uitto-" + name + ".password." : "."));
+            spec.commandLine().getErr().flush();
+        }
+    }
+
     private Config settings() {
-        Config settings = place.config != null
-                ? SampleSystem.load(place.config)
+        Config settings = place.config != null || (place.data == null && EnvironmentSettings.areGiven())
+                ? EnvironmentSettings.ofNode(spec, place.config)
                 : single(place.data == null ? Path.of("data", name) : place.data);
         Map<String, String> tls = Map.of("cert-file", certificate, "key-file", key, "trusted-ca-file", authority);
         for (Map.Entry<String, String> file : tls.entrySet()) {

@@ -16,6 +16,7 @@ import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.laboratory.cluster.ReplicaWatch;
+import org.uitto.tools.metrics.MonitoringRoutes;
 
 /** A node in this process that serves clients of some protocol from a replica: a system of its own, which ends with the replica. */
 public final class ServingNode implements AutoCloseable {
@@ -64,6 +65,7 @@ public final class ServingNode implements AutoCloseable {
         ActorSystem<Void> system = SampleSystem.start(settings, Behaviors.empty());
         try {
             ReplicaWatch replica = serve.apply(system);
+            MonitoringRoutes.serve(system);
             replica.ready().get();
             // Clients find another node, and whoever looks after this one notices.
             replica.halted().thenRun(system::terminate);

@@ -16,8 +16,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.faults.InducedFaults;
+import org.uitto.tools.commandline.EnvironmentSettings;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.SampleSystem;
 import org.uitto.tools.commandline.SettingsRefused;
@@ -39,10 +41,9 @@ public final class NodeCommand implements Callable<Integer> {
 
     @Option(
             names = "--config",
-            required = true,
             paramLabel = "FILE",
-            description = "The node's settings, such as config/node-a.conf.")
-    private Path config = Path.of("");
+            description = "The node's settings, such as config/node-a.conf." + EnvironmentSettings.DEFAULT)
+    private @Nullable Path config;
 
     @Option(
             names = "--actor",
@@ -62,7 +63,7 @@ public final class NodeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Config settings = SampleSystem.load(config);
+        Config settings = EnvironmentSettings.ofNode(spec, config);
         PrintWriter out = spec.commandLine().getOut();
         CompletableFuture<Done> refused = new CompletableFuture<>();
         ActorSystem<NodeGuardian.Input> system =

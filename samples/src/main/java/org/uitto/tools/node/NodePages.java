@@ -1,14 +1,9 @@
 package org.uitto.tools.node;
 
-import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.concat;
-import static org.apache.pekko.http.javadsl.server.Directives.get;
-import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
-import static org.apache.pekko.http.javadsl.server.Directives.pathEndOrSingleSlash;
 import static org.apache.pekko.http.javadsl.server.Directives.pathPrefix;
 
 import com.typesafe.config.Config;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,17 +12,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.uitto.Raft;
-import org.uitto.health.Live;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.samples.chat.Chat;
 import org.uitto.samples.clusterpage.ClusterPage;
 import org.uitto.samples.clusterpage.NodeActions;
 import org.uitto.tools.commandline.SettingsRefused;
-import org.uitto.tools.metrics.MetricsRoute;
+import org.uitto.tools.metrics.MonitoringRoutes;
 import org.uitto.tools.web.Guard;
 import org.uitto.tools.web.WebAddress;
 import org.uitto.tools.web.WebFiles;
@@ -36,8 +28,6 @@ import org.uitto.tools.web.WebSettings;
 
 /** The pages of a node: of the cluster, and of the chat, if it runs it. */
 final class NodePages {
-    private static final Duration READY_WITHIN = Duration.ofSeconds(1);
-
     private NodePages() {}
 
     /**
@@ -67,36 +57,9 @@ final class NodePages {
         Route all = concat(
                 WebFiles.entrance(actors.contains(SampleActor.CHAT) ? "/chat/" : "/cluster/"),
                 routes.toArray(Route[]::new));
-        List<Route> forMachines = new ArrayList<>();
-        forMachines.add(pathPrefix("live", () -> live(system)));
-        if (config.getBoolean("uitto-web.metrics")) {
-            Route metrics = MetricsRoute.of(system, web.pages());
-            forMachines.add(pathPrefix("metrics", () -> metrics));
-        }
-        forMachines.add(guard.around(all));
-        Route served = concat(pathPrefix("ready", () -> ready(system)), forMachines.toArray(Route[]::new));
+        Route served = concat(MonitoringRoutes.of(system, web), guard.around(all));
         return WebServer.serve(system, own, web.bindHost().orElse(own.host()), served)
                 .thenApply(binding -> Optional.of(own));
-    }
-
-    /**
-     * For an orchestrator, which asks by whatever address it knows: so nothing is said but yes or no. {@code status} tells why not.
-     */
-    private static Route ready(ActorSystem<?> system) {
-        return pathEndOrSingleSlash(() -> get(() -> onSuccess(
-                Raft.get(system).operations().readiness(READY_WITHIN),
-                readiness -> readiness.isReady()
-                        ? complete("ready\n")
-                        : complete(StatusCodes.SERVICE_UNAVAILABLE, "not ready\n"))));
-    }
-
-    /** For an orchestrator as well, which restarts the process if there is no yes for long. */
-    private static Route live(ActorSystem<?> system) {
-        return pathEndOrSingleSlash(() -> get(() -> onSuccess(
-                new Live(Adapter.toClassic(system)).get(),
-                isLive -> isLive
-                        ? complete("live\n")
-                        : complete(StatusCodes.SERVICE_UNAVAILABLE, "restart this process\n"))));
     }
 
     private static Map<String, String> contacts(Config config) {

@@ -4,7 +4,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
+import org.uitto.tools.commandline.EnvironmentSettings;
 import org.uitto.tools.commandline.SampleSystem;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -18,10 +20,9 @@ final class ClusterAccess {
 
     @Option(
             names = "--config",
-            required = true,
             paramLabel = "FILE",
-            description = "The client's settings, such as config/client.conf.")
-    private Path config = Path.of("");
+            description = "The client's settings, such as config/client.conf." + EnvironmentSettings.DEFAULT)
+    private @Nullable Path config;
 
     @Option(
             names = "--timeout",
@@ -46,7 +47,7 @@ final class ClusterAccess {
     /** What {@code question} finds out over an actor system that is there for as long as that takes. */
     <T> T ask(Function<Raft, T> question) {
         timeout();
-        ActorSystem<Void> system = SampleSystem.startClient(SampleSystem.load(config));
+        ActorSystem<Void> system = SampleSystem.startClient(EnvironmentSettings.ofClient(spec, config));
         try {
             return question.apply(Raft.get(system));
         } finally {

@@ -19,8 +19,8 @@ import org.uitto.backup.RestoreChoice;
 import org.uitto.backup.Restored;
 import org.uitto.backup.UnusableBackupException;
 import org.uitto.tools.commandline.Answer;
+import org.uitto.tools.commandline.EnvironmentSettings;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.SampleSystem;
 import org.uitto.tools.commandline.SettingsRefused;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,7 +54,8 @@ public final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "The settings of the first node of the new cluster, such as config/node-a.conf.")
+            description = "The settings of the first node of the new cluster, such as config/node-a.conf."
+                    + EnvironmentSettings.DEFAULT)
     private @Nullable Path config;
 
     @Option(names = "--preview", description = "Check the backup and say what is in it, and change nothing.")
@@ -89,7 +90,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (!preview && config == null) {
+        if (!preview && config == null && !EnvironmentSettings.areGiven()) {
             throw new ParameterException(
                     spec.commandLine(), "Missing: --config, the settings of the node to restore to; or --preview.");
         }
@@ -116,17 +117,16 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private int restore(@Nullable BackupPipe pipe) {
-        Path node = config;
         try {
             BackupChain backup = read(pipe);
-            if (preview || node == null) {
+            if (preview) {
                 if (!answer.isJson()) {
                     BackupText.print(spec.commandLine().getOut(), backup);
                 }
                 answer.tell(spec.commandLine().getOut(), () -> BackupJson.preview(backup));
                 return ExitCode.OK;
             }
-            Config settings = SampleSystem.load(node);
+            Config settings = EnvironmentSettings.ofNode(spec, config);
             Restored restored = Restore.to(settings, backup, choice());
             List<String> others = settings.getObject("uitto.members").keySet().stream()
                     .filter(member -> !member.equals(restored.node()))

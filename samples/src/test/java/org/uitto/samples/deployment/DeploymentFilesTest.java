@@ -268,4 +268,11 @@ class DeploymentFilesTest {
         assertTrue(explained.size() > 5);
         explained.forEach(line -> assertTrue(file.contains(line), line));
     }
+
+    @Test
+    void theImageCachesFailedLookUpsBriefly() throws IOException {
+        assertTrue(Files.readAllLines(Path.of("../config/Containerfile"))
+                .contains(
+                        "RUN echo networkaddress.cache.negative.ttl=1 >> \"$JAVA_HOME/conf/security/java.security\""));
+    }
 }

@@ -9,6 +9,9 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.common.exception.ErrorCode;
+import io.etcd.jetcd.common.exception.EtcdException;
+import io.etcd.jetcd.options.WatchOption;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -48,6 +51,27 @@ class EmbeddedEtcdTest {
 
             assertEquals("blue", found.getKvs().get(0).getValue().toString());
             assertEquals(2, found.getHeader().getRevision());
+        }
+    }
+
+    /** Clients resume a watch after UNAVAILABLE, and give it up after CANCELLED. */
+    @Test
+    void aWatchEndsAsUnavailableWhenTheNodeStops(@TempDir Path folder) throws Exception {
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+        CompletableFuture<Object> created = new CompletableFuture<>();
+        EmbeddedEtcd etcd = EmbeddedEtcd.start(folder);
+        try (Client client = Client.builder().endpoints(etcd.endpoint()).build()) {
+            try (etcd) {
+                client.getWatchClient()
+                        .watch(
+                                KEY,
+                                WatchOption.builder().withCreateNotify(true).build(),
+                                created::complete,
+                                failure::complete);
+                created.get();
+            }
+
+            assertEquals(ErrorCode.UNAVAILABLE, ((EtcdException) failure.get()).getErrorCode());
         }
     }
 

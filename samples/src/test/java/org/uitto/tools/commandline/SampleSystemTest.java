@@ -8,8 +8,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files of settings as editors save them. */
 class SampleSystemTest {
@@ -39,6 +42,36 @@ class SampleSystemTest {
         Files.writeString(shared, SHARED);
         Files.write(file, NODE.getBytes(StandardCharsets.UTF_16BE));
         assertRefused(file, file);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "uitto.journal.directory = \"d\u00e4ten\"",
+                "uitto.journal.directory = ${user.dir}\"/d\u00e4ten/\"${uitto.node}",
+                "uitto.contact-points = [\"k\u00f6ln:7351\"]",
+                "uitto.members { \"\u00e4\" = \"host:1\" }",
+                "uitto.cluster = ${gr\u00fcn}"
+            })
+    void refusesLatin1WithFileAndLine(String setting) throws IOException {
+        Path shared = Files.writeString(folder.resolve("shared.conf"), "\r\n" + setting, StandardCharsets.ISO_8859_1);
+        Path including = Files.writeString(folder.resolve("node.conf"), NODE);
+        Path byPath = Files.writeString(folder.resolve("path.conf"), "include file(\"" + shared + "\")");
+        Path nested = Files.writeString(folder.resolve("nested.conf"), "a = 1\ninclude \"node\"");
+
+        for (Path file : List.of(shared, including, byPath, nested)) {
+            String message = String.valueOf(assertThrows(SettingsRefused.class, () -> SampleSystem.load(file))
+                    .getMessage());
+            assertTrue(message.startsWith(shared + ": line 2 is not valid UTF-8"), message);
+        }
+    }
+
+    @Test
+    void aCommentInLatin1ChangesNothing() throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("node.conf"), "# gr\u00fcn\nuitto.node = a", StandardCharsets.ISO_8859_1);
+
+        assertEquals("a", SampleSystem.load(file).getString("uitto.node"));
     }
 
     private static void assertRefused(Path file, Path named) {

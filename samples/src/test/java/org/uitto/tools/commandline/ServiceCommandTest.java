@@ -1,0 +1,63 @@
+package org.uitto.tools.commandline;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.uitto.node.Contact;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** The warning about a port that is open to the network. */
+class ServiceCommandTest {
+    /** Ends where a service would begin to listen. */
+    @Command
+    private static final class NeverListening extends ServiceCommand {
+        private final String settings;
+
+        NeverListening(String name, String settings) {
+            super(name, 1);
+            this.settings = settings;
+        }
+
+        @Override
+        protected Config single(Path data) {
+            return SampleSystem.withDefaults(ConfigFactory.parseString(settings));
+        }
+
+        @Override
+        protected Map<String, Contact> addresses(Config all) {
+            return Map.of();
+        }
+
+        @Override
+        protected ServingNode start(Config all, String atHost, int atPort) {
+            throw new SettingsRefused("not started");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "etcd, 0.0.0.0, '', true",
+        "redis, 0.0.0.0, '', true",
+        "etcd, 0.0.0.0, uitto-etcd.tls.cert-file = node.pem, true",
+        "etcd, 0.0.0.0, uitto-etcd.tls.trusted-ca-file = ca.pem, false",
+        "redis, 0.0.0.0, uitto-redis.password = secret, false",
+        "redis, 127.0.0.1, '', false"
+    })
+    void warnsOfAnOpenPortWithoutAuthentication(String service, String host, String settings, boolean warns) {
+        StringWriter err = new StringWriter();
+
+        new CommandLine(new NeverListening(service, settings))
+                .setErr(new PrintWriter(err))
+                .execute("--host", host, "--data", "unused");
+
+        assertEquals(warns, err.toString().startsWith("Warning: " + service + " listens at "), err::toString);
+    }
+}

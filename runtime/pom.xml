@@ -55,6 +55,12 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- The typed event and snapshot adapters that an import accepts. -->
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-persistence-typed_${scala.binary}</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- For org.uitto.metrics alone; whoever uses that has it with a registry of meters. -->
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>

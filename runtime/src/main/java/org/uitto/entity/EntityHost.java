@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -70,6 +71,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     private final AwakeEntities<Command> awake;
     private final HostSetup setup;
     private LongSupplier clock = System::currentTimeMillis;
+    private BooleanSupplier hasThirdVersion = () -> true;
 
     /** The term of this node's leadership; 0 if it does not lead. */
     private long term;
@@ -118,6 +120,11 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     @Override
     public void goBy(LongSupplier replicasClock) {
         clock = replicasClock;
+    }
+
+    @Override
+    public void useThirdVersion(BooleanSupplier isAgreed) {
+        hasThirdVersion = isAgreed;
     }
 
     @Override
@@ -224,7 +231,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         Told told = new Told(id, entity, isToBeDivided(entities));
         told.isChanged = order.isLast();
         List<EntityEvent> events = new ArrayList<>();
-        ImportAnswer answer = ImportedEvents.tell(order, entity, told, events);
+        ImportAnswer answer = ImportedEvents.tell(order, entity, told, events, hasThirdVersion.getAsBoolean());
         return Effect().persist(events).thenReply(order.replyTo(), after -> answer);
     }
 
@@ -416,7 +423,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
                 && next.life() == before.life()
                 && next.event() == event
                 && next.before() == before.state();
-        Object after = isForeseen ? next.after() : before.life().behavior().apply(before.state(), event);
+        Object after = isForeseen ? next.after() : before.life().apply(before.state(), event);
         if (after == null) { // It could be written, and not be read again.
             throw new IllegalStateException("The event handler of " + key.name() + " has no state after "
                     + event.getClass().getName()

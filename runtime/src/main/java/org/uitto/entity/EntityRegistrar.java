@@ -28,5 +28,6 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(ImportAnswer.class, 235);
         registrations.register(EntityCommand.ForgetImport.class, 236);
         registrations.register(EntityEvent.Imported.class, 237);
+        registrations.register(ImportedState.class, 239);
     }
 }

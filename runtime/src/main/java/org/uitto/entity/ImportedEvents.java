@@ -70,18 +70,23 @@ final class ImportedEvents {
      * Tells an entity old events that are next.
      *
      * @param events gets what is to be replicated
+     * @param allowsSnapshots whether the group has agreed on the protocol version that {@link ImportedState} needs
      */
     static <Command> ImportAnswer tell(
             Import<Command> order,
             Awake<Command> entity,
             HostedBehavior.Whole<Object, Object, EntityEvent> whole,
-            List<EntityEvent> events) {
+            List<EntityEvent> events,
+            boolean allowsSnapshots) {
         List<EntityEvent> all = new ArrayList<>();
         Object state = entity.state();
         try {
             for (OldEvent old : order.events()) {
                 for (Object event : old.events()) {
                     Life<?> life = entity.life();
+                    if (event instanceof ImportedState snapshot) {
+                        check(life, snapshot.state(), allowsSnapshots);
+                    }
                     Object before = whole.isOver(state) ? life.behavior().emptyState() : state;
                     state = after(life, before, old.number(), event);
                     all.add(whole.inWhole(event, before, state));
@@ -101,9 +106,23 @@ final class ImportedEvents {
         return open(order.upTo());
     }
 
+    private static void check(Life<?> life, Object state, boolean allowsSnapshots) throws Refusal {
+        Class<?> expected = life.behavior().stateClass();
+        if (!allowsSnapshots) {
+            throw new Refusal(
+                    "It needs its snapshot, and importing one needs protocol version 3. Run `uitto upgrade --yes`, then import again.",
+                    null);
+        } else if (!expected.isInstance(state)) {
+            throw new Refusal(
+                    "Its snapshot is a " + state.getClass().getName() + ", but its state is a " + expected.getName()
+                            + ". Convert it with withSnapshotAdapter or translatingSnapshots.",
+                    null);
+        }
+    }
+
     private static Object after(Life<?> life, Object before, long number, Object event) throws Refusal {
         try {
-            Object next = life.behavior().apply(before, event);
+            Object next = life.apply(before, event);
             if (next != null) {
                 return next;
             }

@@ -40,6 +40,11 @@ final class Life<Command> {
         return behavior;
     }
 
+    /** Returns the state after {@code event}, which may be an imported snapshot. */
+    Object apply(Object state, Object event) {
+        return event instanceof ImportedState imported ? imported.state() : behavior.apply(state, event);
+    }
+
     /** Null if it never has any. */
     @Nullable
     HostedTimers<Command, Object> timers() {

@@ -16,6 +16,7 @@ import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.ImportedState;
 import org.uitto.replicated.ReplicationException;
 
 /** The events of entities in some slices, from all groups of the type that have these. */
@@ -103,7 +104,9 @@ final class EntityStream {
     /** Some events are notes for the next leader. */
     private boolean isWanted(EntityEvent event) {
         int slice = key.slotOf(event.entityId());
-        boolean isNews = event instanceof EntityEvent.Happened || event instanceof EntityEvent.Deleted;
+        boolean isNews =
+                (event instanceof EntityEvent.Happened happened && !(happened.event() instanceof ImportedState))
+                        || event instanceof EntityEvent.Deleted;
         return isNews && slice >= minSlice && slice <= maxSlice;
     }
 }

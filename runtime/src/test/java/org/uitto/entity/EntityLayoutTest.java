@@ -76,7 +76,8 @@ class EntityLayoutTest {
                 Arguments.of(new OldEvent(3, List.of(new Purse.Changed(3))), 234, "02063301b6090106"),
                 Arguments.of(new ImportAnswer(3, Optional.of("a")), 235, "0206290a8261"),
                 Arguments.of(new EntityCommand.ForgetImport<>("a", ref.narrow()), 236, "028261" + REF),
-                Arguments.of(new EntityEvent.Imported("a", "A|", 3), 237, "03826141fc06"));
+                Arguments.of(new EntityEvent.Imported("a", "A|", 3), 237, "03826141fc06"),
+                Arguments.of(new ImportedState(new Purse.Changed(3)), 239, "01b6090106"));
     }
 
     @ParameterizedTest

@@ -1,27 +1,58 @@
 package org.uitto.entity.importing;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What a run of an import has come to, so far or in the end.
+ * The result of a run of an import, so far or at its end. Check {@link #isComplete} before you retire the old journal.
  *
- * @param entities how many entities have all the events that the journal had of them
- * @param events how many old events this run has brought
- * @param leftOut how many entities lack events
- * @param reasons why, by their persistence ids: of the first 1,000
+ * @param entities the number of entities that have everything that the old application stored for them
+ * @param events the number of old events that this run has imported, not counting those that a snapshot replaced
+ * @param leftOut the number of entities that lack events, including expected ones that were not found
+ * @param reasons the reason for each of the first 1,000 entities that were left out, by persistence id
+ * @param warnings what the run could not verify, each with a remedy; ignored by {@link #equals}
  */
-public record ImportOutcome(long entities, long events, long leftOut, Map<String, String> reasons) {
-    /** Copies the map. */
+public record ImportOutcome(
+        long entities, long events, long leftOut, Map<String, String> reasons, List<String> warnings) {
+    /** Copies the collections. */
     public ImportOutcome {
         reasons = Collections.unmodifiableMap(new TreeMap<>(reasons));
+        warnings = List.copyOf(warnings);
     }
 
-    /** The numbers in words. */
+    /** Creates an outcome without warnings. */
+    public ImportOutcome(long entities, long events, long leftOut, Map<String, String> reasons) {
+        this(entities, events, leftOut, reasons, List.of());
+    }
+
+    /** Returns whether no entity was left out and there is no warning. */
+    public boolean isComplete() {
+        return leftOut == 0 && warnings.isEmpty();
+    }
+
+    /** Compares the counts and the reasons, but not the warnings, so that comparisons written before there were any still hold. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ImportOutcome outcome
+                && entities == outcome.entities
+                && events == outcome.events
+                && leftOut == outcome.leftOut
+                && reasons.equals(outcome.reasons);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(entities, events, leftOut, reasons);
+    }
+
+    /** Returns the counts and the warnings as text. */
     @Override
     public String toString() {
         return entities + " entities are complete, " + events + " events were brought, " + leftOut
-                + " entities are left out";
+                + " entities are left out" + (warnings.isEmpty() ? "" : ". Warnings: " + String.join(" ", warnings));
     }
 }

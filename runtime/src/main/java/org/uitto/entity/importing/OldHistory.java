@@ -1,11 +1,11 @@
 package org.uitto.entity.importing;
 
+import com.typesafe.config.Config;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.ConfigurationException;
-import org.apache.pekko.persistence.journal.Tagged;
-import org.apache.pekko.persistence.query.EventEnvelope;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.entity.OldEvent;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
@@ -19,12 +19,28 @@ final class OldHistory {
     /** What an event takes beside its own bytes and the id of its entity, about. */
     private static final int BYTES_AROUND = 16;
 
+    /** Where the events in the journal must start. */
+    enum Start {
+        /** At the last event that the entity has, or directly after it. An empty journal may hide deleted events. */
+        AT_KNOWN_EVENT,
+        /** Directly after the latest snapshot, if there are any. */
+        AFTER_SNAPSHOT,
+        ANYWHERE
+    }
+
     private final KryoCodec codec;
-    private final ImportPlan plan;
+    private final Translator translator;
+    private final Start start;
+
+    /** The size of a batch, unless a single event is larger. */
     private final int maxBytes;
+
     private final int bytesEach;
     private final long known;
     private boolean isEmpty = true;
+
+    /** The sequence number before the first gap that has not been checked; 0 if there is none. */
+    private long beforeGap;
 
     /** The number of the last event that has left in a batch. */
     private long after;
@@ -38,14 +54,16 @@ final class OldHistory {
     private List<Object> current = new ArrayList<>();
     private long currentBytes;
 
-    /**
-     * @param known the number of the last event that the entity has had
-     * @param maxBytes of a batch, unless a single event has more
-     */
-    OldHistory(KryoCodec codec, ImportPlan plan, String entityId, long known, int maxBytes) {
-        this.codec = codec;
-        this.plan = plan;
-        this.maxBytes = maxBytes;
+    /** @param known the number of the last event that the entity has had */
+    OldHistory(ActorSystem<?> system, Translator translator, String entityId, long known, Start start) {
+        Config config = system.settings().config();
+        this.codec = KryoCodec.get(system);
+        this.translator = translator;
+        this.start = start;
+        this.maxBytes = (int) Math.min(
+                        config.getBytes("uitto.proxy.max-command-bytes"),
+                        config.getBytes("uitto.replica.max-event-bytes"))
+                / 2;
         this.bytesEach = entityId.getBytes(StandardCharsets.UTF_8).length + BYTES_AROUND;
         this.known = known;
         this.after = known;
@@ -58,20 +76,21 @@ final class OldHistory {
     }
 
     /** Takes an event, and gives those before it if they are enough; else a batch without any. */
-    Batch add(EventEnvelope envelope) throws KryoSerializationException {
-        long next = envelope.sequenceNr();
+    Batch add(StoredEvent stored) throws KryoSerializationException {
+        long next = stored.sequenceNr();
         if (isEmpty) {
             requireBeginning(next);
             isEmpty = false;
+        } else if (next > number + 1 && beforeGap == 0) {
+            beforeGap = number;
         }
         if (next <= known) {
             return new Batch(after, List.of(), false);
         }
-        List<Object> events = new ArrayList<>();
+        List<Object> events = translator.events(stored);
         long bytes = bytesEach;
-        for (Object event : plan.translation().apply(bare(envelope.event()))) {
+        for (Object event : events) {
             bytes += bytesEach + bytesOf(event);
-            events.add(event);
         }
         Batch full = new Batch(after, List.of(), false);
         if (next != number) {
@@ -87,25 +106,17 @@ final class OldHistory {
     }
 
     private void requireBeginning(long first) {
-        if (first > known + 1 && !plan.hasGaps()) {
-            throw new LeftOutException("Its events from " + (known + 1) + " to " + (first - 1)
-                    + " were deleted from the journal; what a snapshot says of them can't be brought.");
+        if (first > known + 1 && start != Start.ANYWHERE) {
+            throw new MissingEventsException(
+                    "Its events from " + (known + 1) + " to " + (first - 1) + " are not in the journal.");
         }
     }
 
-    /** Throws a {@link LeftOutException} if the journal had no event at all. */
-    void requireSome() {
-        if (isEmpty && !plan.hasGaps()) {
-            throw new LeftOutException(
-                    known == 0
-                            ? "All its events were deleted from the journal; what a snapshot says of them can't be brought."
-                            : "Event " + known + ", the last that was brought, was deleted from the journal: nobody can"
-                                    + " tell whether others have followed it.");
-        }
-    }
-
-    private static Object bare(Object event) {
-        return event instanceof Tagged tagged ? tagged.payload() : event;
+    /** Returns the sequence number before the first gap since the last call, or 0 if there was no gap. */
+    long takeEventBeforeGap() {
+        long taken = beforeGap;
+        beforeGap = 0;
+        return taken;
     }
 
     private int bytesOf(Object event) throws KryoSerializationException {
@@ -137,6 +148,13 @@ final class OldHistory {
 
     /** What is left at the end. */
     Batch rest() {
+        if (isEmpty && start == Start.AT_KNOWN_EVENT) {
+            throw new MissingEventsException(
+                    known == 0
+                            ? "It has no events in the journal."
+                            : "Event " + known
+                                    + ", the last that was imported, and any later ones are not in the journal.");
+        }
         close();
         return take(true);
     }

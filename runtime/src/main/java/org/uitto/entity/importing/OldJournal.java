@@ -1,53 +1,60 @@
 package org.uitto.entity.importing;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
+import java.time.Duration;
+import java.util.Optional;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.persistence.query.javadsl.CurrentEventsByPersistenceIdQuery;
 import org.apache.pekko.persistence.query.javadsl.CurrentPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.javadsl.ReadJournal;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 
-/** The journal from which entities are brought. */
-record OldJournal(CurrentPersistenceIdsQuery ids, CurrentEventsByPersistenceIdQuery events) {
+/** The journal from which entities are imported. Events come from its write plugin if that is known, and otherwise from a query. */
+final class OldJournal {
+    /** The time that a plugin may take to reply. It exceeds the time for which the cluster may apply backpressure. */
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
+
     private static final String ADVICE =
             " Each journal has a plugin that writes and one that reads: name the latter, such as jdbc-read-journal,"
                     + " pekko.persistence.r2dbc.query or pekko.persistence.cassandra.query.";
 
-    /**
-     * Finds the plugin that reads it.
-     *
-     * @throws ConfigurationException if {@code plugin} is none, or can't list what is there
-     */
-    static OldJournal of(ActorSystem<?> system, String plugin) {
+    private final ActorSystem<?> system;
+    private final String plugin;
+    private final ReadJournal queries;
+    private final @Nullable WriteJournal replays;
+
+    /** @throws ConfigurationException if {@code plugin} is not a read journal, or cannot do what {@code plan} needs */
+    OldJournal(ActorSystem<?> system, String plugin, ImportPlan plan) {
         Config config = system.settings().config();
-        if (!isThere(config, plugin)) {
+        if (!Plugins.isConfigured(config, plugin)) {
             throw new ConfigurationException(plugin + ": there is no such setting." + ADVICE);
         }
-        ReadJournal journal;
+        this.system = system;
+        this.plugin = plugin;
         try {
-            journal = PersistenceQuery.get(system).getReadJournalFor(ReadJournal.class, plugin);
+            this.queries = PersistenceQuery.get(system).getReadJournalFor(ReadJournal.class, plugin);
         } catch (Exception e) { // Scala throws also what it does not declare.
             throw new ConfigurationException(
                     describe(config, plugin) + " is no plugin that reads a journal." + ADVICE, e);
         }
-        if (journal instanceof CurrentPersistenceIdsQuery ids
-                && journal instanceof CurrentEventsByPersistenceIdQuery events) {
-            return new OldJournal(ids, events);
-        }
-        throw new ConfigurationException(describe(config, plugin)
-                + " can't list persistence ids, or not the events of one: entities can't be brought from there.");
-    }
-
-    private static boolean isThere(Config config, String plugin) {
-        try {
-            return config.hasPath(plugin);
-        } catch (ConfigException e) {
-            return false; // No path at all.
+        this.replays = Optional.ofNullable(plan.writeJournal)
+                .or(() -> JdbcTables.writePluginOf(config, plugin))
+                .map(write -> new WriteJournal(system, write))
+                .orElse(null);
+        if (!(queries instanceof CurrentPersistenceIdsQuery) && plan.entityIds == null) {
+            throw new ConfigurationException(
+                    describe(config, plugin) + " cannot list persistence ids. Name the entities with withEntityIds.");
+        } else if (replays == null
+                && (plan.eventAdapter != null || !(queries instanceof CurrentEventsByPersistenceIdQuery))) {
+            throw new ConfigurationException(describe(config, plugin) + " cannot read "
+                    + (plan.eventAdapter != null
+                            ? "the manifests that an event adapter needs"
+                            : "the events of an entity")
+                    + ". Name the plugin that wrote the events with withWriteJournal.");
         }
     }
 
@@ -59,13 +66,38 @@ record OldJournal(CurrentPersistenceIdsQuery ids, CurrentEventsByPersistenceIdQu
                 : plugin;
     }
 
-    /** All persistence ids that are there now. */
-    Source<String, NotUsed> persistenceIds() {
-        return ids.currentPersistenceIds();
+    /** Returns the id of the read journal. */
+    String plugin() {
+        return plugin;
     }
 
-    /** The events that a persistence id has now, from a number on. */
-    Source<EventEnvelope, NotUsed> events(String persistenceId, long from) {
-        return events.currentEventsByPersistenceId(persistenceId, from, Long.MAX_VALUE);
+    boolean showsManifests() {
+        return replays != null;
+    }
+
+    boolean hasClassicAdapters() {
+        return replays != null && replays.hasClassicAdapters();
+    }
+
+    /** Returns the persistence ids that the read journal lists, if it can list any. */
+    Source<String, NotUsed> persistenceIds() {
+        return queries instanceof CurrentPersistenceIdsQuery ids ? ids.currentPersistenceIds() : Source.empty();
+    }
+
+    /** Returns the events from a sequence number, inclusive. Fails with a {@link RunFailedException} if the journal is unavailable. */
+    Source<StoredEvent, ?> events(String persistenceId, long from) {
+        return Plugins.failingRunIfUnavailable(
+                system, plugin, read(persistenceId, from), read(persistenceId, Long.MAX_VALUE / 2));
+    }
+
+    private Source<StoredEvent, ?> read(String persistenceId, long from) {
+        if (replays != null) {
+            return replays.events(persistenceId, from);
+        }
+        return Source.single(persistenceId)
+                .flatMapConcat(id -> ((CurrentEventsByPersistenceIdQuery) queries)
+                        .currentEventsByPersistenceId(id, from, Long.MAX_VALUE))
+                .idleTimeout(TIMEOUT)
+                .map(envelope -> new StoredEvent(envelope.sequenceNr(), envelope.event(), ""));
     }
 }

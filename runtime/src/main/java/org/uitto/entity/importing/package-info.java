@@ -2,9 +2,9 @@
  * Entities of Pekko Cluster Sharding become Uitto's, with all that has happened to them: {@link org.uitto.entity.importing.EntityImport} is the
  * door.
  *
- * <p>{@code OldJournal} reads the journal in which they are, {@code OldHistory} makes of an entity's events what can be told to it at a time, and
- * {@code Recipients} tells them. How far each entity is, it says itself: it has that written with the events. Needs {@code pekko-persistence-query}
- * on the class path, which {@code uitto-runtime} does not bring along; a journal that can be read has it.
+ * <p>{@code EntityIds} lists the entities and {@code EntityTransfer} imports each: {@code OldJournal} and {@code OldSnapshots} read,
+ * {@code OldHistory} forms batches and {@code Recipients} sends them. Each entity stores how far it was imported. Needs {@code
+ * pekko-persistence-query} on the class path, and {@code pekko-persistence-typed} for typed adapters; {@code uitto-runtime} brings neither.
  */
 @NullMarked
 package org.uitto.entity.importing;

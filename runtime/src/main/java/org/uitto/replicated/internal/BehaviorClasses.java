@@ -105,6 +105,12 @@ public final class BehaviorClasses {
         }
     }
 
+    static Class<?> stateClass(Class<?> behavior) {
+        Type state = typesOf(behavior)[STATE];
+        Type raw = state instanceof ParameterizedType generic ? generic.getRawType() : state;
+        return raw instanceof Class<?> plain ? plain : Object.class;
+    }
+
     /** Command, event and state, as the class of a behavior names them. */
     private static Type[] typesOf(Class<?> behavior) {
         Map<Type, Type> bound = new HashMap<>();

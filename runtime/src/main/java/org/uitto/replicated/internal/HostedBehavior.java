@@ -61,6 +61,11 @@ public final class HostedBehavior<Command, Event, State> {
         return emptyState;
     }
 
+    /** Returns the declared class of the state, or {@code Object} if the behavior's class does not name one. */
+    public Class<?> stateClass() {
+        return BehaviorClasses.stateClass(behavior.getClass());
+    }
+
     /** The state after {@code event}. */
     public State apply(State state, Event event) {
         return eventHandler.apply(state, event);

@@ -1,7 +1,9 @@
 package org.uitto.replicated.internal;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.role.internal.AgreedVersion;
 
 /** A replicated behavior that runs others: their code, too, says what its state is. */
@@ -13,7 +15,12 @@ public interface HostingBehavior {
     default void goBy(LongSupplier replicasClock) {}
 
     /** Passes the protocol version that the group has agreed on, before the first command or event. */
-    default void useVersion(AgreedVersion version) {}
+    default void useVersion(AgreedVersion version) {
+        useThirdVersion(() -> version.isAtLeast(ProtocolVersion.THIRD));
+    }
+
+    /** Passes whether the group has agreed on version 3, to a behavior that may not depend on the Raft packages. */
+    default void useThirdVersion(BooleanSupplier isAgreed) {}
 
     /**
      * These commands, or events, are about to be handled one after the other, beginning with {@code state}: what they need can be got ready for all

@@ -1,6 +1,7 @@
 package org.uitto.entity.importing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,6 +20,7 @@ import java.util.stream.LongStream;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.journal.Tagged;
+import org.apache.pekko.persistence.typed.NoOpEventAdapter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -146,9 +148,9 @@ class EntityImportTest {
                         "Wallet|own",
                         "An entity of this id is there already, with events of its own.",
                         "Wallet|shortened",
-                        "Its events from 1 to 2 were deleted from the journal; what a snapshot says of them can't be brought.",
+                        "Its events from 1 to 2 are not in the journal. To import its snapshot, name the old snapshot store with withSnapshotStore.",
                         "Wallet|emptied",
-                        "All its events were deleted from the journal; what a snapshot says of them can't be brought.",
+                        "It has no events in the journal. To import its snapshot, name the old snapshot store with withSnapshotStore.",
                         "Wallet|spoilt",
                         "Event 3 is a org.uitto.entity.importing.Wallet$Paid, and the event handler fails:"
                                 + " java.lang.IllegalStateException: Nothing was paid",
@@ -254,6 +256,53 @@ class EntityImportTest {
             String message = String.valueOf(refusal.getMessage());
             assertTrue(message.startsWith(wrong) && message.contains("jdbc-read-journal"), message);
         }
+    }
+
+    @Test
+    void reportsWhatAPluginCannotShow() throws Exception {
+        book.write("Wallet|anna", (Object[]) paid(1));
+        book.write("Wallet|unlisted", (Object[]) paid(2));
+        book.hide("Wallet|unlisted");
+
+        ImportOutcome unverified = joined(wallets().run());
+        ImportOutcome counted = joined(wallets().withExpectedCount(2).run());
+        ImportOutcome listed = joined(wallets()
+                .withEntityIds(List.of("anna", "unlisted"))
+                .withExpectedCount(2)
+                .run());
+
+        assertFalse(unverified.isComplete());
+        assertTrue(unverified.toString().contains("may not list entities"), unverified::toString);
+        assertEquals(1, counted.leftOut());
+        assertTrue(counted.toString().contains("2 entities were expected, but 1 were found"), counted::toString);
+        assertEquals(complete(2, 1), listed);
+        assertEquals(1, listed.warnings().size(), listed::toString);
+        assertTrue(listed.toString().contains("withWriteJournal"), listed::toString);
+        assertThrows(
+                ConfigurationException.class,
+                () -> wallets().withEventAdapter(NoOpEventAdapter.instance()).run());
+    }
+
+    @Test
+    void tellsAHarmlessGapFromEventsThatAreDeletedWhileTheyAreRead() throws Exception {
+        for (String id : List.of("Wallet|dropped", "Wallet|deleted")) {
+            book.write(id, new Paid(id.equals("Wallet|deleted") ? 7 : 1));
+            book.writeAsOne(id);
+            book.write(id, new Paid(3));
+        }
+
+        ImportOutcome outcome = joined(wallets()
+                .translating(event -> {
+                    if (event.equals(new Paid(7))) {
+                        book.delete("Wallet|deleted", 2);
+                    }
+                    return List.of(event);
+                })
+                .run());
+
+        assertEquals(Content.of(1, 3), contentOf("dropped"));
+        assertEquals(Content.NONE, contentOf("deleted"));
+        assertEquals(Set.of("Wallet|deleted"), outcome.reasons().keySet());
     }
 
     @Test

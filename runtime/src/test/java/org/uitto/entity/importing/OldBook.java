@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,6 +30,8 @@ final class OldBook implements CurrentPersistenceIdsQuery, CurrentEventsByPersis
 
     /** Behind the first part of the event with this number reading fails, of whatever history. */
     private volatile long unreadable = Long.MAX_VALUE;
+
+    private final Set<String> hidden = ConcurrentHashMap.newKeySet();
 
     OldBook() {
         ALL.put(name, this);
@@ -63,13 +66,18 @@ final class OldBook implements CurrentPersistenceIdsQuery, CurrentEventsByPersis
         Objects.requireNonNull(histories.get(persistenceId)).headMap(upTo, true).clear();
     }
 
+    /** Omits a persistence id from the list, although its events can be read. */
+    void hide(String persistenceId) {
+        hidden.add(persistenceId);
+    }
+
     void failAt(long number) {
         unreadable = number;
     }
 
     @Override
     public Source<String, NotUsed> currentPersistenceIds() {
-        return Source.from(new ArrayList<>(histories.keySet()));
+        return Source.from(new ArrayList<>(histories.keySet())).filterNot(hidden::contains);
     }
 
     @Override

@@ -1,0 +1,13 @@
+package org.uitto.entity;
+
+import org.apache.pekko.annotation.InternalApi;
+import org.uitto.kryo.KryoSerializable;
+
+/**
+ * An imported snapshot, which replaces the state of an entity. It is sent and logged in place of an old event, but reaches neither the
+ * event handler nor an event stream. Needs protocol version 3.
+ *
+ * @param state the state after the events that the snapshot covers
+ */
+@InternalApi
+public record ImportedState(Object state) implements KryoSerializable {}

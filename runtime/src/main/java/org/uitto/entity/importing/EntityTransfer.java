@@ -1,0 +1,184 @@
+package org.uitto.entity.importing;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.persistence.SelectedSnapshot;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.uitto.concurrent.internal.Stages;
+import org.uitto.entity.EntityCommand.Import;
+import org.uitto.entity.ImportAnswer;
+import org.uitto.entity.ImportedState;
+import org.uitto.entity.OldEvent;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+
+/**
+ * Imports one entity: from its events if the journal still has all that it lacks, and otherwise from its latest snapshot and the events
+ * after it. One step runs at a time.
+ */
+final class EntityTransfer {
+    private static final CompletionStage<Done> DONE = CompletableFuture.completedStage(Done.getInstance());
+
+    private final ImportRun run;
+    private final String entityId;
+    private final String persistenceId;
+    private final Translator translator;
+    private final Tally tally;
+
+    /** The sequence number of the last old event that the entity has. */
+    private volatile long imported;
+
+    EntityTransfer(ImportRun run, String entityId, Translator translator, Tally tally) {
+        this.run = run;
+        this.entityId = entityId;
+        this.persistenceId = run.plan().source + entityId;
+        this.translator = translator;
+        this.tally = tally;
+    }
+
+    /** Completes when the entity has everything that the old application stored for it. */
+    CompletionStage<Done> start() {
+        return ask(new Batch(0, List.of(), false)).thenCompose(position -> {
+            imported = position.upTo();
+            if (position.refusal().isPresent()) {
+                return requireNothingNew(position.refusal().get());
+            }
+            return events(OldHistory.Start.AT_KNOWN_EVENT)
+                    .exceptionallyCompose(failure -> Recipients.causeOf(failure)
+                                    instanceof MissingEventsException missing
+                            ? run.snapshots().latest(persistenceId).thenCompose(found -> withoutEvents(missing, found))
+                            : CompletableFuture.failedStage(failure));
+        });
+    }
+
+    private CompletionStage<Done> withoutEvents(MissingEventsException missing, Optional<SelectedSnapshot> snapshot) {
+        long covered = snapshot.map(found -> found.metadata().sequenceNr()).orElse(-1L);
+        OldHistory.Start next = run.plan().hasGaps ? OldHistory.Start.ANYWHERE : OldHistory.Start.AFTER_SNAPSHOT;
+        if (covered > imported) {
+            return state(covered, snapshot.orElseThrow().snapshot()).thenCompose(done -> events(next));
+        } else if (covered == imported && covered > 0) {
+            return events(next);
+        } else if (covered == 0 && imported == 0) {
+            throw new LeftOutException("Its snapshot was saved before its first event and cannot be imported."
+                    + " Have the old application persist an event and save another snapshot.");
+        }
+        Optional<String> store = run.snapshots().plugin();
+        if (!run.plan().hasGaps) {
+            throw new LeftOutException(missing.getMessage() + " "
+                    + store.map(plugin -> plugin + " has no snapshot that replaces the missing events.")
+                            .orElse("To import its snapshot, name the old snapshot store with withSnapshotStore."));
+        } else if (store.isEmpty()) {
+            tally.warn(
+                    "Some entities lack events, which withGaps accepts. If events were deleted after a snapshot,"
+                            + " these entities are wrong: forget them, and name the old snapshot store with withSnapshotStore.");
+        }
+        return events(next);
+    }
+
+    private CompletionStage<Done> state(long sequenceNr, Object snapshot) {
+        ImportedState state = new ImportedState(translator.state(snapshot));
+        try {
+            KryoCodec.get(run.system()).toBytes(state);
+        } catch (KryoSerializationException e) {
+            throw new LeftOutException(
+                    "Its snapshot, a " + state.state().getClass().getName()
+                            + ", cannot be stored. Convert it with withSnapshotAdapter or translatingSnapshots. "
+                            + e.getMessage());
+        }
+        return send(new Batch(imported, List.of(new OldEvent(sequenceNr, List.of(state))), false));
+    }
+
+    private CompletionStage<Done> events(OldHistory.Start start) {
+        OldHistory history = new OldHistory(run.system(), translator, entityId, imported, start);
+        return Stages.of(
+                run.system(),
+                run.journal()
+                        .events(persistenceId, history.from())
+                        .map(Optional::of)
+                        .concat(Source.single(Optional.empty())) // Not after a failure: the last event may lack a part.
+                        .map(next -> next.isPresent() ? history.add(next.get()) : history.rest())
+                        .filter(batch -> !batch.events().isEmpty() || (batch.isEnd() && run.isLast()))
+                        .map(batch -> new Checked(batch, history.takeEventBeforeGap()))
+                        .mapAsync(1, this::send)
+                        .fold(Done.getInstance(), (all, done) -> done)
+                        .runWith(Sink.head(), run.system()));
+    }
+
+    /** @param beforeGap the sequence number before a gap in the batch, or 0 */
+    private record Checked(Batch batch, long beforeGap) {}
+
+    /**
+     * A gap is harmless if an adapter or a rejected write caused it, but not if the old application deleted events while they were read.
+     * Deletion removes a prefix, so in that case the event before the gap is gone too.
+     */
+    private CompletionStage<Done> send(Checked next) {
+        CompletionStage<Done> checked = next.beforeGap() == 0
+                ? DONE
+                : Stages.of(
+                                run.system(),
+                                run.journal()
+                                        .events(persistenceId, next.beforeGap())
+                                        .runWith(Sink.headOption(), run.system()))
+                        .thenApply(first -> {
+                            if (first.isEmpty() || first.get().sequenceNr() != next.beforeGap()) {
+                                throw new MissingEventsException(
+                                        "Events after " + next.beforeGap() + " were deleted while they were read.");
+                            }
+                            return Done.getInstance();
+                        });
+        return checked.thenCompose(done -> send(next.batch())).thenApply(done -> {
+            tally.brought(next.batch().events().size());
+            return done;
+        });
+    }
+
+    private CompletionStage<Done> send(Batch batch) {
+        return ask(batch).thenApply(answer -> {
+            if (answer.upTo() != batch.upTo()) {
+                throw new LeftOutException(answer.refusal().orElse("Another import brings it at the same time."));
+            }
+            imported = answer.upTo();
+            return Done.getInstance();
+        });
+    }
+
+    private CompletionStage<ImportAnswer> ask(Batch batch) {
+        boolean isLast = batch.isEnd() && run.isLast();
+        return run.recipients()
+                .ask(
+                        entityId,
+                        replyTo -> new Import<>(
+                                entityId, run.plan().source, batch.after(), batch.events(), isLast, replyTo));
+    }
+
+    /** An entity that accepts no more is still complete if neither the journal nor a snapshot has anything newer. */
+    private CompletionStage<Done> requireNothingNew(String refusal) {
+        long known = imported;
+        if (known == 0) {
+            throw new LeftOutException(refusal);
+        }
+        return Stages.of(
+                        run.system(),
+                        run.journal()
+                                .events(persistenceId, known)
+                                .map(StoredEvent::sequenceNr)
+                                .takeWhile(number -> number <= known, true)
+                                .runWith(Sink.lastOption(), run.system()))
+                .thenCompose(last -> last.isPresent()
+                        ? CompletableFuture.completedStage(last)
+                        : run.snapshots()
+                                .latest(persistenceId)
+                                .thenApply(found -> found.map(
+                                        snapshot -> snapshot.metadata().sequenceNr())))
+                .thenApply(last -> {
+                    if (last.orElse(known) > known) {
+                        throw new LeftOutException(refusal);
+                    }
+                    return Done.getInstance();
+                });
+    }
+}

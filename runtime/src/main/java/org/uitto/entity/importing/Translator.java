@@ -1,0 +1,67 @@
+package org.uitto.entity.importing;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.persistence.journal.Tagged;
+
+/** Applies the typed adapters and the translations of an import, and detects an adapter that the user did not pass. Thread-safe. */
+final class Translator {
+    private static final String PASS_ADAPTER =
+            "If the old behavior has an eventAdapter(), pass it to withEventAdapter.";
+
+    private final ImportPlan plan;
+    private final Tally tally;
+
+    /** Whether a classic adapter or a translation may already do what a manifest calls for. */
+    private final boolean mayBeAdapted;
+
+    Translator(ImportPlan plan, OldJournal journal, Tally tally) {
+        this.plan = plan;
+        this.tally = tally;
+        this.mayBeAdapted = plan.translation != null || journal.hasClassicAdapters();
+        if (!journal.showsManifests()) {
+            tally.warn(journal.plugin() + " does not show whether events need a typed event adapter."
+                    + " Name the plugin that wrote them with withWriteJournal.");
+        }
+    }
+
+    /** Returns the events that {@code stored} becomes: one, several or none. */
+    List<Object> events(StoredEvent stored) {
+        Object payload = stored.payload() instanceof Tagged tagged ? tagged.payload() : stored.payload();
+        if (plan.eventAdapter == null && !stored.manifest().isEmpty()) {
+            if (!mayBeAdapted) {
+                throw new LeftOutException(
+                        "Event " + stored.sequenceNr() + " was written by an event adapter, with manifest \""
+                                + stored.manifest() + "\", and none was applied. " + PASS_ADAPTER);
+            }
+            tally.warn("Some events have an adapter manifest and were imported without a typed adapter. " + PASS_ADAPTER
+                    + " Otherwise pass an adapter that returns each event unchanged.");
+        }
+        List<Object> events = new ArrayList<>();
+        for (Object event :
+                plan.eventAdapter == null ? List.of(payload) : plan.eventAdapter.apply(payload, stored.manifest())) {
+            if (plan.translation == null) {
+                events.add(event);
+            } else {
+                plan.translation.apply(event).forEach(events::add);
+            }
+        }
+        return events;
+    }
+
+    /** Returns the state that a stored snapshot becomes. */
+    Object state(Object snapshot) {
+        if (plan.translation != null && plan.snapshotTranslation == null) {
+            throw new LeftOutException("It needs its snapshot, but only events are translated. Pass a function to"
+                    + " translatingSnapshots; it may return the state unchanged.");
+        }
+        Object state = plan.snapshotAdapter == null ? snapshot : plan.snapshotAdapter.apply(snapshot);
+        if (plan.snapshotTranslation != null) {
+            state = plan.snapshotTranslation.apply(state);
+        }
+        if (state == null) {
+            throw new LeftOutException("Its snapshot was converted to null, which is not a valid state.");
+        }
+        return state;
+    }
+}

@@ -26,6 +26,7 @@ import org.uitto.replicated.internal.CommandTracer;
 import org.uitto.replicated.internal.HostedBehavior;
 import org.uitto.replicated.internal.HostedTimers;
 import org.uitto.replicated.internal.HostingBehavior;
+import org.uitto.replicated.internal.StateGuard;
 
 /** Lower floors know nothing of higher ones. */
 @AnalyzeClasses(packages = "org.uitto", importOptions = DoNotIncludeTests.class)
@@ -256,6 +257,7 @@ class FloorsTest {
                             HostedBehavior.class,
                             HostedTimers.class,
                             HostingBehavior.class,
+                            StateGuard.class,
                             CommandRouter.class,
                             CommandTracer.class))));
 

@@ -52,6 +52,7 @@ class UsersSideTest {
             "org.uitto.replicated.ReplicatedFlow",
             "org.uitto.replicated.ReplicationException",
             "org.uitto.replicated.Rehearsal",
+            "org.uitto.replicated.Immutable",
             "org.uitto.backup.BackupChain",
             "org.uitto.backup.Restore",
             "org.uitto.backup.UnusableBackupException",

@@ -7,6 +7,7 @@ import org.slf4j.LoggerFactory;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.StateGuard;
 
 /**
  * The entities that have changed or were asked last, with their states and handlers. Each has its place by its id, and whoever comes to it
@@ -31,6 +32,7 @@ final class AwakeEntities<Command> {
     private final EntityTypeKey<Command> key;
     private final Function<String, ReplicatedBehavior<Command, ?, ?>> behaviors;
     private final KryoCodec codec;
+    private final StateGuard guard;
     private final @Nullable Awake<Command>[] awake;
 
     // Of each place. Whoever is there is mostly another, and far from the processor: these tell without fetching it.
@@ -44,10 +46,12 @@ final class AwakeEntities<Command> {
             EntityTypeKey<Command> key,
             Function<String, ReplicatedBehavior<Command, ?, ?>> behaviors,
             KryoCodec codec,
+            StateGuard guard,
             int count) {
         this.key = key;
         this.behaviors = behaviors;
         this.codec = codec;
+        this.guard = guard;
         this.awake = new Awake[count];
         this.hashes = new int[count];
         this.isToBePutToRest = new boolean[count];
@@ -83,7 +87,7 @@ final class AwakeEntities<Command> {
                 return woken;
             }
         } else {
-            woken = wakeWith(new Life<>(id, behaviors.apply(id)), cell);
+            woken = wakeWith(new Life<>(id, behaviors.apply(id), guard), cell);
         }
         put(id, woken);
         return woken;

@@ -42,6 +42,7 @@ import org.uitto.replicated.internal.HostedBehavior;
 import org.uitto.replicated.internal.HostedTimers;
 import org.uitto.replicated.internal.HostedTimers.Due;
 import org.uitto.replicated.internal.HostingBehavior;
+import org.uitto.replicated.internal.StateGuard;
 
 /**
  * All entities of a type, or of some of its slots, as one replicated actor. Each command and event concerns one of them, whose own handlers are
@@ -69,6 +70,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     private final KryoCodec codec;
     private final List<Class<?>> hostedClasses;
     private final AwakeEntities<Command> awake;
+    private final StateGuard guard;
     private final HostSetup setup;
     private LongSupplier clock = System::currentTimeMillis;
     private BooleanSupplier hasThirdVersion = () -> true;
@@ -109,12 +111,18 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         this.setup = setup;
         this.codec = KryoCodec.get(system);
         this.hostedClasses = hostedClasses;
-        this.awake = new AwakeEntities<>(key, behaviors, codec, awakeCount);
+        this.guard = StateGuard.exact(system);
+        this.awake = new AwakeEntities<>(key, behaviors, codec, guard, awakeCount);
     }
 
     @Override
     public List<Class<?>> hostedClasses() {
         return hostedClasses;
+    }
+
+    @Override
+    public Optional<StateGuard> guard() {
+        return Optional.of(guard);
     }
 
     @Override

@@ -9,6 +9,7 @@ import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.HostedBehavior;
 import org.uitto.replicated.internal.HostedTimers;
+import org.uitto.replicated.internal.StateGuard;
 
 /** The handlers of one entity, made for it when it is woken. Not thread-safe. */
 final class Life<Command> {
@@ -24,9 +25,9 @@ final class Life<Command> {
     private long toldTerm;
 
     @SuppressWarnings("unchecked") // Its events and states come from itself.
-    Life(String id, ReplicatedBehavior<Command, ?, ?> own) {
+    Life(String id, ReplicatedBehavior<Command, ?, ?> own, StateGuard guard) {
         this.id = id;
-        this.behavior = new HostedBehavior<>((ReplicatedBehavior<Command, Object, Object>) own);
+        this.behavior = new HostedBehavior<>((ReplicatedBehavior<Command, Object, Object>) own, guard);
         this.timers = behavior.timers().orElse(null);
         this.hearsSignals = !behavior.signals().isEmpty();
         this.deletable = own instanceof Deletable ? (Deletable<Object>) own : null;

@@ -19,6 +19,7 @@ import org.uitto.lease.LeaseReply.Taken;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.Immutable;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
@@ -40,6 +41,7 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
     record Tenancy(Claim claim, Duration timeout) implements KryoSerializable {}
 
     /** Every lease that was not given back, by its name. */
+    @Immutable
     record State(TreeMap<String, Tenancy> tenancies) implements KryoSerializable {
         @Nullable
         Tenancy of(String lease) {

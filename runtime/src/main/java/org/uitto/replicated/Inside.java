@@ -2,6 +2,7 @@ package org.uitto.replicated;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.uitto.replicated.internal.Step;
 import org.uitto.replicated.internal.Timer;
 
@@ -63,6 +64,11 @@ public final class Inside {
     /** Has {@code handler} do what it does when {@code signal} happens. */
     public static <State> void signal(SignalHandler<State> handler, State state, ReplicaSignal signal) {
         handler.handle(state, signal);
+    }
+
+    /** Returns a handler that passes the state through {@code mapping} for each signal that it handles. */
+    public static <State> SignalHandler<State> withState(SignalHandler<State> handler, UnaryOperator<State> mapping) {
+        return handler.withState(mapping);
     }
 
     /** The timers that count, by their keys. */

@@ -8,12 +8,14 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.BehaviorClasses;
+import org.uitto.replicated.internal.GuardedBehavior;
+import org.uitto.replicated.internal.StateGuard;
 import org.uitto.replicated.internal.Step;
 import org.uitto.replicated.internal.ValuesAtRest;
 
 /**
  * A replicated behavior run by hand, one command after the other on one state, with no group around it: for tests of
- * handlers, and as the sequential meaning of the behavior that a group has to keep up. It runs the handlers as they are;
+ * handlers, and as the sequential meaning of the behavior that a group has to keep up. Handlers get a private copy of a mutable state, as on a node;
  * nothing is sent, stored or run that an effect asks for.
  */
 public final class Rehearsal<Command, Event, State> {
@@ -23,9 +25,9 @@ public final class Rehearsal<Command, Event, State> {
     private final EventHandler<State, Event> eventHandler;
     private final @Nullable ValuesAtRest serialization;
 
-    private Rehearsal(ReplicatedBehavior<Command, Event, State> behavior, @Nullable ValuesAtRest serialization) {
-        this.serialization = serialization;
-        this.behavior = behavior;
+    private Rehearsal(ReplicatedBehavior<Command, Event, State> own, @Nullable ActorSystem<?> system) {
+        this.serialization = system == null ? null : new ValuesAtRest(system);
+        this.behavior = GuardedBehavior.withoutSteps(own, StateGuard.exact(system));
         this.emptyState = behavior.emptyState();
         this.commandHandler = behavior.commandHandler();
         this.eventHandler = behavior.eventHandler();
@@ -80,7 +82,7 @@ public final class Rehearsal<Command, Event, State> {
                 .ifPresent(missing -> {
                     throw new IllegalArgumentException(missing);
                 });
-        return new Rehearsal<>(behavior, new ValuesAtRest(system));
+        return new Rehearsal<>(behavior, system);
     }
 
     /** Whom a command may name as the one that waits for its reply: nobody, so that a test needs no actor system. */

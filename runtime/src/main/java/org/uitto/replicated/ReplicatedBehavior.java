@@ -5,14 +5,14 @@ package org.uitto.replicated;
  * Raft. Commands are handled by the leader; the events they yield are replicated, and applied by every node in the same
  * order.
  *
- * <p>The state is an immutable value: handlers run ahead on what the state will be while earlier events are still being
- * replicated, and what they yield is dropped if leadership is lost. Command handlers, effects and signal handlers run on
- * one thread at a time.
+ * <p>Handlers run ahead on what the state will be while earlier events are still being replicated, and their results are dropped if
+ * leadership is lost. They get a private copy of a state that is not immutable, so an event handler may change it in place; see
+ * docs/STATES.md for the limits. Command handlers, effects and signal handlers run on one thread at a time.
  *
  * @param <Command> what the actor is told; its classes must be known to Pekko Serialization, and to name one {@code
  *     ActorRef} to reply to, if any
  * @param <Event> what is replicated; its classes must be known to Pekko Serialization
- * @param <State> an immutable value
+ * @param <State> preferably an immutable value, which needs no copy
  */
 public abstract class ReplicatedBehavior<Command, Event, State> {
     private final EffectFactory<Event, State> effects = new EffectFactory<>();

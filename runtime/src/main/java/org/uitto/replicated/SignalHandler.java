@@ -3,6 +3,7 @@ package org.uitto.replicated;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 
 /** What a replicated behavior does when something happens to its replica. */
 public final class SignalHandler<State> {
@@ -15,6 +16,13 @@ public final class SignalHandler<State> {
     }
 
     /** Does what the first case for {@code signal} says, if there is one. */
+    SignalHandler<State> withState(UnaryOperator<State> mapping) {
+        return new SignalHandler<>(cases.stream()
+                .map(each -> new Case<State>(
+                        each.signal(), (state, signal) -> each.handler().accept(mapping.apply(state), signal)))
+                .toList());
+    }
+
     void handle(State state, ReplicaSignal signal) {
         for (Case<State> candidate : cases) {
             if (candidate.signal().isInstance(signal)) {

@@ -1,6 +1,7 @@
 package org.uitto.testkit;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +32,7 @@ final class Clientele<Command> {
     private final History<Told<Command>, Reply> history;
     private final Map<String, ActorRef<Object>> proxies = new HashMap<>();
     private final Map<ActorRef<?>, Asking> pending = new LinkedHashMap<>();
+    private final List<String> failures = new ArrayList<>();
     private int askedCount;
     private int answeredCount;
     private int unknownCount;
@@ -114,6 +116,7 @@ final class Clientele<Command> {
             String why = failure instanceof ReplicationException
                     ? failure.getClass().getSimpleName() + ": " + failure.getMessage()
                     : "no answer within " + PATIENCE.toSeconds() + " s";
+            failures.add(why);
             story.note(world.nowNanos(), Story.Kind.FAULT, client, "gets no reply to " + text + " (" + why + ")");
             if (failure instanceof ReplicationException reason && reason.isWithoutEffect()) {
                 known.fail();
@@ -151,6 +154,11 @@ final class Clientele<Command> {
 
     int answeredCount() {
         return answeredCount;
+    }
+
+    /** Returns the reason of each command that got no reply. */
+    List<String> failures() {
+        return failures;
     }
 
     int unknownCount() {

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.internal.StateGuard;
 import org.uitto.replicated.internal.WatchedBehavior;
 import org.uitto.testkit.Finding.Kind;
 import org.uitto.testkit.UserValues.Print;
@@ -60,6 +61,35 @@ final class HandlerExaminer<Command, Event, State> implements WatchedBehavior.Wa
     /** The first events that were applied, to be applied again later. */
     List<Applied<Event, State>> applied() {
         return applied;
+    }
+
+    /** Returns the listener for changes to the private copies that handlers get of a mutable state. */
+    StateGuard.Listener listener(boolean allowsMutableState) {
+        return new StateGuard.Listener() {
+            @Override
+            public void stateChanged(
+                    boolean byCommandHandler, Object message, Object before, Object changed, String field) {
+                if (byCommandHandler || !allowsMutableState) {
+                    report.accept(
+                            new Finding(
+                                    Kind.STATE_CHANGED,
+                                    "The " + (byCommandHandler ? "command" : "event") + " handler of " + name
+                                            + " changes the state, on " + Briefly.text(message) + ", in " + field
+                                            + ": it was "
+                                            + Briefly.text(before) + " when the handler was called and is now "
+                                            + Briefly.text(changed) + ". "
+                                            + (byCommandHandler
+                                                    ? "Only events are replicated: make the change in the event handler."
+                                                    : "That is correct, but a node must copy the state for each command. Return a"
+                                                            + " new state, or call ReplicatedTestKit.allowingMutableState().")));
+                }
+            }
+
+            @Override
+            public void refused(String reason) {
+                report.accept(new Finding(Kind.STATE_CHANGED, reason));
+            }
+        };
     }
 
     @Override
@@ -147,9 +177,8 @@ final class HandlerExaminer<Command, Event, State> implements WatchedBehavior.Wa
         return new Finding(
                 Kind.STATE_CHANGED,
                 accusation + ": it was " + earlier.print().text() + " when " + earlier.source() + " and is now " + now
-                        + ". A state is an immutable value: the leader's handlers run ahead on it while the same object"
-                        + " is what others still see as committed. Return a new state instead, and copy collections"
-                        + " before you add to them.");
+                        + ". Replicas keep several versions of a state. Do not change one that is declared @Immutable, or one"
+                        + " that an event handler has returned.");
     }
 
     private void requireNoReply(String command, List<String> answeredBefore) {

@@ -18,9 +18,13 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.BehaviorClasses;
+import org.uitto.replicated.internal.GuardedBehavior;
+import org.uitto.replicated.internal.HostingBehavior;
+import org.uitto.replicated.internal.StateGuard;
 import org.uitto.replicated.internal.WatchedBehavior;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.Finding.Kind;
+import org.uitto.testkit.KitSettings.Examination;
 
 /** One run of a user's replicated actor by a plan: trouble, then its end, then agreement, then judgment. */
 final class KitRun<Command, Event, State> {
@@ -53,6 +57,7 @@ final class KitRun<Command, Event, State> {
      * What came of a run.
      *
      * @param finding what is wrong, if something is
+     * @param failures the reason of each command that got no reply
      * @param isUndecided whether the history was too hard to judge
      */
     record Outcome<Event, State>(
@@ -61,6 +66,7 @@ final class KitRun<Command, Event, State> {
             Story story,
             int answeredCount,
             int unknownCount,
+            List<String> failures,
             boolean isUndecided,
             Map<Faults.Kind, Integer> faults,
             List<HandlerExaminer.Applied<Event, State>> applied)
@@ -94,11 +100,14 @@ final class KitRun<Command, Event, State> {
         this.moves = new Moves(cluster, faults, replicas, story);
         settings.script().ifPresent(script -> cluster.compareStates());
         this.examiner = new HandlerExaminer<>(
-                newBehavior().getClass().getSimpleName(),
-                values,
-                world::fail,
-                clientele::answered,
-                world::runnableCount);
+                nameOf(newBehavior()), values, world::fail, clientele::answered, world::runnableCount);
+    }
+
+    /** Returns the name of the application's class, also if the behavior hosts entities. */
+    private static String nameOf(ReplicatedBehavior<?, ?, ?> behavior) {
+        List<Class<?>> hosted = behavior instanceof HostingBehavior host ? host.hostedClasses() : List.of();
+        Class<?> type = hosted.isEmpty() ? behavior.getClass() : hosted.get(0);
+        return type.isAnonymousClass() ? type.getName() : type.getSimpleName();
     }
 
     private RoleObserver watching(NodeId node) {
@@ -123,6 +132,7 @@ final class KitRun<Command, Event, State> {
                 story,
                 clientele.answeredCount(),
                 clientele.unknownCount(),
+                clientele.failures(),
                 isUndecided,
                 struck(),
                 examiner.applied());
@@ -203,7 +213,13 @@ final class KitRun<Command, Event, State> {
     }
 
     private void start(NodeId node) {
-        cluster.start(node, new WatchedBehavior<>(newBehavior(), new NodeWatch(node)));
+        ReplicatedBehavior<Command, Event, State> behavior = newBehavior();
+        StateGuard guard = (behavior instanceof HostingBehavior host ? host.guard() : Optional.<StateGuard>empty())
+                .orElseGet(() -> StateGuard.exact(system.system()));
+        if (settings.examines()) {
+            guard.reportTo(examiner.listener(settings.examination() == Examination.MUTABLE_STATE_ALLOWED));
+        }
+        cluster.start(node, new WatchedBehavior<>(GuardedBehavior.of(behavior, guard), new NodeWatch(node)));
     }
 
     private void startClient(int number) {
@@ -320,7 +336,7 @@ final class KitRun<Command, Event, State> {
         ReplicatedBehavior<Command, Event, State> behavior = settings.factory().apply(values.system());
         Rehearsal<Command, Event, State> rehearsal = Rehearsal.of(behavior);
         HandlerExaminer<Command, Event, State> examiner =
-                new HandlerExaminer<>(behavior.getClass().getSimpleName(), values, found::add, List::of, () -> 0);
+                new HandlerExaminer<>(nameOf(behavior), values, found::add, List::of, () -> 0);
         applied.forEach(each -> examiner.requireSame(each, rehearsal.apply(each.before(), each.event()), when));
     }
 

@@ -12,7 +12,7 @@ import org.uitto.replicated.ReplicatedBehavior;
  * @param factory makes the behavior anew for each replica, given the system that it runs in
  * @param commandsEach how many commands each client sends
  * @param generator draws what clients send; empty if only the script does
- * @param examines whether each call of the handlers is looked at
+ * @param examination which calls of the handlers are findings
  * @param script what happens first in each run
  * @param ending what happens last
  */
@@ -24,18 +24,39 @@ record KitSettings<Command, Event, State>(
         int commandsEach,
         Optional<CommandGenerator<Command>> generator,
         Faults faults,
-        boolean examines,
+        Examination examination,
         Optional<Consumer<ScriptedRun<Command>>> script,
         Optional<Consumer<ScriptedRun<Command>>> ending,
         SimulationConfig config) {
+    enum Examination {
+        FULL,
+        /** Event handlers may change the state in place. */
+        MUTABLE_STATE_ALLOWED,
+        NONE
+    }
+
+    boolean examines() {
+        return examination != Examination.NONE;
+    }
+
     KitSettings<Command, Event, State> withNodeCount(int count) {
         return new KitSettings<>(
-                name, factory, count, clientCount, commandsEach, generator, faults, examines, script, ending, config);
+                name,
+                factory,
+                count,
+                clientCount,
+                commandsEach,
+                generator,
+                faults,
+                examination,
+                script,
+                ending,
+                config);
     }
 
     KitSettings<Command, Event, State> withClientCount(int count) {
         return new KitSettings<>(
-                name, factory, nodeCount, count, commandsEach, generator, faults, examines, script, ending, config);
+                name, factory, nodeCount, count, commandsEach, generator, faults, examination, script, ending, config);
     }
 
     KitSettings<Command, Event, State> withCommands(int countEach, CommandGenerator<Command> drawn) {
@@ -47,7 +68,7 @@ record KitSettings<Command, Event, State>(
                 countEach,
                 Optional.of(drawn),
                 faults,
-                examines,
+                examination,
                 script,
                 ending,
                 config);
@@ -62,7 +83,7 @@ record KitSettings<Command, Event, State>(
                 commandsEach,
                 generator,
                 wanted,
-                examines,
+                examination,
                 script,
                 ending,
                 config);
@@ -77,7 +98,7 @@ record KitSettings<Command, Event, State>(
                 commandsEach,
                 generator,
                 faults,
-                examines,
+                examination,
                 Optional.of(steps),
                 ending,
                 config);
@@ -92,7 +113,7 @@ record KitSettings<Command, Event, State>(
                 commandsEach,
                 generator,
                 faults,
-                examines,
+                examination,
                 script,
                 Optional.of(steps),
                 config);
@@ -100,12 +121,22 @@ record KitSettings<Command, Event, State>(
 
     KitSettings<Command, Event, State> withConfig(SimulationConfig read) {
         return new KitSettings<>(
-                name, factory, nodeCount, clientCount, commandsEach, generator, faults, examines, script, ending, read);
+                name,
+                factory,
+                nodeCount,
+                clientCount,
+                commandsEach,
+                generator,
+                faults,
+                examination,
+                script,
+                ending,
+                read);
     }
 
-    KitSettings<Command, Event, State> unexamined() {
+    KitSettings<Command, Event, State> with(Examination wanted) {
         return new KitSettings<>(
-                name, factory, nodeCount, clientCount, commandsEach, generator, faults, false, script, ending, config);
+                name, factory, nodeCount, clientCount, commandsEach, generator, faults, wanted, script, ending, config);
     }
 
     /** All that {@code seed} draws. */

@@ -7,6 +7,7 @@ import org.uitto.kryo.KryoRegistrations;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.Immutable;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /** Registers of text under keys as a replicated actor: what the simulation of Raft keeps busy. Does what {@link RegisterModel} does. */
@@ -18,6 +19,7 @@ final class RegisterStore extends ReplicatedBehavior<RegisterStore.Execute, Regi
     record Stored(String key, String value) implements KryoSerializable {}
 
     /** All values that are not empty. */
+    @Immutable
     record State(TreeMap<String, String> values) implements KryoSerializable {
         State with(Stored stored) {
             TreeMap<String, String> next = new TreeMap<>(values);

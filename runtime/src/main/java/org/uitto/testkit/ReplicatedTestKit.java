@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.testkit.KitSettings.Examination;
 
 /**
  * Runs a replicated actor of yours on a simulated cluster, again and again, and finds out whether it keeps its word: real
@@ -52,6 +53,8 @@ public final class ReplicatedTestKit<Command, Event, State> {
             "pekko.actor.serializers",
             "pekko.actor.serialization-bindings",
             "pekko.actor.serialization-identifiers");
+
+    private static final long MIN_ANSWERED_PERCENT = 10;
 
     private final KitSettings<Command, Event, State> settings;
     private final long firstSeed;
@@ -92,7 +95,7 @@ public final class ReplicatedTestKit<Command, Event, State> {
                 20,
                 Optional.empty(),
                 Faults.none(),
-                true,
+                Examination.FULL,
                 Optional.empty(),
                 Optional.empty(),
                 SimulationConfig.of(serialization()));
@@ -175,7 +178,15 @@ public final class ReplicatedTestKit<Command, Event, State> {
 
     /** Leaves the calls of handlers unexamined; only what clients see and what replicas come to counts. */
     public ReplicatedTestKit<Command, Event, State> withoutExamination() {
-        return with(settings.unexamined());
+        return with(settings.with(Examination.NONE));
+    }
+
+    /**
+     * Accepts event handlers that change the state in place. They give correct results, but a node has to copy the state for each
+     * command, so the kit reports them unless this is called. All other checks remain.
+     */
+    public ReplicatedTestKit<Command, Event, State> allowingMutableState() {
+        return with(settings.with(Examination.MUTABLE_STATE_ALLOWED));
     }
 
     /** Has the diagrams of a failure written to {@code folder}, as {@code <name>-<seed>.txt} and {@code .svg}. */
@@ -202,12 +213,27 @@ public final class ReplicatedTestKit<Command, Event, State> {
             tally.add(outcome);
             earliest = seed == firstSeed ? outcome.applied() : earliest;
         }
+        requireReplies(tally);
         if (settings.examines()) {
             applyAgain(earliest);
         }
         TestKitReport report = tally.report();
         System.out.println(inALine(report, System.nanoTime() - beganAtNanos));
         return report;
+    }
+
+    /** A history without replies is trivially linearizable, so it proves nothing. Scripts check their own replies. */
+    private void requireReplies(Tally tally) {
+        int askedCount = tally.answeredCount + tally.failureCount;
+        if (settings.generator().isPresent() && tally.answeredCount * 100L < askedCount * MIN_ANSWERED_PERCENT) {
+            RunPlan plan = settings.plan(lastSeed);
+            Finding finding = new Finding(
+                    Finding.Kind.NO_ANSWER,
+                    "Only " + tally.answeredCount + " of " + askedCount + " commands for " + settings.name()
+                            + " got a reply, so the runs prove nothing. Fix the cause, or generate more commands that"
+                            + " succeed. The last failure: " + tally.lastFailure);
+            throw failure(finding, plan, plan, new Story(List.of()));
+        }
     }
 
     private String inALine(TestKitReport report, long nanos) {
@@ -300,12 +326,16 @@ public final class ReplicatedTestKit<Command, Event, State> {
         private int answeredCount;
         private int unknownCount;
         private int undecidedCount;
+        private int failureCount;
+        private String lastFailure = "";
         private final Map<Faults.Kind, Integer> faults = new EnumMap<>(Faults.Kind.class);
 
         void add(KitRun.Outcome<?, ?> outcome) {
             seedCount++;
             answeredCount += outcome.answeredCount();
             unknownCount += outcome.unknownCount();
+            failureCount += outcome.failures().size();
+            outcome.failures().forEach(failure -> lastFailure = failure);
             undecidedCount += outcome.isUndecided() ? 1 : 0;
             outcome.faults().forEach((kind, count) -> faults.merge(kind, count, Integer::sum));
         }

@@ -24,6 +24,7 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.SignalHandler;
+import org.uitto.replicated.internal.StateGuard;
 
 /** The host of entities by hand: one command after the other, with no group around it. */
 class EntityHostTest {
@@ -228,7 +229,7 @@ class EntityHostTest {
                         .build();
             }
         };
-        Life<Purse.Command> life = new Life<>("anna", purse);
+        Life<Purse.Command> life = new Life<>("anna", purse, StateGuard.exact(null));
         Runnable first = life.greeting(purse.emptyState(), 3).orElseThrow();
         Runnable second = life.greeting(purse.emptyState(), 3).orElseThrow();
         first.run();

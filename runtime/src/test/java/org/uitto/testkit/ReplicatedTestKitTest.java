@@ -93,6 +93,28 @@ class ReplicatedTestKitTest {
     }
 
     @Test
+    void aStateThatIsChangedInPlaceIsLinearizable() {
+        kit(Tallies.AddsInPlace::new).allowingMutableState().seeds(1, 10).check(Models.of(new Tallies.Model()));
+        kit(Tallies.AddsInPlace::new).allowingMutableState().seeds(1, 2).check(Models.sequential());
+    }
+
+    @Test
+    void repliesByTellAreLinearizable() {
+        kit(Tallies.RepliesByTell::new).seeds(1, 10).check(Models.of(new Tallies.Model()));
+        kit(Tallies.RepliesByTell::new).seeds(1, 2).check(Models.sequential());
+    }
+
+    @Test
+    void doesNotPassWhenHardlyAnyCommandGetsAReply() {
+        TestKitFailure failure = assertThrows(
+                TestKitFailure.class,
+                () -> kit(Tallies.RejectsAll::new).seeds(1, 2).check(Models.none()));
+
+        assertSays(failure, "Only 0 of 72 commands for tally got a reply");
+        assertSays(failure, "closed");
+    }
+
+    @Test
     void findsACommandHandlerThatChangesTheState() {
         assertSays(
                 failureOf(Tallies.AddsWhileItHandles::new),

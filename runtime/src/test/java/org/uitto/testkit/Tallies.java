@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
@@ -130,11 +131,31 @@ class Tallies extends ReplicatedBehavior<Tallies.Command, Tallies.Noted, Tallies
         }
     }
 
-    /** Its command handler replies by itself, before anything is committed. */
-    static final class RepliesAtOnce extends Tallies {
+    /** Its command handler replies with {@code tell}. */
+    static final class RepliesByTell extends Tallies {
         @Override
         Effect<Noted, Notes> note(Notes state, Note note) {
             note.replyTo().tell(new Sum(state.sum().value() + note.number()));
+            return Effect().persist(new Noted(note.number()));
+        }
+    }
+
+    /** It rejects every note. */
+    static final class RejectsAll extends Tallies {
+        @Override
+        protected CommandHandler<Command, Noted, Notes> commandHandler() {
+            return (state, command) -> {
+                throw new IllegalStateException("closed");
+            };
+        }
+    }
+
+    /** Its command handler replies before anything is committed, through a reference that cannot be intercepted. */
+    static final class RepliesAtOnce extends Tallies {
+        @Override
+        Effect<Noted, Notes> note(Notes state, Note note) {
+            Adapter.toTyped(Adapter.toClassic(note.replyTo()))
+                    .tell(new Sum(state.sum().value() + note.number()));
             return Effect().persist(new Noted(note.number())).thenNoReply();
         }
     }

@@ -210,8 +210,12 @@ final class Applied<Event, State> {
         if (host != null && due.size() > 1) {
             host.expect(state, due);
         }
-        for (Event event : due) {
-            state = eventHandler.apply(state, event);
+        if (eventHandler instanceof GuardedBehavior.Replaying<State, Event> replaying) {
+            state = replaying.applyAll(state, due);
+        } else {
+            for (Event event : due) {
+                state = eventHandler.apply(state, event);
+            }
         }
         due.clear();
     }

@@ -12,7 +12,6 @@ import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
-import org.uitto.replicated.Timers;
 
 /**
  * A replicated behavior that another one runs as a part of itself: what the part wants is said as an effect of the whole. Not
@@ -39,21 +38,23 @@ public final class HostedBehavior<Command, Event, State> {
         void stop();
     }
 
-    private static final Overridden TIMERS = new Overridden("timers", Timers.class);
-    private static final Overridden SIGNALS = new Overridden("signalHandler", SignalHandler.class);
-
     private final State emptyState;
-    private final ReplicatedBehavior<Command, Event, State> behavior;
+    private final GuardedBehavior<Command, Event, State> behavior;
     private final EventHandler<State, Event> eventHandler;
     private final @Nullable SignalHandler<State> signalHandler;
     private @Nullable CommandHandler<Command, Event, State> commandHandler;
 
     /** Runs {@code behavior}, which serves nothing else. */
     public HostedBehavior(ReplicatedBehavior<Command, Event, State> behavior) {
-        this.behavior = behavior;
+        this(behavior, StateGuard.exact(null));
+    }
+
+    /** Runs {@code own} with a guard that all parts of the whole share. */
+    public HostedBehavior(ReplicatedBehavior<Command, Event, State> own, StateGuard guard) {
+        this.behavior = new GuardedBehavior<>(own, guard, false);
         this.emptyState = Inside.emptyState(behavior);
         this.eventHandler = Inside.eventHandler(behavior);
-        this.signalHandler = SIGNALS.in(behavior) ? Inside.signalHandler(behavior) : null;
+        this.signalHandler = behavior.hasSignalHandler() ? Inside.signalHandler(behavior) : null;
     }
 
     /** The state before the first event. */
@@ -73,7 +74,7 @@ public final class HostedBehavior<Command, Event, State> {
 
     /** Its timers; empty if it never has any. */
     public Optional<HostedTimers<Command, State>> timers() {
-        return TIMERS.in(behavior) ? Optional.of(new HostedTimers<>(behavior)) : Optional.empty();
+        return behavior.hasTimers() ? Optional.of(new HostedTimers<>(behavior)) : Optional.empty();
     }
 
     /** The signals that it does something about. */
@@ -129,32 +130,5 @@ public final class HostedBehavior<Command, Event, State> {
     /** What to do so that {@code behavior} can be a part of another one; empty if no class is known to be missing. */
     public static Optional<String> missingClasses(ActorSystem<?> system, ReplicatedBehavior<?, ?, ?> behavior) {
         return BehaviorClasses.missingForPart(system, behavior);
-    }
-
-    /** Whether the class of a behavior has a method of its own in the place of one that says "none". */
-    private static final class Overridden extends ClassValue<Boolean> {
-        private final String method;
-        private final Class<?> returned;
-
-        Overridden(String method, Class<?> returned) {
-            this.method = method;
-            this.returned = returned;
-        }
-
-        boolean in(ReplicatedBehavior<?, ?, ?> behavior) {
-            return get(behavior.getClass());
-        }
-
-        @Override
-        protected Boolean computeValue(Class<?> behavior) {
-            for (Class<?> type = behavior; type != ReplicatedBehavior.class; type = type.getSuperclass()) {
-                for (var each : type.getDeclaredMethods()) {
-                    if (each.getName().equals(method) && each.getReturnType() == returned) {
-                        return true;
-                    }
-                }
-            }
-            return false;
-        }
     }
 }

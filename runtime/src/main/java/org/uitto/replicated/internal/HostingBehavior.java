@@ -1,6 +1,7 @@
 package org.uitto.replicated.internal;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.uitto.log.internal.ProtocolVersion;
@@ -10,6 +11,11 @@ import org.uitto.role.internal.AgreedVersion;
 public interface HostingBehavior {
     /** The classes of the behaviors that it runs and of their states. */
     List<Class<?>> hostedClasses();
+
+    /** Returns the guard of the behaviors that it runs; empty if it leaves them unguarded. */
+    default Optional<StateGuard> guard() {
+        return Optional.empty();
+    }
 
     /** Has it go by the clock of its replica: milliseconds since 1970. */
     default void goBy(LongSupplier replicasClock) {}

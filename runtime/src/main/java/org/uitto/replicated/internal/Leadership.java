@@ -84,6 +84,7 @@ final class Leadership<Command, Event, State> {
     private final CommandHandler<Command, Event, State> commandHandler;
     private final EventHandler<State, Event> eventHandler;
     private final @Nullable HostingBehavior host;
+    private final @Nullable StateGuard guard;
     private final LeadershipSetup setup;
     private final AnswerSheet answers;
     private final Repeats repeats;
@@ -118,6 +119,7 @@ final class Leadership<Command, Event, State> {
         this.commandHandler = Inside.commandHandler(behavior);
         this.eventHandler = Inside.eventHandler(behavior);
         this.host = behavior instanceof HostingBehavior hosting ? hosting : null;
+        this.guard = behavior instanceof GuardedBehavior<?, ?, ?> guarded ? guarded.guard() : null;
         this.setup = setup;
         this.answers = setup.answers();
         this.repeats = new Repeats(ahead, setup.sessions(), answers, this::keysUnderWay);
@@ -198,7 +200,12 @@ final class Leadership<Command, Event, State> {
     /** Whether so much waits to be committed that a command would be refused. */
     boolean isFull() {
         return waiting.count() >= setup.settings().maxUncommittedCommands()
-                || waiting.uncommittedBytes() >= setup.settings().maxUncommittedBytes();
+                || waiting.uncommittedBytes() >= setup.settings().maxUncommittedBytes()
+                || holdsTooManyCopies();
+    }
+
+    private boolean holdsTooManyCopies() {
+        return guard != null && guard.isMemoryExhaustedBy(waiting.count());
     }
 
     /**
@@ -237,7 +244,10 @@ final class Leadership<Command, Event, State> {
                             "The leader has " + waiting.count()
                                     + " commands and " + waiting.uncommittedBytes()
                                     + " bytes of events that wait to be committed (uitto.replica.max-uncommitted-commands,"
-                                    + " uitto.replica.max-uncommitted-bytes)"));
+                                    + " uitto.replica.max-uncommitted-bytes)"
+                                    + (holdsTooManyCopies()
+                                            ? ", each with a copy of a large mutable state; see docs/STATES.md"
+                                            : "")));
             return;
         }
         try {

@@ -158,12 +158,12 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             ActorContext<ReplicaInput> context,
             TimerScheduler<ReplicaInput> scheduler,
             ReplicaSetup setup,
-            ReplicatedBehavior<Command, Event, State> behavior,
+            ReplicatedBehavior<Command, Event, State> own,
             Runnable leaves) {
         super(context);
         this.setup = setup;
         this.leaves = leaves;
-        this.behavior = behavior;
+        this.behavior = GuardedBehavior.of(own, StateGuard.sampling(context.getSystem()));
         this.codec = new ValueCodec(context.getSystem());
         this.applied =
                 new Applied<>(Inside.emptyState(behavior), Inside.eventHandler(behavior), codec, this::tellOmission);
@@ -217,7 +217,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         this.statuses = new StatusAnswers<>(context, askRaft, applied, snapshots, repair, givingWay);
         ComparisonSetup parts = new ComparisonSetup(
                 setup.comparing(),
-                new HandlerClasses(behavior, applied.state())::checksum,
+                new HandlerClasses(own, applied.state())::checksum,
                 askRaft,
                 door::proposeOwn,
                 this::onComparison,

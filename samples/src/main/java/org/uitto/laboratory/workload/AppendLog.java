@@ -4,6 +4,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.Immutable;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /** Takes bytes that mean nothing to it, and counts: what a command of a given size costs, and nothing else. */
@@ -23,6 +24,7 @@ public final class AppendLog extends ReplicatedBehavior<AppendLog.Command, Appen
 
     /** What is replicated. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    @Immutable
     public record Appended(byte[] payload) implements KryoSerializable {}
 
     /** How much was appended. */

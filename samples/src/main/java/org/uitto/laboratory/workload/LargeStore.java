@@ -4,6 +4,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.Immutable;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /** Keeps the bytes that it is given, on numbered shelves. */
@@ -20,6 +21,7 @@ public final class LargeStore extends ReplicatedBehavior<LargeStore.Command, Lar
 
     /** What is replicated. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    @Immutable
     public record Kept(int shelf, byte[] bytes) implements KryoSerializable {}
 
     /** How much there is. */

@@ -8,8 +8,10 @@ import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.Immutable;
 
 /** The state of the hoard: an immutable list of runs of bytes, of which a changed one shares all but a few nodes. */
+@Immutable
 public final class Shelves implements KryoSerializable {
     static final Shelves NONE = new Shelves(TreePVector.empty(), 0);
 

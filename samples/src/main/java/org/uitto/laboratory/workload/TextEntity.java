@@ -5,6 +5,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.Immutable;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /** An entity that keeps the last bytes that it was given, which mean nothing to it: what an entity of a given size costs, and nothing else. */
@@ -18,10 +19,12 @@ public final class TextEntity extends ReplicatedBehavior<TextEntity.Write, TextE
 
     /** What is replicated. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    @Immutable
     public record Written(byte[] payload) implements KryoSerializable {}
 
     /** What is there, and how often it was written. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    @Immutable
     public record Text(long writes, byte[] payload) implements KryoSerializable {}
 
     @Override

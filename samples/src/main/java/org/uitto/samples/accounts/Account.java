@@ -10,6 +10,7 @@ import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.Immutable;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /**
@@ -66,6 +67,7 @@ public final class Account extends ReplicatedBehavior<Account.Command, Account.E
      * @param sent how often it has sent something, by whom it was for
      * @param received how often it has received something, by whom it was from
      */
+    @Immutable
     public record State(
             long balance, List<Transfer> onTheWay, TreeMap<String, Long> sent, TreeMap<String, Long> received)
             implements KryoSerializable {

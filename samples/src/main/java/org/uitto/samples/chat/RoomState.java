@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.Immutable;
 
 /**
  * What is in a room: an immutable value, bounded in size. The last {@value #MAX_MESSAGES} messages or more, and where the last
@@ -14,6 +15,7 @@ import org.uitto.kryo.KryoSerializable;
  * @param sessions where sessions are, the one that posted last at the end
  * @param forgottenUpTo every session that is not among {@code sessions} any more posted last at this sequence number or before
  */
+@Immutable
 record RoomState(List<List<Message>> blocks, long lastSequence, List<Session> sessions, long forgottenUpTo)
         implements KryoSerializable {
     static final int BLOCK = 64;

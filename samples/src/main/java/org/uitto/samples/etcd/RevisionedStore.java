@@ -15,6 +15,7 @@ import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.Immutable;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
@@ -77,6 +78,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     sealed interface Event extends KryoSerializable {}
 
     /** Puts and deletions made one revision, in this order. */
+    @Immutable
     record Written(List<RequestOp> changes) implements Event {}
 
     /** Revisions before {@code revision} are forgotten. */

@@ -8,11 +8,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.Immutable;
 
 /**
  * The state of {@link RevisionedStore}: every revision that was not compacted, and the leases. An immutable value, so whoever has
  * one, such as a slow watcher, reads from it for as long as it likes.
  */
+@Immutable
 final class Store implements KryoSerializable {
     static final Store EMPTY = new Store(0, 0, -1, History.of(Revision.FIRST), TreePMap.empty());
 

@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.Immutable;
 
 /**
  * What is replicated: the commands that have changed something, to be run again with the same time and chance. Who has run them already
  * has the result with it.
  */
 @SuppressWarnings("ReferenceEquality") // What has changed is another object.
+@Immutable
 final class Happened implements KryoSerializable {
     private final long timeMillis;
     private final long seed;

@@ -11,8 +11,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.Immutable;
 
 /** All keys with their values: the state of the replicated actor. Immutable; a changed one shares nearly all with the one before. */
+@Immutable
 final class Keyspace implements KryoSerializable {
     /** A time that never comes. */
     static final long NEVER = Long.MAX_VALUE;

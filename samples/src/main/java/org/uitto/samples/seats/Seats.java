@@ -11,6 +11,7 @@ import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.Immutable;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
 
@@ -62,6 +63,7 @@ public final class Seats extends ReplicatedBehavior<Seats.Command, Seats.Event, 
      * @param sold the guests, by seat
      * @param toPrint the guests whose tickets nobody has confirmed, by seat
      */
+    @Immutable
     public record State(TreeMap<String, Held> held, TreeMap<String, String> sold, TreeMap<String, String> toPrint)
             implements KryoSerializable {
         private State after(Event event) {

@@ -1,0 +1,235 @@
+package org.uitto.replicated.internal;
+
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.uitto.kryo.internal.ValueDiff;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.Inside;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.SignalHandler;
+import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.copy.ChangeDetector;
+import org.uitto.replicated.internal.copy.ChangeDetector.Change;
+import org.uitto.replicated.internal.copy.DeclaredType;
+
+/**
+ * Adapts an application's behavior to what the engine assumes: states and events never change, and a command handler reveals nothing.
+ * Each callback gets its state from a {@link StateGuard}, and {@link HeldReplies} defers the messages of command handlers. Not
+ * thread-safe.
+ */
+@SuppressWarnings("ReferenceEquality") // A state that needs no copy is the identical object.
+public final class GuardedBehavior<Command, Event, State> extends ReplicatedBehavior<Command, Event, State> {
+    /** The declarations of a behavior class. */
+    private record Declarations(DeclaredType event, DeclaredType state, boolean hasTimers, boolean hasSignalHandler) {}
+
+    private static final ClassValue<Declarations> DECLARATIONS = new ClassValue<>() {
+        @Override
+        protected Declarations computeValue(Class<?> behavior) {
+            boolean hasTimers = false;
+            boolean hasSignalHandler = false;
+            Type base = behavior;
+            for (Class<?> type = behavior; type != ReplicatedBehavior.class; type = type.getSuperclass()) {
+                hasTimers |= declares(type, "timers", Timers.class);
+                hasSignalHandler |= declares(type, "signalHandler", SignalHandler.class);
+                base = type.getGenericSuperclass();
+            }
+            return new Declarations(argument(base, 1), argument(base, 2), hasTimers, hasSignalHandler);
+        }
+
+        private boolean declares(Class<?> type, String name, Class<?> returned) {
+            return Arrays.stream(type.getDeclaredMethods())
+                    .anyMatch(method -> method.getName().equals(name) && method.getReturnType() == returned);
+        }
+
+        private DeclaredType argument(Type base, int index) {
+            return base instanceof ParameterizedType generic
+                    ? DeclaredType.of(generic.getActualTypeArguments()[index])
+                    : DeclaredType.UNKNOWN;
+        }
+    };
+
+    private final ReplicatedBehavior<Command, Event, State> behavior;
+    private final StateGuard guard;
+    private final Declarations declared;
+    private final boolean sendsAtOnce;
+    private final EventHandler<State, Event> ownEventHandler;
+
+    GuardedBehavior(ReplicatedBehavior<Command, Event, State> behavior, StateGuard guard, boolean sendsAtOnce) {
+        this.behavior = behavior;
+        this.guard = guard;
+        this.declared = DECLARATIONS.get(behavior.getClass());
+        this.sendsAtOnce = sendsAtOnce;
+        this.ownEventHandler = Inside.eventHandler(behavior);
+    }
+
+    /** Guards {@code behavior}, unless it hosts other behaviors, which it guards itself. */
+    public static <Command, Event, State> ReplicatedBehavior<Command, Event, State> of(
+            ReplicatedBehavior<Command, Event, State> behavior, StateGuard guard) {
+        return behavior instanceof HostingBehavior ? behavior : new GuardedBehavior<>(behavior, guard, false);
+    }
+
+    /** Does the same for a caller that runs no steps: messages that a command handler tells are also sent. */
+    public static <Command, Event, State> ReplicatedBehavior<Command, Event, State> withoutSteps(
+            ReplicatedBehavior<Command, Event, State> behavior, StateGuard guard) {
+        return behavior instanceof HostingBehavior ? behavior : new GuardedBehavior<>(behavior, guard, true);
+    }
+
+    StateGuard guard() {
+        return guard;
+    }
+
+    boolean hasTimers() {
+        return declared.hasTimers;
+    }
+
+    boolean hasSignalHandler() {
+        return declared.hasSignalHandler;
+    }
+
+    @Override
+    protected State emptyState() {
+        return Inside.emptyState(behavior);
+    }
+
+    @Override
+    protected CommandHandler<Command, Event, State> commandHandler() {
+        CommandHandler<Command, Event, State> handler = Inside.commandHandler(behavior);
+        return (state, command) -> handle(handler, state, command);
+    }
+
+    private Effect<Event, State> handle(CommandHandler<Command, Event, State> handler, State state, Command command) {
+        State given = guard.forCall(state, declared.state, command);
+        if (given == state) {
+            return withGuardedSteps(HeldReplies.handle(handler, state, command, sendsAtOnce));
+        }
+        ChangeDetector detector = new ChangeDetector(given, declared.state);
+        Effect<Event, State> effect = HeldReplies.handle(handler, given, command, sendsAtOnce);
+        Optional<Change> change = detector.firstChange();
+        if (change.isPresent()) {
+            guard.changed(true, command, state, given, change.get());
+            requireEventsRepeat(change.get(), state, given, command, Inside.events(effect));
+        }
+        if (guard.hasSharedObjects()) {
+            requireNoChangeOfSharedObjects(state, Inside.events(effect));
+        }
+        return withGuardedSteps(effect);
+    }
+
+    /** A change by a command handler is harmless only if the events lead to the same state without it. */
+    private void requireEventsRepeat(Change change, State state, State changed, Command command, List<Event> events) {
+        State replayed = state;
+        State live = changed;
+        for (Event event : events) {
+            replayed = apply(replayed, event);
+            live = apply(live, event);
+        }
+        if (ValueDiff.firstDifference(replayed, live).isPresent()) {
+            throw guard.refusal("The command handler of " + name() + " changes " + change.name() + " on "
+                    + command.getClass().getName()
+                    + ". Only events are replicated, so the change would be lost; nothing was persisted. Persist an event"
+                    + " and make the change in the event handler, or declare the field transient if it is a cache.");
+        }
+    }
+
+    /** Copies and snapshots split an object that a state holds twice, so a change would reach only one of the two places. */
+    private void requireNoChangeOfSharedObjects(State state, List<Event> events) {
+        State current = state;
+        for (Event event : events) {
+            if (current == null) {
+                return;
+            }
+            State copy = guard.copy(current, declared.state);
+            ChangeDetector detector = new ChangeDetector(copy, declared.state);
+            current = ownEventHandler.apply(copy, guard.copyOfEvent(event, declared.event));
+            Optional<Change> change = guard.changeOfSharedObject(detector);
+            if (change.isPresent()) {
+                throw guard.refusal("The event handler of " + name() + " changes "
+                        + change.get().name() + " on " + event.getClass().getName()
+                        + ", in an object that the state holds in several places: " + guard.sharedPlaces()
+                        + ". A snapshot stores each place separately, so they would diverge; nothing was persisted. Keep the"
+                        + " object in one place and refer to it by key.");
+            }
+        }
+    }
+
+    private String name() {
+        return behavior.getClass().getName();
+    }
+
+    private Effect<Event, State> withGuardedSteps(Effect<Event, State> effect) {
+        List<Step<State>> own = Inside.steps(effect);
+        if (own.size() == 1) {
+            return Inside.effect(Inside.events(effect), List.of(guarded(own.get(0))));
+        }
+        List<Step<State>> steps = new ArrayList<>(own.size());
+        own.forEach(step -> steps.add(guarded(step)));
+        return Inside.effect(Inside.events(effect), steps);
+    }
+
+    private Step<State> guarded(Step<State> step) {
+        boolean isImmutable = declared.state.isImmutable();
+        if (step instanceof Step.Reply<State> reply) {
+            return new Step.Reply<>(
+                    HeldReplies.unwrap(reply.replyTo()),
+                    isImmutable ? reply.message() : state -> reply.message().apply(forCallback(state)));
+        } else if (step instanceof Step.Run<State> run && !isImmutable) {
+            return new Step.Run<>(state -> run.callback().accept(forCallback(state)));
+        }
+        return step;
+    }
+
+    private State forCallback(State state) {
+        return guard.forCall(state, declared.state, null);
+    }
+
+    @Override
+    protected EventHandler<State, Event> eventHandler() {
+        return declared.state.isImmutable() && declared.event.isImmutable() ? ownEventHandler : new Replaying<>(this);
+    }
+
+    private State apply(State state, Event event) {
+        Event ownEvent = guard.copyOfEvent(event, declared.event);
+        State given = guard.forCall(state, declared.state, event);
+        return given == state
+                ? ownEventHandler.apply(state, ownEvent)
+                : guard.applyEvent(state, given, declared.state, event, copy -> ownEventHandler.apply(copy, ownEvent));
+    }
+
+    /** The event handler of a behavior whose states or events may be mutable. */
+    record Replaying<State, Event>(GuardedBehavior<?, Event, State> guarded) implements EventHandler<State, Event> {
+        @Override
+        public State apply(State state, Event event) {
+            return guarded.apply(state, event);
+        }
+
+        /**
+         * Applies events that were just read from the log. The states between them are never used, so one copy of a large state
+         * serves all of them.
+         */
+        State applyAll(State state, List<Event> events) {
+            State current = state;
+            boolean isPrivate = false;
+            for (Event event : events) {
+                current = isPrivate ? guarded.ownEventHandler.apply(current, event) : apply(current, event);
+                isPrivate = guarded.guard.copiesLargeState();
+            }
+            return current;
+        }
+    }
+
+    @Override
+    protected Timers<Command> timers(State state) {
+        return Inside.timers(behavior, declared.hasTimers ? forCallback(state) : state);
+    }
+
+    @Override
+    protected SignalHandler<State> signalHandler() {
+        return Inside.withState(Inside.signalHandler(behavior), this::forCallback);
+    }
+}

@@ -1,0 +1,140 @@
+package org.uitto.replicated.internal.copy;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.internal.copy.TypeLayout.Kind;
+
+/** Records the mutable parts of a value, to find out later which of them was changed. Transient fields are ignored. */
+@SuppressWarnings({"ReferenceEquality", "ArrayRecordComponent"}) // Parts are compared by identity.
+public final class ChangeDetector {
+    /** Only below this depth are visited objects remembered, which ends a cycle and costs ordinary values nothing. */
+    private static final int CYCLE_DEPTH = 8;
+
+    /**
+     * A change in place.
+     *
+     * @param place holds the changed object
+     * @param name the changed field, or the field that holds the changed collection or array
+     */
+    public record Change(Place place, String name) {}
+
+    private record Pending(
+            Object value, DeclaredType declared, @Nullable Field holder, int depth) {}
+
+    private record Recorded(
+            Object value,
+            TypeLayout layout,
+            @Nullable Field holder,
+            @Nullable Object[] contents) {}
+
+    private final List<Recorded> recorded = new ArrayList<>();
+    private @Nullable Set<Object> visited;
+
+    /** Records {@code value} as it is now. */
+    public ChangeDetector(Object value, DeclaredType declared) {
+        Deque<Pending> pending = new ArrayDeque<>();
+        for (Pending next = new Pending(value, declared, null, 0); next != null; next = pending.pollLast()) {
+            visit(next, pending);
+        }
+    }
+
+    private void visit(Pending next, Deque<Pending> pending) {
+        TypeLayout layout = TypeLayout.of(next.value);
+        boolean isLeaf = layout.kind != Kind.OBJECT && next.declared.hasImmutableElements();
+        if (layout.kind == Kind.VALUE || (isLeaf && !layout.isMutable) || isVisited(next)) {
+            return;
+        }
+        @Nullable Object[] parts = contentsOf(next.value, layout);
+        if (layout.isMutable && !layout.hasLazyFields) {
+            recorded.add(new Recorded(next.value, layout, next.holder, parts));
+        }
+        for (int i = 0; i < parts.length && !isLeaf && layout.kind != Kind.PRIMITIVE_ARRAY; i++) {
+            Object part = parts[i];
+            DeclaredType type = layout.typeAt(i, next.value, next.declared);
+            Field field = layout.fieldAt(i);
+            if (part != null && !type.isImmutable() && !isTransient(field)) {
+                pending.add(new Pending(part, type, field == null ? next.holder : field, next.depth + 1));
+            }
+        }
+    }
+
+    private boolean isVisited(Pending next) {
+        if (next.depth < CYCLE_DEPTH) {
+            return false;
+        } else if (visited == null) {
+            visited = Collections.newSetFromMap(new IdentityHashMap<>());
+        }
+        return !visited.add(next.value);
+    }
+
+    /** An opaque object without elements, such as a {@code Date} or an {@code AtomicLong}, shows its value in its hash code or text. */
+    private static @Nullable Object[] contentsOf(Object value, TypeLayout layout) {
+        if (layout.kind == Kind.PRIMITIVE_ARRAY) {
+            return new Object[] {layout.shallowCopy(value)};
+        }
+        @Nullable Object[] parts = layout.partsOf(value);
+        return layout.kind == Kind.OPAQUE && parts.length == 0
+                ? new Object[] {value.hashCode(), value.toString()}
+                : parts;
+    }
+
+    private static boolean isTransient(@Nullable Field field) {
+        return field != null && Modifier.isTransient(field.getModifiers());
+    }
+
+    /** Returns the first change since construction. */
+    public Optional<Change> firstChange() {
+        return firstChangeAt(place -> true);
+    }
+
+    /** Returns the first change since construction to an object in one of the given places. */
+    public Optional<Change> firstChangeAt(Predicate<Place> places) {
+        for (Recorded each : recorded) {
+            int index = firstChangedPart(each);
+            if (index >= 0) {
+                Place place = new Place(each.holder, each.value.getClass());
+                Field field = each.layout.fieldAt(index);
+                if (places.test(place)) {
+                    return Optional.of(new Change(place, field == null ? place.toString() : Place.nameOf(field)));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static int firstChangedPart(Recorded recorded) {
+        @Nullable Object[] before = recorded.contents;
+        if (recorded.layout.kind == Kind.PRIMITIVE_ARRAY) {
+            return Objects.deepEquals(before[0], recorded.value) ? -1 : 0;
+        }
+        @Nullable Object[] now = contentsOf(recorded.value, recorded.layout);
+        if (now.length != before.length) {
+            return 0;
+        }
+        for (int i = 0; i < now.length; i++) {
+            Object part = now[i];
+            if (part != before[i] && !isTransient(recorded.layout.fieldAt(i)) && !isEqual(part, before[i], recorded)) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    /** Boxed primitives, and the entries that a library collection creates while it is iterated, are new objects each time. */
+    private static boolean isEqual(@Nullable Object part, @Nullable Object before, Recorded in) {
+        return part != null
+                && (TypeLayout.of(part).kind == Kind.VALUE || in.layout.kind == Kind.OPAQUE)
+                && part.equals(before);
+    }
+}

@@ -1,0 +1,151 @@
+package org.uitto.replicated.internal.copy;
+
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.internal.copy.TypeLayout.Kind;
+
+/**
+ * A copy of the mutable parts of a value. Immutable parts are shared, so the copy of an immutable value is that value.
+ *
+ * <p>An object that the value refers to twice is copied twice, as serialization would: a replica that has restored a snapshot must
+ * behave like one that has not.
+ */
+@SuppressWarnings("ReferenceEquality") // A part that was not copied is the identical object.
+public final class DeepCopy {
+    /** Deeper values, which include cyclic ones, are left to their serializer. */
+    private static final int MAX_DEPTH = 500;
+
+    /** Copying this many elements of a primitive array costs about as much as copying one object. */
+    private static final int ARRAY_ELEMENTS_PER_VALUE = 64;
+
+    private final long maxSize;
+    private final Object value;
+    private long size;
+    private boolean isComplete = true;
+    private boolean hasScannedPersistent;
+    private boolean isTooDeep;
+    private @Nullable IdentityHashMap<Object, Place> copied;
+    private Set<Place> sharedPlaces = Set.of();
+
+    /**
+     * Copies {@code original}.
+     *
+     * @param maxSize the {@link #size()} above which further primitive arrays are shared and the copy is incomplete
+     */
+    public DeepCopy(Object original, DeclaredType declared, long maxSize) {
+        this.maxSize = maxSize;
+        Object copy = copy(original, declared, null, 0);
+        this.value = isTooDeep ? original : copy;
+    }
+
+    /** Returns the copy. */
+    public Object value() {
+        return value;
+    }
+
+    /** Returns whether all mutable parts were copied. If not, only serialization gives a complete copy. */
+    public boolean isComplete() {
+        return isComplete;
+    }
+
+    /** Returns the approximate number of values that a complete copy inspects or copies. */
+    public long size() {
+        return size;
+    }
+
+    /** Returns whether the elements of a persistent collection had to be inspected one by one. */
+    public boolean hasScannedPersistent() {
+        return hasScannedPersistent;
+    }
+
+    /** Returns the places that hold a mutable object which the original holds more than once. */
+    public Set<Place> sharedPlaces() {
+        return sharedPlaces;
+    }
+
+    private Object copy(Object original, DeclaredType declared, @Nullable Field holder, int depth) {
+        TypeLayout layout = TypeLayout.of(original);
+        if (layout.kind == Kind.VALUE || isTooDeep) {
+            return original;
+        } else if (depth > MAX_DEPTH) {
+            isTooDeep = true;
+            return incomplete(original);
+        }
+        if (layout.isMutable && depth > 0) {
+            noteIfShared(original, holder);
+        }
+        if (layout.kind == Kind.PRIMITIVE_ARRAY) {
+            size += Array.getLength(original) / ARRAY_ELEMENTS_PER_VALUE;
+            return size > maxSize ? incomplete(original) : layout.shallowCopy(original);
+        } else if (layout.kind == Kind.OPAQUE) {
+            size += layout.partsOf(original).length;
+            return incomplete(original);
+        } else if (layout.kind != Kind.OBJECT && declared.hasImmutableElements()) {
+            if (layout.kind != Kind.COLLECTION) {
+                return original;
+            }
+            size += original instanceof Map<?, ?> map ? 2L * map.size() : ((Collection<?>) original).size();
+            return layout.shallowCopy(original);
+        }
+        return copyParts(original, layout, declared, holder, depth);
+    }
+
+    private Object copyParts(
+            Object original, TypeLayout layout, DeclaredType declared, @Nullable Field holder, int depth) {
+        @Nullable Object[] parts = layout.partsOf(original);
+        size += parts.length;
+        hasScannedPersistent |= layout.kind == Kind.PERSISTENT;
+        boolean hasCopiedPart = false;
+        for (int i = 0; i < parts.length; i++) {
+            Object part = parts[i];
+            DeclaredType type = layout.typeAt(i, original, declared);
+            Field field = layout.fieldAt(i);
+            if (part != null && !type.isImmutable() && !isService(field, part)) {
+                parts[i] = copy(part, type, field == null ? holder : field, depth + 1);
+                hasCopiedPart |= parts[i] != part;
+            }
+        }
+        if (layout.kind == Kind.PERSISTENT) {
+            return hasCopiedPart ? incomplete(original) : original;
+        } else if (layout.kind == Kind.COLLECTION && !hasCopiedPart) {
+            return layout.shallowCopy(original);
+        }
+        return hasCopiedPart || layout.isMutable ? layout.withParts(original, parts) : original;
+    }
+
+    /** A transient collection is a cache of the value; anything else in a transient field is a logger, a clock or the like. */
+    private static boolean isService(@Nullable Field field, Object part) {
+        if (field == null || !Modifier.isTransient(field.getModifiers())) {
+            return false;
+        }
+        Kind kind = TypeLayout.of(part).kind;
+        return kind == Kind.OBJECT || kind == Kind.OPAQUE;
+    }
+
+    private Object incomplete(Object original) {
+        isComplete = false;
+        return original;
+    }
+
+    private void noteIfShared(Object original, @Nullable Field holder) {
+        if (size > maxSize) {
+            return;
+        } else if (copied == null) {
+            copied = new IdentityHashMap<>(4);
+        }
+        Place place = new Place(holder, original.getClass());
+        Place earlier = copied.put(original, place);
+        if (earlier != null) {
+            sharedPlaces = sharedPlaces.isEmpty() ? new HashSet<>() : sharedPlaces;
+            sharedPlaces.add(earlier);
+            sharedPlaces.add(place);
+        }
+    }
+}

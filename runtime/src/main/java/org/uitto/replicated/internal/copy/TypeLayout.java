@@ -1,0 +1,265 @@
+package org.uitto.replicated.internal.copy;
+
+import java.lang.reflect.Array;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.objenesis.ObjenesisStd;
+import org.objenesis.instantiator.ObjectInstantiator;
+import org.uitto.kryo.internal.ClassFields;
+
+/** Takes instances of one class apart, and builds instances from other parts. Thread-safe. */
+public final class TypeLayout {
+    /** The ways in which an instance is copied. */
+    enum Kind {
+        /** Never copied. */
+        VALUE,
+        /** A record or another class of the application; its parts are its fields. */
+        OBJECT,
+        PRIMITIVE_ARRAY,
+        OBJECT_ARRAY,
+        /** A mutable collection or map of the JDK. The parts of a map are its keys and values, alternating. */
+        COLLECTION,
+        /** An unmodifiable collection or map of the JDK, or an {@code Optional}. */
+        UNMODIFIABLE,
+        /** An immutable collection of a library; only its serializer can build one. */
+        PERSISTENT,
+        /** Anything else. It counts as mutable, and only its serializer can build one. */
+        OPAQUE
+    }
+
+    private static final ClassValue<TypeLayout> LAYOUTS = new ClassValue<>() {
+        @Override
+        protected TypeLayout computeValue(Class<?> type) {
+            return new TypeLayout(type);
+        }
+    };
+
+    final Kind kind;
+
+    /** Whether an instance can change, apart from changes to its parts. */
+    final boolean isMutable;
+
+    /** Whether Scala initializes fields of the class on first use, which is no change of its value. */
+    final boolean hasLazyFields;
+
+    private final Field[] fields;
+    private final DeclaredType[] fieldTypes;
+    private final @Nullable UnaryOperator<Object> shallowCopy;
+    private final @Nullable Constructor<?> canonicalConstructor;
+    private final @Nullable ObjectInstantiator<?> instantiator;
+
+    private TypeLayout(Class<?> type) {
+        shallowCopy = KnownTypes.shallowCopyOf(type);
+        kind = shallowCopy != null ? Kind.COLLECTION : kindOf(type);
+        boolean isObject = kind == Kind.OBJECT;
+        fields = isObject ? fieldsOf(type) : new Field[0];
+        fieldTypes = Arrays.stream(fields)
+                .map(field -> field.isSynthetic() ? DeclaredType.IMMUTABLE : DeclaredType.of(field.getGenericType()))
+                .toArray(DeclaredType[]::new);
+        isMutable = switch (kind) {
+            case VALUE, UNMODIFIABLE, PERSISTENT -> false;
+            case OBJECT -> Arrays.stream(fields).anyMatch(field -> !Modifier.isFinal(field.getModifiers()));
+            default -> true;
+        };
+        hasLazyFields = Arrays.stream(fields).anyMatch(field -> field.getName().matches("bitmap\\$.*|.*\\$lzy\\d+"));
+        canonicalConstructor = isObject && type.isRecord() ? canonicalConstructorOf(type) : null;
+        instantiator = isObject && !type.isRecord() ? new ObjenesisStd(false).getInstantiatorOf(type) : null;
+    }
+
+    /** Returns the layout of the class of {@code value}. */
+    public static TypeLayout of(Object value) {
+        return LAYOUTS.get(value.getClass());
+    }
+
+    private static Kind kindOf(Class<?> type) {
+        if (KnownTypes.isValue(type)) {
+            return Kind.VALUE;
+        } else if (type.isArray()) {
+            return type.getComponentType().isPrimitive() ? Kind.PRIMITIVE_ARRAY : Kind.OBJECT_ARRAY;
+        } else if (KnownTypes.isPersistentCollection(type)) {
+            return Kind.PERSISTENT;
+        } else if (KnownTypes.isUnmodifiable(type)) {
+            boolean canBeBuilt = !SortedSet.class.isAssignableFrom(type) && !SortedMap.class.isAssignableFrom(type);
+            return canBeBuilt ? Kind.UNMODIFIABLE : Kind.PERSISTENT;
+        }
+        boolean isAccessible = type.getModule().isOpen(type.getPackageName(), TypeLayout.class.getModule())
+                && !ClassFields.isJdk(type);
+        boolean isScalaCollection = type.getName().startsWith("scala.collection.");
+        return isAccessible && !inheritsJdkState(type) && !isScalaCollection ? Kind.OBJECT : Kind.OPAQUE;
+    }
+
+    /** Returns whether a superclass of the JDK has fields, which reflection cannot reach. */
+    static boolean inheritsJdkState(Class<?> type) {
+        for (Class<?> base = type; base != null; base = base.getSuperclass()) {
+            if (ClassFields.isJdk(base)
+                    && Arrays.stream(base.getDeclaredFields())
+                            .anyMatch(field -> !Modifier.isStatic(field.getModifiers()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static Field[] fieldsOf(Class<?> type) {
+        List<Field> all = ClassFields.of(type);
+        return !type.isRecord()
+                ? all.toArray(Field[]::new)
+                : Arrays.stream(type.getRecordComponents())
+                        .flatMap(component ->
+                                all.stream().filter(field -> field.getName().equals(component.getName())))
+                        .toArray(Field[]::new);
+    }
+
+    private static Constructor<?> canonicalConstructorOf(Class<?> type) {
+        try {
+            Constructor<?> constructor = type.getDeclaredConstructor(Arrays.stream(type.getRecordComponents())
+                    .map(RecordComponent::getType)
+                    .toArray(Class<?>[]::new));
+            constructor.setAccessible(true);
+            return constructor;
+        } catch (NoSuchMethodException e) {
+            throw new IllegalStateException("The record " + type.getName() + " has no canonical constructor", e);
+        }
+    }
+
+    /** Returns the field that holds a part; null if the parts are not fields. */
+    public @Nullable Field fieldAt(int index) {
+        return index < fields.length ? fields[index] : null;
+    }
+
+    /** Returns the declared type of a part of {@code value}, which is itself declared as {@code declared}. */
+    DeclaredType typeAt(int index, Object value, DeclaredType declared) {
+        if (kind == Kind.OBJECT) {
+            return fieldTypes[index];
+        }
+        int count = value instanceof Map ? 2 : 1;
+        return declared.arguments().size() == count ? declared.arguments().get(index % count) : DeclaredType.UNKNOWN;
+    }
+
+    /** Returns the fields or elements of {@code value} in a new array. */
+    public @Nullable Object[] partsOf(Object value) {
+        if (kind == Kind.OBJECT) {
+            @Nullable Object[] parts = new Object[fields.length];
+            for (int i = 0; i < parts.length; i++) {
+                parts[i] = ClassFields.read(fields[i], value);
+            }
+            return parts;
+        } else if (value instanceof Collection<?> collection) {
+            return collection.toArray();
+        } else if (value instanceof Object[] array) {
+            return Arrays.copyOf(array, array.length, Object[].class);
+        }
+        List<Object> parts = new ArrayList<>();
+        if (value instanceof Map<?, ?> map) {
+            map.forEach((key, mapped) -> {
+                parts.add(key);
+                parts.add(mapped);
+            });
+        } else if (value instanceof Optional<?> optional) {
+            optional.ifPresent(parts::add);
+        } else if (value instanceof Iterable<?> iterable) {
+            iterable.forEach(parts::add);
+        } else if (value instanceof scala.collection.Iterable<?> iterable) {
+            iterable.foreach(parts::add);
+        }
+        return parts.toArray();
+    }
+
+    /** Returns a copy of a collection or primitive array that shares its elements. */
+    Object shallowCopy(Object value) {
+        if (shallowCopy != null) {
+            return shallowCopy.apply(value);
+        }
+        int length = Array.getLength(value);
+        Object copy = Array.newInstance(value.getClass().getComponentType(), length);
+        System.arraycopy(value, 0, copy, 0, length);
+        return copy;
+    }
+
+    /** Returns whether the class is a collection, map or {@code Optional} of the JDK that {@link #withParts} can build. */
+    public boolean isJdkContainer() {
+        return kind == Kind.COLLECTION || kind == Kind.UNMODIFIABLE;
+    }
+
+    /** Returns whether the parts are fields. */
+    public boolean isObject() {
+        return kind == Kind.OBJECT;
+    }
+
+    /** Returns an instance like {@code value} that consists of {@code parts}. */
+    @SuppressWarnings("unchecked")
+    public Object withParts(Object value, @Nullable Object[] parts) {
+        return switch (kind) {
+            case OBJECT -> newObject(parts);
+            case OBJECT_ARRAY -> Arrays.copyOf(parts, parts.length, (Class<Object[]>) value.getClass());
+            case COLLECTION -> refill(shallowCopy(value), parts);
+            case UNMODIFIABLE -> newUnmodifiable(value, parts);
+            default -> throw new IllegalArgumentException("Cannot build an instance of " + value.getClass());
+        };
+    }
+
+    private Object newObject(@Nullable Object[] parts) {
+        try {
+            if (canonicalConstructor != null) {
+                return canonicalConstructor.newInstance(parts);
+            }
+            Object created = Objects.requireNonNull(instantiator).newInstance();
+            for (int i = 0; i < parts.length; i++) {
+                fields[i].set(created, parts[i]);
+            }
+            return created;
+        } catch (InvocationTargetException e) {
+            throw new IllegalStateException(
+                    canonicalConstructor + " rejects the components of an existing instance", e.getCause());
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("Cannot build an instance with the fields " + Arrays.toString(fields), e);
+        }
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <C> C refill(C container, @Nullable Object[] parts) {
+        if (container instanceof Map<?, ?> map) {
+            map.clear();
+            for (int i = 0; i < parts.length; i += 2) {
+                ((Map<Object, Object>) map).put(parts[i], parts[i + 1]);
+            }
+        } else {
+            ((Collection<?>) container).clear();
+            Collections.addAll((Collection<Object>) container, parts);
+        }
+        return container;
+    }
+
+    /** Keeps views apart from the results of {@code Set.of} and {@code Map.of}: their Kryo ids differ, and so would state checksums. */
+    private static Object newUnmodifiable(Object value, @Nullable Object[] parts) {
+        boolean isView = value.getClass().getEnclosingClass() == Collections.class;
+        if (value instanceof Optional) {
+            return Optional.ofNullable(parts[0]);
+        } else if (value instanceof Map) {
+            Map<Object, Object> map = refill(new LinkedHashMap<>(), parts);
+            return isView ? Collections.unmodifiableMap(map) : Map.copyOf(map);
+        } else if (value instanceof Set) {
+            Set<Object> set = refill(new LinkedHashSet<>(), parts);
+            return isView ? Collections.unmodifiableSet(set) : Set.copyOf(set);
+        }
+        return Arrays.stream(parts).toList();
+    }
+}

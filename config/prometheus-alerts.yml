@@ -106,6 +106,13 @@ groups:
         annotations:
           summary: Commands for the group {{ $labels.group }} are refused at {{ $labels.instance }}. There are too many.
 
+      - alert: UittoClockSkew
+        expr: abs(uitto_node_clock_skew_seconds) > 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: The clock of node {{ $labels.node }} differs from the other nodes' by more than a second.
+
       - alert: UittoCertificateEnds
         expr: uitto_node_certificate_end_seconds - time() < 14 * 86400
         labels: { severity: warning }

@@ -33,6 +33,7 @@ import org.uitto.log.Member;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.node.ArteryTransport;
+import org.uitto.node.ClusterClock;
 import org.uitto.node.Contact;
 import org.uitto.node.GroupContacts;
 import org.uitto.node.GroupDirectory;
@@ -295,7 +296,7 @@ final class Hosting {
                 () -> whereMembersAre(group, contacts),
                 notices -> participation(group, self, own, first, contacts, version, notices),
                 raftProps(),
-                System::currentTimeMillis,
+                ClusterClock.get(system)::millis,
                 new Comparing(group, own.toString(), toReplicasOf(group), comparisons),
                 new EventKeeping(
                         settings.events().isKept(),
@@ -365,7 +366,7 @@ final class Hosting {
                         PATIENCE_WITH_REPLICA),
                 () -> settings.events()
                         .keep()
-                        .map(keep -> System.currentTimeMillis() - keep.toMillis())
+                        .map(keep -> ClusterClock.get(system).millis() - keep.toMillis())
                         .orElse(Long.MIN_VALUE),
                 System::nanoTime,
                 system.executionContext()));

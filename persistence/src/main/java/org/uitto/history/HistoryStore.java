@@ -140,7 +140,10 @@ public final class HistoryStore extends AbstractPersistentActor {
     }
 
     private void add(Add request) {
-        EventPage page = request.page().notBefore(lastTimeMillis);
+        // A clock that was ahead must not postpone the expiry of all later pages.
+        boolean wasAhead = lastTimeMillis > setup.clock().getAsLong()
+                && !request.page().events().isEmpty();
+        EventPage page = wasAhead ? request.page() : request.page().notBefore(lastTimeMillis);
         lastTimeMillis = page.timeMillis();
         persistAsync(page.toBytes(), written -> {
             owner.tell(new Added(page.lastIndex()));
@@ -151,7 +154,7 @@ public final class HistoryStore extends AbstractPersistentActor {
     /** Looks now and then which pages have been there for too long. The last one stays: it says how far the others went. */
     private void deleteOld(Duration keep) {
         long now = setup.clock().getAsLong();
-        if (now - checkedMillis < Math.min(MAX_CHECK_MILLIS, keep.toMillis() / 10)) {
+        if (Math.abs(now - checkedMillis) < Math.min(MAX_CHECK_MILLIS, keep.toMillis() / 10)) {
             return;
         }
         checkedMillis = now;

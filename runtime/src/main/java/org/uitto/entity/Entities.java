@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializable;
 import scala.collection.immutable.TreeSet;
 import scala.collection.immutable.TreeSet$;
+import scala.jdk.javaapi.StreamConverters;
 import scala.math.Ordering$;
 
 /**
@@ -160,6 +162,11 @@ public final class Entities implements KryoSerializable {
             next.add(each.next());
         }
         return next;
+    }
+
+    /** Returns all alarms, the earliest first. */
+    Stream<Alarm> alarms() {
+        return StreamConverters.asJavaSeqStream(alarms);
     }
 
     /** The entities in a slot, in the order of their ids. */

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -133,6 +134,15 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     @Override
     public void useThirdVersion(BooleanSupplier isAgreed) {
         hasThirdVersion = isAgreed;
+    }
+
+    @Override
+    public Iterator<?> timerCorrections(Object state) {
+        leadsSinceMillis = Math.min(leadsSinceMillis, clock.getAsLong());
+        return ((Entities) state)
+                .alarms()
+                .map(alarm -> new Ring<>(alarm.entityId(), alarm.atMillis()))
+                .iterator();
     }
 
     @Override
@@ -272,12 +282,14 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         String id = ring.entityId();
         Cell cell = entities.find(key.slotOf(id), id);
         long now = clock.getAsLong();
-        if (!(cell instanceof TimedCell) || ring.atMillis() > now) {
+        if (!(cell instanceof TimedCell)) {
             return Effect().none();
         }
         Alarm alarm = Alarm.of(cell.times(), id);
         if (alarm.atMillis() != ring.atMillis()) {
             return Effect().none(); // Something has happened to it since.
+        } else if (alarm.atMillis() > now) {
+            return correctTimers(cell, id, now);
         }
         Long waitMillis = ringing.putIfAbsent(alarm, PUT_OFF_MILLIS);
         Effect<EntityEvent, Entities> effect =
@@ -310,6 +322,14 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
                     UserFailures.contain(e));
             return set(id, times);
         }
+    }
+
+    /** Brings forward the times that were set by a clock that was ahead. */
+    private Effect<EntityEvent, Entities> correctTimers(Cell cell, String id, long now) {
+        Awake<Command> entity = awake.wake(cell, id);
+        HostedTimers<Command, Object> timers = entity.life().timers();
+        long[] times = timers == null ? cell.times() : timers.after(entity.state(), cell.times(), entity.state(), now);
+        return Arrays.equals(times, cell.times()) ? Effect().none() : set(id, times);
     }
 
     /** The times of an entity, with another one for the ring that is next. */

@@ -18,6 +18,7 @@ import org.uitto.journal.JournalRoom;
 import org.uitto.journal.JournalWatch;
 import org.uitto.journal.SegmentJournal;
 import org.uitto.log.GroupId;
+import org.uitto.node.ClusterClock;
 
 /** The meters of a node as a whole. */
 final class NodeMeters {
@@ -74,6 +75,12 @@ final class NodeMeters {
                 null,
                 "0 if only a restart of the process can help it, as /live says",
                 () -> Live.obstacle(system).isEmpty() && isFresh() ? 1 : 0);
+        ClusterClock clock = ClusterClock.get(node);
+        meters.gauge(
+                "uitto.node.clock.skew",
+                "seconds",
+                "How far the node's clock is ahead of the median of its peers' clocks; negative if it is behind",
+                () -> clock.skewMillis() / 1000.0);
         this.journal = Optional.of(settings.getString("uitto.log.journal"))
                 .filter(plugin -> settings.hasPath(plugin + ".class")
                         && settings.getString(plugin + ".class").equals(SegmentJournal.class.getName()))

@@ -109,6 +109,22 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
         }
     }
 
+    /**
+     * A request for a node's clock, or the reply; see {@link ClockExchange}.
+     *
+     * @param askedAtMillis the monotonic time of the requesting node, which the reply repeats
+     * @param clocks the time of day of the replying node and of those that it has measured; empty in a request
+     */
+    public record ClockMessage(Contact from, long askedAtMillis, Map<Contact, Long> clocks) implements Message {
+        public ClockMessage {
+            clocks = Map.copyOf(clocks);
+        }
+    }
+
+    private enum ClockTick implements Message {
+        INSTANCE
+    }
+
     /** The actor of a replica has ended. */
     private record Gone(GroupId group, ActorRef<RaftInput> raft) implements Message {}
 
@@ -164,6 +180,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
     private final Optional<WatchedLeaders> leaders;
     private final Quiescence quiescence;
     private final MessageParts parts;
+    private final ClockExchange clocks;
     private boolean isFlushNext;
     private long lastTickNanos;
     private long listenedNanos;
@@ -177,6 +194,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
                 : Optional.empty();
         this.quiescence =
                 new Quiescence(setup.silence().toNanos(), setup.random().nextLong());
+        this.clocks = new ClockExchange(setup.own(), ClusterClock.get(context.getSystem()), setup.link());
         this.parts = new MessageParts(context.getSystem().settings().config());
         this.lastTickNanos = setup.clock().getAsLong();
     }
@@ -206,6 +224,8 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
                 .onMessage(StillQuiescent.class, this::onStillQuiescent)
                 .onMessage(QuiescentGroupsHeard.class, this::onQuiescentGroupsHeard)
                 .onMessageEquals(QuiescenceTick.INSTANCE, this::onQuiescenceTick)
+                .onMessage(ClockMessage.class, message -> onClocks(() -> clocks.onMessage(message)))
+                .onMessageEquals(ClockTick.INSTANCE, () -> onClocks(clocks::onTick))
                 .onMessage(Gone.class, this::onGone)
                 .onMessage(Crashed.class, this::onCrashed)
                 .onMessageEquals(Flush.INSTANCE, this::onFlush)
@@ -246,6 +266,14 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
                             watched -> watched.heard(envelope.message().from(), envelope.contact()));
                 }
             }
+        }
+        return onClocks(() -> merged.envelopes().stream().findFirst().ifPresent(clocks::onHeard));
+    }
+
+    private Behavior<Message> onClocks(Runnable step) {
+        step.run();
+        if (!clocks.isIdle() && !timers.isTimerActive(ClockTick.INSTANCE)) {
+            timers.startSingleTimer(ClockTick.INSTANCE, ClockExchange.INTERVAL);
         }
         return this;
     }

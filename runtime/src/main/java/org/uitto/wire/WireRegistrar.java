@@ -6,7 +6,9 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.uitto.core.Quiescent;
 import org.uitto.kryo.ActorRefSerializer;
@@ -19,6 +21,7 @@ import org.uitto.log.store.LogLayout;
 import org.uitto.node.Contact;
 import org.uitto.node.GroupDirectory.Groups;
 import org.uitto.node.GroupDirectory.ListGroups;
+import org.uitto.node.NodeHub.ClockMessage;
 import org.uitto.node.NodeHub.Merged;
 import org.uitto.node.NodeHub.QuiescentGroup;
 import org.uitto.node.NodeHub.QuiescentGroups;
@@ -35,6 +38,7 @@ public final class WireRegistrar implements KryoRegistrar {
     private static final int QUIESCENT_GROUPS = 114;
     private static final int STILL_QUIESCENT = 115;
     private static final int QUIESCENT_GROUPS_HEARD = 116;
+    private static final int CLOCK_MESSAGE = 119;
     private static final int SMALLEST_ENVELOPE_BYTES = 19;
     private static final int SMALLEST_QUIESCENT_GROUP_BYTES = 4;
 
@@ -50,6 +54,7 @@ public final class WireRegistrar implements KryoRegistrar {
         registrations.register(StillQuiescent.class, STILL_QUIESCENT, new StillQuiescentLayout());
         registrations.register(
                 QuiescentGroupsHeard.class, QUIESCENT_GROUPS_HEARD, new QuiescentGroupsHeardLayout(limits));
+        registrations.register(ClockMessage.class, CLOCK_MESSAGE, new ClockMessageSerializer(limits));
         registrations.register(ListGroups.class, LIST_GROUPS, new ListGroupsLayout(registrations.actorRefs()));
         registrations.register(Groups.class, GROUPS, new GroupsLayout(limits));
     }
@@ -178,6 +183,36 @@ public final class WireRegistrar implements KryoRegistrar {
         public QuiescentGroupsHeard read(Kryo kryo, Input input, Class<? extends QuiescentGroupsHeard> type) {
             return new QuiescentGroupsHeard(
                     readContact(input), input.readLong(), input.readBoolean(), readGroups(input, limits));
+        }
+    }
+
+    private static final class ClockMessageSerializer extends ImmutableSerializer<ClockMessage> {
+        private final KryoLimits limits;
+
+        ClockMessageSerializer(KryoLimits limits) {
+            this.limits = limits;
+        }
+
+        @Override
+        public void write(Kryo kryo, Output output, ClockMessage message) {
+            writeContact(output, message.from());
+            output.writeLong(message.askedAtMillis());
+            limits.writeCount(output, message.clocks().size());
+            message.clocks().forEach((node, millis) -> {
+                writeContact(output, node);
+                output.writeLong(millis);
+            });
+        }
+
+        @Override
+        public ClockMessage read(Kryo kryo, Input input, Class<? extends ClockMessage> type) {
+            Contact from = readContact(input);
+            long askedAtMillis = input.readLong();
+            Map<Contact, Long> clocks = new HashMap<>();
+            for (int left = limits.readCount(input, Long.BYTES); left > 0; left--) {
+                clocks.put(readContact(input), input.readLong());
+            }
+            return new ClockMessage(from, askedAtMillis, clocks);
         }
     }
 

@@ -7,6 +7,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.typesafe.config.ConfigFactory;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -54,6 +55,7 @@ import org.uitto.log.store.LogLayout;
 import org.uitto.node.Contact;
 import org.uitto.node.GroupDirectory.Groups;
 import org.uitto.node.GroupDirectory.ListGroups;
+import org.uitto.node.NodeHub.ClockMessage;
 import org.uitto.node.NodeHub.Merged;
 import org.uitto.node.NodeHub.QuiescentGroup;
 import org.uitto.node.NodeHub.QuiescentGroups;
@@ -230,6 +232,15 @@ class WireLayoutTest {
         check.mutations(still, STILL_QUIESCENT);
         check.truncations(heard);
         check.mutations(heard, QUIESCENT_GROUPS_HEARD);
+    }
+
+    @Test
+    void aClockMessageKeepsItsBytes() throws KryoSerializationException {
+        ClockMessage reply = new ClockMessage(new Contact("b", 1), -1, Map.of(new Contact("c", 1), 0x0102L));
+
+        check.golden(reply, 119, "623ab1" + "ffffffffffffffff" + "01" + "633ab1" + "0201000000000000");
+        check.truncations(reply);
+        check.mutations(reply, 119);
     }
 
     @Test

@@ -38,6 +38,9 @@ public final class Remarks {
     /** In a snapshot: the shapes that the log has noted for terms before that. */
     public static final int EARLIER_LOG_SHAPES = 6;
 
+    /** In the log, from protocol version 3: the time to which the group's time is set back, in milliseconds since 1970 (8 bytes). */
+    public static final int TIME_SET_BACK = 9;
+
     /** None at all. */
     public static final Remarks NONE = new Remarks(new TreeMap<>());
 

@@ -186,6 +186,9 @@ final class Applied<Event, State> {
                 case NO_OP -> {
                     applyDue();
                     shapes = shapes.and(noted(array, offset, length));
+                    if (length > 0) {
+                        ClockCorrection.timeIn(remarks(array, offset, length)).ifPresent(sessions::setTimeBack);
+                    }
                     noOps.applied(array, offset, length);
                 }
                 case CONFIGURATION -> {}

@@ -1,5 +1,7 @@
 package org.uitto.replicated.internal;
 
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -19,6 +21,11 @@ public interface HostingBehavior {
 
     /** Has it go by the clock of its replica: milliseconds since 1970. */
     default void goBy(LongSupplier replicasClock) {}
+
+    /** Returns the commands that correct the stored times of timers in {@code state}, after the clock was found to have been ahead. */
+    default Iterator<?> timerCorrections(Object state) {
+        return Collections.emptyIterator();
+    }
 
     /** Passes the protocol version that the group has agreed on, before the first command or event. */
     default void useVersion(AgreedVersion version) {

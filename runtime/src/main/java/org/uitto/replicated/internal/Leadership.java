@@ -95,6 +95,7 @@ final class Leadership<Command, Event, State> {
     private final WaitingEffects<Event, State> waiting = new WaitingEffects<>();
     private State speculative;
     private long timeMillis;
+    private long setbackMillis;
     private long nextTicket = 1;
     private long nextOwnNumber = 1;
     private long nextLeaseTicket = -1;
@@ -172,7 +173,21 @@ final class Leadership<Command, Event, State> {
     }
 
     private void advanceTime() {
-        timeMillis = Math.max(timeMillis, setup.clock().getAsLong());
+        long nowMillis = setup.clock().getAsLong();
+        if (timeMillis - nowMillis > ClockCorrection.TOLERANCE_MILLIS) {
+            setbackMillis += timeMillis - nowMillis;
+            timeMillis = nowMillis;
+        } else {
+            timeMillis = Math.max(timeMillis, nowMillis);
+        }
+    }
+
+    /** Returns by how many milliseconds the time has turned out to be ahead of the clock since the last call; normally 0. */
+    long takeSetback() {
+        advanceTime();
+        long taken = setbackMillis;
+        setbackMillis = 0;
+        return taken;
     }
 
     /** Whether the commands of {@code batch} are to be handled, each unless it {@linkplain #repeats() is known}. */

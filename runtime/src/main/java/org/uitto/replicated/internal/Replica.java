@@ -152,6 +152,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     private final Signals<State> signals;
     private final StateComparison comparison;
     private final StateRepair repair;
+    private final ClockCorrection<Command> clockCorrection;
     private final StatusAnswers<Event, State> statuses;
 
     private Replica(
@@ -187,6 +188,13 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         this.raft = context.spawn(setup.raft().apply(notices), PeerTransport.RAFT, setup.raftProps());
         CommandTracing tracing = CommandTracing.of(context.getSystem());
         this.door = new CommandDoor<>(setup, raft, codec, answers, this::holdsCommands, tracing, limits);
+        this.clockCorrection = new ClockCorrection<>(
+                setup,
+                behavior instanceof HostingBehavior host ? host : null,
+                door,
+                this::holdsCommands,
+                context,
+                scheduler);
         this.events = new EventDoor(context, raft, applied, setup.keeping(), setup.clock());
         this.snapshots = new SnapshotTaking(setup.self(), setup.settings(), applied, context, events::kept, raft::tell);
         this.requests =
@@ -275,6 +283,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 .onMessage(Comparison.class, stays(message -> onComparison(message.message())))
                 .onMessage(GiveWay.class, stays(this::onGiveWay))
                 .onMessage(TimerRings.class, stays(this::onTimerRings))
+                .onMessage(ReplicaInput.ContinueClockCorrection.class, stays(tick -> onClockCorrection()))
                 .onMessage(StopReplica.class, stop -> onStop())
                 .onSignal(PostStop.class, stays(stopped -> snapshots.end()))
                 .build();
@@ -362,6 +371,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         signals.applied(last);
         snapshots.applied(EntryBatch.lengthBytesOf(committed.batches()));
         comparison.applied();
+        clockCorrection.check();
         Behavior<ReplicaInput> next = released();
         if (wasHolding && !signals.awaitsOlder()) {
             door.handleHeld();
@@ -394,10 +404,17 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             timers.postpone(timer.key());
             return;
         }
+        clockCorrection.check();
         timers.ring(timer.key(), leading.ahead())
                 .ifPresent(command ->
                         leading.handleOwn(command, getContext().getSystem().ignoreRef()));
         door.tellRaft(leading);
+        answers.send();
+    }
+
+    private void onClockCorrection() {
+        clockCorrection.step();
+        Optional.ofNullable(door.leadership()).ifPresent(door::tellRaft);
         answers.send();
     }
 

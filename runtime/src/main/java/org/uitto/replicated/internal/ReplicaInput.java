@@ -191,6 +191,9 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
      */
     record SnapshotDrafted(@Nullable Throwable failure) implements ReplicaInput {}
 
+    /** Time for the next step of a {@link ClockCorrection}; from the replica to itself. */
+    record ContinueClockCorrection() implements ReplicaInput {}
+
     /** A timer of the behavior has run for as long as it was to; from the replica to itself. */
     record TimerRings(Object key) implements ReplicaInput {}
 

@@ -52,8 +52,8 @@ final class Sessions {
     }
 
     /**
-     * The group's time: that of the clocks of its leaders, in milliseconds since 1970, as far as the log tells it. Never
-     * decreases.
+     * The group's time: that of the clocks of its leaders, in milliseconds since 1970, as far as the log tells it. Decreases
+     * only by {@link #setTimeBack}.
      */
     long timeMillis() {
         return timeMillis;
@@ -128,6 +128,13 @@ final class Sessions {
         while (excessBytes > 0 && eldest.hasNext()) {
             excessBytes -= eldest.next().replies.forgetLarge(excessBytes);
         }
+    }
+
+    /** Sets the group's time back after a clock that was ahead. Every session keeps its age. */
+    void setTimeBack(long newTimeMillis) {
+        long backMillis = Math.max(0, timeMillis - newTimeMillis);
+        timeMillis -= backMillis;
+        byId.values().forEach(session -> session.lastTimeMillis -= backMillis);
     }
 
     private void advance(long newTimeMillis) {

@@ -1,5 +1,7 @@
 package org.uitto.replicated.internal;
 
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.uitto.replicated.CommandHandler;
@@ -42,6 +44,11 @@ public final class WatchedBehavior<Command, Event, State> extends ReplicatedBeha
         if (behavior instanceof HostingBehavior host) {
             host.goBy(replicasClock);
         }
+    }
+
+    @Override
+    public Iterator<?> timerCorrections(Object state) {
+        return behavior instanceof HostingBehavior host ? host.timerCorrections(state) : Collections.emptyIterator();
     }
 
     @Override

@@ -1,0 +1,112 @@
+package org.uitto.replicated.internal;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+import org.uitto.log.internal.EntryKind;
+import org.uitto.log.internal.Payloads;
+import org.uitto.log.internal.ProtocolVersion;
+import org.uitto.log.internal.Remarks;
+import org.uitto.replicated.internal.Replica.ReplicaSetup;
+import org.uitto.replicated.internal.ReplicaInput.ContinueClockCorrection;
+
+/**
+ * Corrects, on the leader, what was scheduled by a clock that was ahead: first the stored timers of hosted behaviors, then the group's time. In
+ * this order, the next leader still finds the group's time ahead if the correction is interrupted. Not thread-safe.
+ */
+final class ClockCorrection<Command> {
+    /** Larger than the difference between the bounded clocks of two nodes. */
+    static final long TOLERANCE_MILLIS = 3_000;
+
+    private static final int TIMERS_PER_STEP = 256;
+    private static final Duration PAUSE = Duration.ofMillis(10);
+
+    private final ReplicaSetup setup;
+    private final @Nullable HostingBehavior host;
+    private final CommandDoor<Command, ?, ?> door;
+    private final BooleanSupplier holdsCommands;
+    private final ActorContext<ReplicaInput> context;
+    private final TimerScheduler<ReplicaInput> scheduler;
+
+    /** The commands that are left; null unless a correction is in progress. */
+    private @Nullable Iterator<?> remaining;
+
+    private long term;
+
+    ClockCorrection(
+            ReplicaSetup setup,
+            @Nullable HostingBehavior host,
+            CommandDoor<Command, ?, ?> door,
+            BooleanSupplier holdsCommands,
+            ActorContext<ReplicaInput> context,
+            TimerScheduler<ReplicaInput> scheduler) {
+        this.setup = setup;
+        this.host = host;
+        this.door = door;
+        this.holdsCommands = holdsCommands;
+        this.context = context;
+        this.scheduler = scheduler;
+    }
+
+    /** Returns the time to which an entry with these remarks sets the group's time back, if it does. */
+    static Optional<Long> timeIn(Remarks remarks) {
+        return remarks.get(Remarks.TIME_SET_BACK)
+                .map(bytes -> ByteBuffer.wrap(bytes).getLong());
+    }
+
+    /** Starts a correction if this node leads and the group's time is ahead of its clock. */
+    void check() {
+        Leadership<Command, ?, ?> leading = door.leadership();
+        long setbackMillis = leading == null ? 0 : leading.takeSetback();
+        if (leading != null && setbackMillis > 0) {
+            context.getLog()
+                    .warn(
+                            "The time of group {} is {} ms ahead of the clock of its leader {}; its timers are rescheduled. A clock is or was wrong: check the time synchronization (NTP).",
+                            setup.comparing().group(),
+                            setbackMillis,
+                            setup.self());
+            term = leading.term();
+            remaining = host == null ? Collections.emptyIterator() : host.timerCorrections(leading.ahead());
+            continueLater();
+        }
+    }
+
+    private void continueLater() {
+        scheduler.startSingleTimer(new ContinueClockCorrection(), PAUSE);
+    }
+
+    /** Handles the next few commands, or finishes. */
+    @SuppressWarnings("unchecked")
+    void step() {
+        Leadership<Command, ?, ?> leading = door.leadership();
+        Iterator<?> commands = remaining;
+        if (leading == null || leading.term() != term || commands == null) {
+            remaining = null;
+        } else if (door.isHandingOver() || holdsCommands.getAsBoolean()) {
+            continueLater();
+        } else if (commands.hasNext()) {
+            for (int i = 0; i < TIMERS_PER_STEP && commands.hasNext() && !leading.isFull(); i++) {
+                leading.handleOwn((Command) commands.next(), context.getSystem().ignoreRef());
+            }
+            continueLater();
+        } else {
+            remaining = null;
+            if (setup.version().isAtLeast(ProtocolVersion.THIRD)) {
+                byte[] time = ByteBuffer.allocate(Long.BYTES)
+                        .putLong(setup.clock().getAsLong())
+                        .array();
+                door.proposeOwn(
+                        Payloads.single(
+                                EntryKind.NO_OP,
+                                Remarks.NONE.with(Remarks.TIME_SET_BACK, time).toBytes()),
+                        term);
+            }
+        }
+    }
+}

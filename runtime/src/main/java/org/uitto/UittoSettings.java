@@ -21,6 +21,7 @@ import org.uitto.node.Members;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.internal.ProxySettings;
 import org.uitto.replicated.internal.ReplicaSettings;
+import org.uitto.replicated.internal.StateGuard;
 import org.uitto.role.internal.RaftSettings;
 
 /**
@@ -285,6 +286,7 @@ record UittoSettings(
     }
 
     private static ReplicaSettings replica(Config config) {
+        count(config, StateGuard.LIMIT_SETTING);
         return new ReplicaSettings(
                 count(config, "uitto.replica.max-uncommitted-commands"),
                 bytes(config, "uitto.replica.max-uncommitted-bytes"),

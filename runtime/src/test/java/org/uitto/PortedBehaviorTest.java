@@ -35,6 +35,7 @@ import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.Immutable;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.ReplicationException;
@@ -49,7 +50,7 @@ class PortedBehaviorTest {
     private static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Wallet");
     private static final Config REGISTRATIONS = ConfigFactory.parseString("""
             uitto.kryo.registrations {
-              "org.uitto.PortedBehaviorTest$Command" { Pay = 1100, Get = 1101, Subscribe = 1102, Forward = 1103 }
+              "org.uitto.PortedBehaviorTest$Command" { Pay = 1100, Get = 1101, Subscribe = 1102, Forward = 1103, Wrapped = 1107 }
               "org.uitto.PortedBehaviorTest$Event" { Paid = 1104, Subscribed = 1105 }
               "org.uitto.PortedBehaviorTest$Balance" = 1106
             }
@@ -59,6 +60,7 @@ class PortedBehaviorTest {
 
     record Pay(List<Integer> amounts, ActorRef<Integer> replyTo) implements Command {}
 
+    @Immutable
     static final class Get implements Command {
         final ActorRef<Integer> replyTo;
 
@@ -68,6 +70,8 @@ class PortedBehaviorTest {
     }
 
     record Subscribe(Optional<ActorRef<Integer>> subscriber) implements Command {}
+
+    record Wrapped(Object command) implements Command {}
 
     record Forward(ActorRef<Integer> replyTo) implements Command {}
 
@@ -115,6 +119,9 @@ class PortedBehaviorTest {
                         subscriber.tell(balance.total);
                         return Effect().persist(new Subscribed(subscriber));
                     })
+                    .onCommand(
+                            Wrapped.class,
+                            (balance, wrapped) -> commandHandler().apply(balance, (Command) wrapped.command))
                     .onCommand(Forward.class, (balance, forward) -> Effect().none())
                     .build();
         }
@@ -255,6 +262,8 @@ class PortedBehaviorTest {
 
         assertEquals(0, wallet.emptyState().total);
         assertEquals(3, wallet.handle(after, new Get(Rehearsal.asker())).reply());
+        assertEquals(
+                3, wallet.handle(after, new Wrapped(new Get(Rehearsal.asker()))).reply());
     }
 
     @Test

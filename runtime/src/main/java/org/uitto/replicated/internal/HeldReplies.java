@@ -1,6 +1,7 @@
 package org.uitto.replicated.internal;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
@@ -173,11 +174,22 @@ final class HeldReplies {
         int[] indexes = fields.indexes;
         if (indexes == null) {
             indexes = IntStream.iterate(0, i -> layout.fieldAt(i) != null, i -> i + 1)
-                    .filter(i -> mentionsRef(Objects.requireNonNull(layout.fieldAt(i)), new HashSet<>()))
+                    .filter(i -> mayHoldRef(Objects.requireNonNull(layout.fieldAt(i))))
                     .toArray();
             fields.indexes = indexes;
         }
         return indexes;
+    }
+
+    /** A field of an open type, such as the payload of an envelope, may hold a command with a reference. */
+    private static boolean mayHoldRef(Field field) {
+        Class<?> type = field.getType();
+        boolean isOpen = type == Object.class
+                || (Modifier.isAbstract(type.getModifiers())
+                        && !type.isSealed()
+                        && !type.isArray()
+                        && !ClassFields.isJdk(type));
+        return isOpen ? ClassFields.isSerialized(field) : mentionsRef(field, new HashSet<>());
     }
 
     private static boolean mentionsRef(Field field, Set<Class<?>> seen) {

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,7 +29,8 @@ import org.uitto.replicated.internal.copy.Place;
 public final class StateGuard {
     private static final Logger LOG = LoggerFactory.getLogger(StateGuard.class);
 
-    private static final String LIMIT_SETTING = "uitto.replica.always-copy-state-up-to";
+    /** The setting with the size up to which every call gets a copy. */
+    public static final String LIMIT_SETTING = "uitto.replica.always-copy-state-up-to";
 
     /** For a large state, the calls with each class of command or event that get a copy. */
     private static final int FIRST_CALLS = 5;
@@ -80,14 +80,7 @@ public final class StateGuard {
 
     /** Returns the guard of a single replicated actor. */
     public static StateGuard sampling(ActorSystem<?> system) {
-        var settings = system.settings().config();
-        long limit = settings.getLong(LIMIT_SETTING);
-        if (limit < 0) {
-            throw new ConfigurationException(LIMIT_SETTING + " ("
-                    + settings.getValue(LIMIT_SETTING).origin().description() + ") is " + limit
-                    + ", but must be a number of values, 0 or more.");
-        }
-        return new StateGuard(limit, system);
+        return new StateGuard(system.settings().config().getInt(LIMIT_SETTING), system);
     }
 
     /** Returns a guard that copies at any size. Without a system, parts that only a serializer can copy are shared. */

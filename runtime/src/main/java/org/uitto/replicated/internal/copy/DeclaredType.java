@@ -45,7 +45,7 @@ public record DeclaredType(boolean isImmutable, List<DeclaredType> arguments) {
     }
 
     private static boolean isImmutable(Class<?> type, Set<Class<?>> enclosing) {
-        if (KnownTypes.isValue(type) || enclosing.contains(type)) {
+        if (KnownTypes.isValue(type) || KnownTypes.isDeclaredImmutable(type) || enclosing.contains(type)) {
             return true;
         }
         boolean isClosed = type.isSealed() || Modifier.isFinal(type.getModifiers());

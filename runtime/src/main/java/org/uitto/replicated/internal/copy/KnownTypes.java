@@ -102,11 +102,11 @@ final class KnownTypes {
         return type.isPrimitive()
                 || type.isHidden() // A lambda.
                 || (type.getPackageName().equals("java.time") && Modifier.isFinal(type.getModifiers()))
-                || isDeclaredImmutable(type)
                 || hasSupertypeIn(VALUES, type);
     }
 
-    private static boolean isDeclaredImmutable(Class<?> type) {
+    /** Returns whether the class is annotated as immutable and has no field that contradicts it. */
+    static boolean isDeclaredImmutable(Class<?> type) {
         return Arrays.stream(type.getAnnotations())
                         .anyMatch(each -> each.annotationType().getSimpleName().equals("Immutable"))
                 && ClassFields.of(type).stream()

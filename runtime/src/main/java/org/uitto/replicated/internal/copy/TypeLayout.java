@@ -60,6 +60,7 @@ public final class TypeLayout {
     /** Whether Scala initializes fields of the class on first use, which is no change of its value. */
     final boolean hasLazyFields;
 
+    private final boolean isObject;
     private final Field[] fields;
     private final DeclaredType[] fieldTypes;
     private final @Nullable UnaryOperator<Object> shallowCopy;
@@ -68,8 +69,9 @@ public final class TypeLayout {
 
     private TypeLayout(Class<?> type) {
         shallowCopy = KnownTypes.shallowCopyOf(type);
-        kind = shallowCopy != null ? Kind.COLLECTION : kindOf(type);
-        boolean isObject = kind == Kind.OBJECT;
+        Kind structure = shallowCopy != null ? Kind.COLLECTION : kindOf(type);
+        kind = KnownTypes.isDeclaredImmutable(type) ? Kind.VALUE : structure;
+        isObject = structure == Kind.OBJECT;
         fields = isObject ? fieldsOf(type) : new Field[0];
         fieldTypes = Arrays.stream(fields)
                 .map(field -> field.isSynthetic() ? DeclaredType.IMMUTABLE : DeclaredType.of(field.getGenericType()))
@@ -156,7 +158,7 @@ public final class TypeLayout {
 
     /** Returns the fields or elements of {@code value} in a new array. */
     public @Nullable Object[] partsOf(Object value) {
-        if (kind == Kind.OBJECT) {
+        if (isObject) {
             @Nullable Object[] parts = new Object[fields.length];
             for (int i = 0; i < parts.length; i++) {
                 parts[i] = ClassFields.read(fields[i], value);
@@ -201,14 +203,16 @@ public final class TypeLayout {
 
     /** Returns whether the parts are fields. */
     public boolean isObject() {
-        return kind == Kind.OBJECT;
+        return isObject;
     }
 
     /** Returns an instance like {@code value} that consists of {@code parts}. */
     @SuppressWarnings("unchecked")
     public Object withParts(Object value, @Nullable Object[] parts) {
+        if (isObject) {
+            return newObject(parts);
+        }
         return switch (kind) {
-            case OBJECT -> newObject(parts);
             case OBJECT_ARRAY -> Arrays.copyOf(parts, parts.length, (Class<Object[]>) value.getClass());
             case COLLECTION -> refill(shallowCopy(value), parts);
             case UNMODIFIABLE -> newUnmodifiable(value, parts);

@@ -36,6 +36,13 @@ groups:
         annotations:
           summary: Something is wrong with {{ $value }} groups on node {{ $labels.node }}.
 
+      - alert: UittoTwoGroupsOfOneName
+        expr: uitto_node_conflicts > 0
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: Node {{ $labels.node }} has {{ $value }} groups that conflict with another group of the same name. Writes may be lost.
+
       - alert: UittoRestartNeeded
         expr: uitto_node_live == 0
         for: 1m

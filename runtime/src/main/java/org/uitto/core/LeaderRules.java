@@ -355,7 +355,7 @@ public final class LeaderRules extends Rules<Leader> {
                 : replied;
     }
 
-    /** Tells a stranger that this group has a leader. That alone shows that a group is more than what is left of one. */
+    /** Replies with a heartbeat, which carries the identity of this group and shows that it has a leader. */
     @Override
     public Transition onStranger(NodeId peer) {
         return Transition.to(state).sendNow(peer, heartbeat(state, 0, false));

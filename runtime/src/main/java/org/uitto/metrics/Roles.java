@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.GroupId;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
+import org.uitto.role.internal.ForeignNodes;
 
 /** How a node stands in all of its groups together. For one thread; the counts may be read by any. */
 final class Roles {
@@ -31,6 +33,7 @@ final class Roles {
     private final Set<GroupId> troubled = new HashSet<>();
     private final Set<GroupId> silent = new HashSet<>();
     private final AtomicInteger troubles = new AtomicInteger();
+    private final Set<GroupId> conflicting = ConcurrentHashMap.newKeySet();
     private final List<Meters> meters = new ArrayList<>();
 
     /** Registers their meters, with the tags of {@code others}. */
@@ -46,6 +49,11 @@ final class Roles {
                 null,
                 "In how many groups the node has halted, does not answer, or something else is wrong: status says what",
                 troubles::get);
+        others.gauge(
+                "uitto.node.conflicts",
+                null,
+                "Number of the node's groups that conflict with another running group of the same name",
+                conflicting::size);
     }
 
     /** The number of a role, which stays the same whatever roles are added: the more it has to say the higher. */
@@ -75,6 +83,10 @@ final class Roles {
             leave(before);
         }
         note(troubled, group, status.trouble().isPresent());
+        note(
+                conflicting,
+                group,
+                status.trouble().filter(ForeignNodes::isConflict).isPresent());
         countTroubles();
         boolean follows = role == Role.FOLLOWER && status.leader().isPresent();
         boolean isMember = status.configuration().isMember(status.node()); // Whoever is none may have to be none.
@@ -93,6 +105,7 @@ final class Roles {
         leave(roles.remove(group));
         unsettled.remove(group);
         troubled.remove(group);
+        conflicting.remove(group);
         silent.remove(group);
         countTroubles();
     }

@@ -113,6 +113,11 @@ public final class ArteryTransport implements PeerTransport {
         }
     }
 
+    @Override
+    public void sendTo(NodeId to, String address, PeerEnvelope envelope) {
+        ReplicaAddress.parse(address).ifPresent(parsed -> send(parsed, envelope));
+    }
+
     private void send(ReplicaAddress address, PeerEnvelope envelope) {
         if (canWait(envelope.message())) {
             hub.tell(new Outgoing(address.contact(), envelope));

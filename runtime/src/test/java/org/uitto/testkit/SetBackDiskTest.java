@@ -9,12 +9,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.log.NodeId;
-import org.uitto.role.GroupStatus.Role;
 
 /** Disks on which there is something else than their nodes left there: old copies, and the data of a group that was given up. */
 class SetBackDiskTest extends ScriptedGroup {
@@ -73,10 +73,12 @@ class SetBackDiskTest extends ScriptedGroup {
         world.disks().of(victim).putBack(Objects.requireNonNull(former.get(victim)));
         List<String> ends = new ArrayList<>();
         cluster.startStranger(victim, new RegisterStore(), ends::add);
-        await("an end of " + victim, () -> !ends.isEmpty());
+        await("a report of " + victim, () -> status(victim).group().trouble().isPresent());
 
-        assertTrue(ends.get(0).contains("another group of this name"), () -> ends.get(0));
-        assertEquals(Role.HALTED, role(victim));
+        String trouble = status(victim).group().trouble().orElseThrow();
+        assertTrue(trouble.contains("another group of this name"), trouble);
+        assertEquals(Optional.empty(), status(victim).group().leader());
+        assertEquals(List.of(), ends, "only a recovery halts a node");
         assertHas(10);
         world.node(victim).kill();
         world.disks().of(victim).wipe();

@@ -30,6 +30,7 @@ public record StorageRecord(
     }
 
     private static final String GIVEN_UP = "0.given.up.";
+    private static final String FENCED = "0.fenced.";
 
     public StorageRecord {
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
@@ -67,17 +68,35 @@ public record StorageRecord(
      * under names that no node has, as version 0.1 keeps them too.
      */
     public StorageRecord givingUp(Collection<StorageId> storages) {
-        SortedMap<NodeId, StorageId> more = new TreeMap<>(peers);
-        for (StorageId storage : storages) {
-            more.put(new NodeId(GIVEN_UP + storage), storage);
-        }
-        return new StorageRecord(own, admission, more, group);
+        return marking(GIVEN_UP, storages);
+    }
+
+    /** Like {@link #givingUp}, and the nodes on {@code storages} are also told to halt. Only a recovery does this. */
+    public StorageRecord fencing(Collection<StorageId> storages) {
+        return givingUp(storages).marking(FENCED, storages);
     }
 
     /** Whether nothing that comes from {@code storage} counts any more, see {@link #givingUp}. */
     public boolean hasGivenUp(StorageId storage) {
+        return isMarked(GIVEN_UP, storage);
+    }
+
+    /** Returns whether the node on {@code storage} must halt, see {@link #fencing}. */
+    public boolean hasFenced(StorageId storage) {
+        return isMarked(FENCED, storage);
+    }
+
+    private StorageRecord marking(String mark, Collection<StorageId> storages) {
+        SortedMap<NodeId, StorageId> more = new TreeMap<>(peers);
+        for (StorageId storage : storages) {
+            more.put(new NodeId(mark + storage), storage);
+        }
+        return new StorageRecord(own, admission, more, group);
+    }
+
+    private boolean isMarked(String mark, StorageId storage) {
         for (Map.Entry<NodeId, StorageId> known : peers.entrySet()) { // For each message: no name is made for it.
-            if (known.getValue().equals(storage) && known.getKey().value().startsWith(GIVEN_UP)) {
+            if (known.getValue().equals(storage) && known.getKey().value().startsWith(mark)) {
                 return true;
             }
         }

@@ -85,7 +85,7 @@ final class NewBeginning {
         changes.add(new StorageSaved(StorageRecord.begun(storage)
                 .as(StorageRecord.Admission.BY_THE_LOG)
                 .of(successor)
-                .givingUp(formerStorages())));
+                .fencing(formerStorages())));
         disk.accept(changes);
         return successor;
     }
@@ -98,6 +98,9 @@ final class NewBeginning {
                 .flatMap(member -> member.storage().stream())
                 .collect(Collectors.toSet());
         former.addAll(present.storage().peers().values()); // Who has always been there is named nowhere else.
+        // The cluster from whose backup this group was restored is another group, and may be running.
+        former.removeIf(storage ->
+                present.storage().hasGivenUp(storage) && !present.storage().hasFenced(storage));
         return former;
     }
 
@@ -148,7 +151,7 @@ final class NewBeginning {
                 new TermAndVoteSaved(TermAndVote.INITIAL),
                 new StorageSaved(StorageRecord.begun(StorageId.drawn(platform.randomLong()))
                         .of(successor)
-                        .givingUp(formerStorages()))));
+                        .fencing(formerStorages()))));
         return successor;
     }
 }

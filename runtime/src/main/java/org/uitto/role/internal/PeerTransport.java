@@ -42,6 +42,11 @@ public interface PeerTransport {
     /** Sends {@code envelope} to {@code to}'s actor of the same group. */
     void send(NodeId to, PeerEnvelope envelope);
 
+    /** Sends {@code envelope} to the node {@code to} at {@code address}. It need not be a member, and a member may have the same id. */
+    default void sendTo(NodeId to, String address, PeerEnvelope envelope) {
+        send(to, envelope);
+    }
+
     /** Sends {@code message} to {@code to}'s snapshot storage of the same group, without holding up the other messages. */
     void send(NodeId to, SnapshotTransfer message);
 }

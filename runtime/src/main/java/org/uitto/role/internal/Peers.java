@@ -3,6 +3,7 @@ package org.uitto.role.internal;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
+import org.uitto.core.PeerMessage;
 import org.uitto.core.Transition.Outbound;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
@@ -15,14 +16,21 @@ import org.uitto.role.internal.Storages.SenderStart;
 
 /** The other nodes of a group as one node hears them: of which group, in which start, on which storage; and the way to them. Not thread-safe. */
 final class Peers {
-    /** For how many of the longest election timeouts no leader goes on without a quorum, and what it has sent is no more under way. */
-    private static final int PATIENCE_TIMEOUTS = 4;
+    /** After this many maximum election timeouts of silence, a node of another group counts as stopped. */
+    private static final int EXPIRY_TIMEOUTS = 4;
 
     private final Participation given;
     private final Supplier<Logger> say;
     private final Strangers strangers;
     private final Storages storages;
     private final LogView log;
+    private final ForeignNodes foreignNodes;
+    private final long expiryNanos;
+
+    /** The group of the first leader that a node without an identity has followed. It must not mix the logs or terms of two groups. */
+    private Optional<GroupIdentity> followed = Optional.empty();
+
+    private long followedAtNanos;
 
     /** Nobody was heard yet by a node with this record and log, in this start. */
     Peers(Participation given, Supplier<Logger> say, StorageRecord record, NodeStart ownStart, LogView log) {
@@ -30,7 +38,9 @@ final class Peers {
         this.say = say;
         this.log = log;
         long longestTimeoutNanos = given.settings().electionTimeoutMax().toNanos();
-        this.strangers = new Strangers(PATIENCE_TIMEOUTS * longestTimeoutNanos);
+        this.expiryNanos = EXPIRY_TIMEOUTS * longestTimeoutNanos;
+        this.strangers = new Strangers();
+        this.foreignNodes = new ForeignNodes(expiryNanos);
         // Who has nothing else to say greets when its election timer runs out.
         this.storages = new Storages(record, ownStart, given.random()::nextLong, strangers, 2 * longestTimeoutNanos);
     }
@@ -58,25 +68,92 @@ final class Peers {
         NodeId peer = envelope.message().from();
         StorageId storage = envelope.start().storage();
         boolean isGivenUp = storages.record().hasGivenUp(storage);
-        strangers.noteStorage(peer, storage, isGivenUp);
-        Strangers.Speaker origin = strangers.speakerOf(envelope, group(), nowNanos());
+        // After a restore the former cluster may still be running, and only a node without an identity could mistake
+        // this group for its own.
+        boolean isFenced = isGivenUp && (storages.record().hasFenced(storage) || hasNoIdentity(envelope));
+        strangers.noteStorage(peer, storage, isFenced);
+        Strangers.Speaker origin = strangers.speakerOf(envelope, group().isPresent() ? group() : follow(envelope));
         Optional<GroupIdentity> known = group().or(() -> log.identityAt(Long.MAX_VALUE));
         if (strangers.isSuccessors(envelope, known, storages.ownStart().storage())) {
             return Strangers.Speaker.STRANGER;
         }
-        if (origin == Strangers.Speaker.STRANGER && strangers.isNews(peer)) {
-            say.get()
-                    .warn(
-                            "{} at {} takes part in another group named {} (identity {}) than node {} (identity {}). Is it, or"
-                                    + " its data, left from a cluster that was given up? What it says is ignored.",
-                            peer,
-                            envelope.contact().replaceFirst("~.*", ""), // What follows names the start.
-                            given.group(),
-                            named(strangers.groupOf(peer)),
-                            given.self(),
-                            named(group()));
+        boolean isLost = isFenced
+                || Strangers.isPredecessors(envelope, group())
+                || (isGivenUp && origin != Strangers.Speaker.STRANGER);
+        return isLost ? Strangers.ofLost(envelope) : origin;
+    }
+
+    private static boolean hasNoIdentity(PeerEnvelope envelope) {
+        return envelope.allegiance().kind() == Allegiance.Kind.TOLD
+                && envelope.allegiance().group().isEmpty();
+    }
+
+    /** Returns the group that this node, which has no identity yet, follows after {@code envelope}. */
+    private Optional<GroupIdentity> follow(PeerEnvelope envelope) {
+        Optional<GroupIdentity> sender = envelope.allegiance().group();
+        boolean isFree = followed.isEmpty() || (log.last().index() == 0 && nowNanos() - followedAtNanos >= expiryNanos);
+        if (sender.isPresent() && Strangers.isLeaders(envelope.message()) && (isFree || sender.equals(followed))) {
+            followed = sender;
+            followedAtNanos = nowNanos();
         }
-        return isGivenUp || Strangers.isPredecessors(envelope, group()) ? Strangers.ofLost(envelope) : origin;
+        return followed;
+    }
+
+    /**
+     * Records a message from another group of this name.
+     *
+     * @return whether it starts a conflict; a node that a recovery has fenced off starts none, because it halts
+     */
+    boolean addForeign(PeerEnvelope envelope) {
+        Optional<GroupIdentity> other = envelope.allegiance().group();
+        if (other.isEmpty()
+                || group().isEmpty()
+                || other.equals(group())
+                || storages.record().hasFenced(envelope.start().storage())
+                || Strangers.isPredecessors(envelope, group())
+                || !foreignNodes.add(envelope, other.get(), nowNanos())) {
+            return false;
+        }
+        say.get()
+                .warn(
+                        "Node {} at {} belongs to another group named {} (identity {}) than node {} (identity {}); its"
+                                + " messages are ignored. Was a backup restored on some nodes only, or is data left from an"
+                                + " earlier cluster? See \"Two groups of one name\" in docs/OPERATIONS.md.",
+                        envelope.message().from(),
+                        ForeignNodes.addressOf(envelope),
+                        given.group(),
+                        other.get(),
+                        given.self(),
+                        group().get());
+        return true;
+    }
+
+    /**
+     * Sends a notice to each foreign node that is still running.
+     *
+     * @param weight of this node's group, see {@link ForeignNodes}
+     * @return whether there is any
+     */
+    boolean notifyForeignNodes(int weight) {
+        foreignNodes.expire(nowNanos());
+        foreignNodes.forEach((node, address) -> sendNotice(node, address, weight));
+        return !foreignNodes.isEmpty();
+    }
+
+    private void sendNotice(NodeId to, String address, int weight) {
+        PeerMessage notice = ForeignNodes.notice(given.self(), storages.ownStart(), weight);
+        Allegiance allegiance =
+                Allegiance.told(group()).speaking(given.settings().version());
+        given.transport()
+                .sendTo(
+                        to,
+                        address,
+                        new PeerEnvelope(given.group(), storages.ownStart(), given.contact(), notice, allegiance));
+    }
+
+    /** Returns the conflict with another group that this node reports, if any. */
+    Optional<String> conflict(int weight) {
+        return group().flatMap(own -> foreignNodes.conflict(own, weight));
     }
 
     /** From which start of its sender {@code envelope}, which has come now from a peer, is. */
@@ -84,39 +161,20 @@ final class Peers {
         return storages.startOf(envelope, nowNanos());
     }
 
-    /**
-     * Why this node's data are of no use here; empty if they are, or as long as that can't be told.
-     *
-     * @param leads whether this node leads, and so has a quorum that goes by the same data
-     */
-    Optional<String> foreignness(boolean leads) {
-        if (strangers.succeededBy().isPresent()) {
-            return Optional.of(
-                    "most of its nodes, this one among them, were given up for lost, and the group goes on without them: "
-                            + strangers.succeededBy().get()
-                            + " has told so. This node's data of this group are left as they are, and of no use to it any more. Look at"
-                            + " \"recover\" in docs/BACKUP.md for how the node takes part again. Its folder has the data of all its groups:"
-                            + " empty it only if no other group needs them");
-        }
-        return leads ? Optional.empty() : replacement();
-    }
-
-    private Optional<String> replacement() {
+    /** Returns why this node must halt, if a recovery has fenced it off. */
+    Optional<String> fencing() {
         return strangers
-                .replacedBy(nowNanos())
-                .map(leader ->
-                        "its data are those of another group of this name, which was begun at another time (identity "
-                                + named(group()) + ", and " + named(strangers.groupOf(leader)) + " where " + leader
-                                + " leads). Was an old disk or folder put in the place of its own? To have the node take part"
-                                + " here, move the data folder away and start it with an empty one");
+                .succeededBy()
+                .map(survivor ->
+                        "most of its nodes, this one among them, were given up for lost, and the group goes on without them: "
+                                + survivor
+                                + " has told so. This node's data of this group are left as they are, and of no use to it any more. Look at"
+                                + " \"recover\" in docs/BACKUP.md for how the node takes part again. Its folder has the data of all its groups:"
+                                + " empty it only if no other group needs them");
     }
 
     private Optional<GroupIdentity> group() {
         return storages.record().group();
-    }
-
-    private static String named(Optional<GroupIdentity> group) {
-        return group.map(Object::toString).orElse("unknown");
     }
 
     /** Ignores what {@code peer}, which is said to have crashed, has sent before, for no longer than its silence would go unnoticed. */

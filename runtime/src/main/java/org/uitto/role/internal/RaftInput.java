@@ -177,6 +177,11 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
         INSTANCE
     }
 
+    /** Triggers the next notice to the nodes of other groups that have this group's name. */
+    enum ConflictTick implements RaftInput {
+        INSTANCE
+    }
+
     /** The timer of the election may have run out. */
     enum ElectionTimerFired implements RaftInput {
         INSTANCE

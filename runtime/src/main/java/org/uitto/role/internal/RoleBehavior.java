@@ -7,7 +7,6 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.uitto.core.PeerMessage;
-import org.uitto.core.PeerMessage.Heartbeat;
 import org.uitto.core.PeerMessage.Hello;
 import org.uitto.core.RoleState;
 import org.uitto.core.Rules;
@@ -20,6 +19,7 @@ import org.uitto.log.store.SnapshotNotice.NotSaved;
 import org.uitto.log.store.SnapshotNotice.Saved;
 import org.uitto.role.internal.RaftInput.ChangeMembers;
 import org.uitto.role.internal.RaftInput.ConfirmReads;
+import org.uitto.role.internal.RaftInput.ConflictTick;
 import org.uitto.role.internal.RaftInput.ElectionTimerFired;
 import org.uitto.role.internal.RaftInput.GetEntries;
 import org.uitto.role.internal.RaftInput.GetSnapshot;
@@ -118,6 +118,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
                         request -> same(() -> node.snapshots().fetchState(request)))
                 .onMessageEquals(ElectionTimerFired.INSTANCE, this::onElectionTimer)
                 .onMessageEquals(HeartbeatTick.INSTANCE, this::onHeartbeatTick)
+                .onMessageEquals(ConflictTick.INSTANCE, this::onConflictTick)
                 .onMessage(StateMachineFailed.class, this::onStateMachineFailed)
                 .onMessage(ProposalsHeld.class, this::onProposalsHeld)
                 .onMessage(TransferLeadership.class, this::onTransferLeadership)
@@ -180,17 +181,29 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         return isLateAnswer(message) ? this : decide(rules -> rules.onMessage(message));
     }
 
-    /** Says of which group it is itself, so that the other may notice. */
+    /** Handles a message that must not reach the rules. Only a recovery halts this node; any other group is reported. */
     private Behavior<RaftInput> onStranger(PeerEnvelope envelope, Strangers.Speaker origin) {
-        Optional<String> foreignness = node.peers().foreignness(state instanceof RoleState.Leader);
-        if (foreignness.isPresent()) {
-            String reason = foreignness.get();
-            return node.halt(state, reason, new IllegalStateException(reason));
+        Optional<String> fencing = node.peers().fencing();
+        if (fencing.isPresent()) {
+            return node.halt(state, fencing.get(), new IllegalStateException(fencing.get()));
+        } else if (origin == Strangers.Speaker.UNDECLARED) {
+            return decide(rules -> rules.onStranger(envelope.message().from()));
         }
-        boolean isAnswer = Strangers.isGreeting(envelope.message()) || envelope.message() instanceof Heartbeat;
-        return isAnswer && origin == Strangers.Speaker.STRANGER
-                ? this
-                : decide(rules -> rules.onStranger(envelope.message().from()));
+        return node.peers().addForeign(envelope) ? onConflictTick() : this;
+    }
+
+    /** Bypasses the rules, so that a conflict does not wake a quiescent group. */
+    private Behavior<RaftInput> onConflictTick() {
+        if (node.peers().notifyForeignNodes(weight())) {
+            node.timers.startSingleTimer(
+                    ConflictTick.INSTANCE, node.given.settings().electionTimeoutMax());
+        }
+        return this;
+    }
+
+    /** See {@link ForeignNodes}. */
+    private int weight() {
+        return state.leader().isPresent() ? node.view().configuration().voters().size() : 0;
     }
 
     /** The process of a peer is gone, as its machine says. */
@@ -241,7 +254,9 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
     }
 
     private Behavior<RaftInput> onGetStatus(GetStatus request) {
-        request.replyTo().tell(node.status(known(), RoleObserver.roleIn(state), Optional.empty()));
+        request.replyTo()
+                .tell(node.status(
+                        known(), RoleObserver.roleIn(state), node.peers().conflict(weight())));
         return this;
     }
 

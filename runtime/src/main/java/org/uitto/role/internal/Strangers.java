@@ -1,10 +1,8 @@
 package org.uitto.role.internal;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.uitto.core.PeerMessage;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
@@ -26,23 +24,12 @@ final class Strangers {
         STRANGER
     }
 
-    /** A leader of another group, since when it was heard while nobody of this group was. */
-    private record ForeignLeader(NodeId node, GroupIdentity group, long sinceNanos) {}
-
-    private final long patienceNanos;
     private final Map<NodeId, Allegiance> heard = new HashMap<>();
-    private final Set<NodeId> noted = new HashSet<>();
     private final Map<NodeId, StorageId> givenUp = new HashMap<>();
-    private Optional<ForeignLeader> foreignLeader = Optional.empty();
     private Optional<NodeId> successor = Optional.empty();
 
-    /** @param patienceNanos no leader goes on for so long without a quorum */
-    Strangers(long patienceNanos) {
-        this.patienceNanos = patienceNanos;
-    }
-
     /** Whose {@code envelope} is, going by the identity of this node's group, if that is known. */
-    Speaker speakerOf(PeerEnvelope envelope, Optional<GroupIdentity> own, long nowNanos) {
+    Speaker speakerOf(PeerEnvelope envelope, Optional<GroupIdentity> own) {
         NodeId from = envelope.message().from();
         Allegiance allegiance = envelope.allegiance();
         heard.put(from, allegiance);
@@ -52,15 +39,8 @@ final class Strangers {
             return isGreeting(envelope.message()) ? Speaker.PEER : Speaker.UNDECLARED;
         } else if (allegiance.group().isEmpty()) {
             return Speaker.PEER; // It has yet to learn it, from this group like everything else.
-        } else if (allegiance.group().equals(own)) {
-            foreignLeader = Optional.empty();
-            return Speaker.PEER;
         }
-        if (isLeaders(envelope.message()) && foreignLeader.isEmpty()) {
-            foreignLeader =
-                    Optional.of(new ForeignLeader(from, allegiance.group().get(), nowNanos));
-        }
-        return Speaker.STRANGER;
+        return allegiance.group().equals(own) ? Speaker.PEER : Speaker.STRANGER;
     }
 
     /**
@@ -84,19 +64,15 @@ final class Strangers {
     }
 
     /** Whether the sender may be answered without an end to it. */
-    static boolean isGreeting(PeerMessage message) {
+    private static boolean isGreeting(PeerMessage message) {
         return message instanceof PeerMessage.Hello || message instanceof PeerMessage.HelloReply;
     }
 
-    private static boolean isLeaders(PeerMessage message) {
+    /** Returns whether only a leader sends {@code message}. */
+    static boolean isLeaders(PeerMessage message) {
         return message instanceof PeerMessage.Heartbeat
                 || message instanceof PeerMessage.AppendEntries
                 || message instanceof PeerMessage.InstallSnapshot;
-    }
-
-    /** Whether {@code stranger} has not been noted before. */
-    boolean isNews(NodeId stranger) {
-        return noted.add(stranger);
     }
 
     /**
@@ -125,17 +101,7 @@ final class Strangers {
         return successor;
     }
 
-    /**
-     * Who leads the group that this node is expected in; empty while that can't be told. Somebody leads another group of this name for
-     * longer than anyone can without a quorum, and nobody of this node's group was heard meanwhile.
-     */
-    Optional<NodeId> replacedBy(long nowNanos) {
-        return foreignLeader
-                .filter(leader -> nowNanos - leader.sinceNanos() >= patienceNanos)
-                .map(ForeignLeader::node);
-    }
-
-    /** Notes whether the storage that {@code peer} speaks from was given up. */
+    /** Records whether {@code peer} is to be told that the group has given up its storage, which halts it. */
     void noteStorage(NodeId peer, StorageId storage, boolean isGivenUp) {
         if (isGivenUp) {
             givenUp.put(peer, storage);

@@ -25,7 +25,7 @@ class StoragesTest {
             StorageRecord.begun(new StorageId(1)),
             new NodeStart(new StorageId(1), 1, 1),
             () -> 7,
-            new Strangers(1),
+            new Strangers(),
             SILENCE);
 
     private SenderStart heard(NodeStart start, long atNanos) {

@@ -8,7 +8,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.uitto.core.PeerMessage;
 import org.uitto.core.PeerMessage.Heartbeat;
-import org.uitto.core.PeerMessage.HeartbeatReply;
 import org.uitto.core.PeerMessage.Hello;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -25,13 +24,11 @@ class StrangersTest {
     private static final Optional<GroupIdentity> OURS = Optional.of(new GroupIdentity(1));
     private static final Optional<GroupIdentity> THEIRS = Optional.of(new GroupIdentity(2));
     private static final StorageId LOST = new StorageId(3);
-    private static final long PATIENCE = 100;
 
-    private final Strangers strangers = new Strangers(PATIENCE);
+    private final Strangers strangers = new Strangers();
 
-    private Speaker heard(PeerMessage message, Allegiance allegiance, long atNanos) {
-        return strangers.speakerOf(
-                new PeerEnvelope(new GroupId("one"), START, "host:7", message, allegiance), OURS, atNanos);
+    private Speaker heard(PeerMessage message, Allegiance allegiance) {
+        return strangers.speakerOf(new PeerEnvelope(new GroupId("one"), START, "host:7", message, allegiance), OURS);
     }
 
     private static Heartbeat leads(NodeId node) {
@@ -40,38 +37,27 @@ class StrangersTest {
 
     @Test
     void tellsThePeersOfItsGroupFromOthers() {
-        assertEquals(Speaker.PEER, heard(leads(B), Allegiance.told(OURS), 0));
-        assertEquals(Speaker.PEER, heard(leads(B), Allegiance.told(Optional.empty()), 0), "it has yet to learn it");
-        assertEquals(Speaker.PEER, heard(leads(B), Allegiance.UNAWARE, 0), "version 0.1 knows only names");
-        assertEquals(Speaker.STRANGER, heard(leads(B), Allegiance.told(THEIRS), 0));
+        assertEquals(Speaker.PEER, heard(leads(B), Allegiance.told(OURS)));
+        assertEquals(Speaker.PEER, heard(leads(B), Allegiance.told(Optional.empty())), "it has yet to learn it");
+        assertEquals(Speaker.PEER, heard(leads(B), Allegiance.UNAWARE), "version 0.1 knows only names");
+        assertEquals(Speaker.STRANGER, heard(leads(B), Allegiance.told(THEIRS)));
     }
 
     @Test
     void believesNobodyWhoCouldSayMoreExceptAGreeting() {
-        assertEquals(Speaker.UNDECLARED, heard(leads(B), Allegiance.SILENT, 0));
-        assertEquals(Speaker.PEER, heard(new Hello(1, B, START), Allegiance.SILENT, 0));
+        assertEquals(Speaker.UNDECLARED, heard(leads(B), Allegiance.SILENT));
+        assertEquals(Speaker.PEER, heard(new Hello(1, B, START), Allegiance.SILENT));
     }
 
     @Test
     void saysItsGroupOnlyToThoseWhoUnderstand() {
         assertEquals(Allegiance.SILENT, strangers.towards(B, OURS));
-        heard(leads(B), Allegiance.UNAWARE, 0);
+        heard(leads(B), Allegiance.UNAWARE);
         assertEquals(Allegiance.SILENT, strangers.towards(B, OURS));
-        heard(new Hello(1, B, START), Allegiance.SILENT, 0);
+        heard(new Hello(1, B, START), Allegiance.SILENT);
         assertEquals(Allegiance.told(OURS), strangers.towards(B, OURS));
-        heard(leads(B), Allegiance.UNAWARE, 0);
+        heard(leads(B), Allegiance.UNAWARE);
         assertEquals(Allegiance.SILENT, strangers.towards(B, OURS), "it was taken back to version 0.1");
-    }
-
-    @Test
-    void givesUpOnlyIfAnotherGroupIsLedForLongAndNobodyOfItsOwnIsHeard() {
-        heard(leads(C), Allegiance.told(THEIRS), 0);
-        assertEquals(Optional.empty(), strangers.replacedBy(PATIENCE - 1));
-        assertEquals(Optional.of(C), strangers.replacedBy(PATIENCE));
-
-        heard(new HeartbeatReply(1, B, 0, false), Allegiance.told(OURS), PATIENCE);
-        heard(leads(C), Allegiance.told(THEIRS), PATIENCE);
-        assertEquals(Optional.empty(), strangers.replacedBy(2 * PATIENCE - 1));
     }
 
     @Test
@@ -113,19 +99,12 @@ class StrangersTest {
 
     @Test
     void aNodeThatWasGivenUpBeforeItKnewOfAnyGroupIsToldByWhereItHasItsData() {
-        heard(new Hello(1, B, START), Allegiance.SILENT, 0);
+        heard(new Hello(1, B, START), Allegiance.SILENT);
         strangers.noteStorage(B, LOST, true);
         Allegiance told = strangers.towards(B, OURS);
 
         assertTrue(isSuccessors(told.group(), Optional.empty()));
         strangers.noteStorage(B, START.storage(), false);
         assertEquals(Allegiance.told(OURS), strangers.towards(B, OURS), "it has other data now");
-    }
-
-    @Test
-    void theRemainsOfAGroupWithoutALeaderConvinceNobody() {
-        heard(new HeartbeatReply(1, C, 0, false), Allegiance.told(THEIRS), 0);
-
-        assertTrue(strangers.replacedBy(10 * PATIENCE).isEmpty());
     }
 }

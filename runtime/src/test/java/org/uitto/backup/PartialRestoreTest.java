@@ -1,0 +1,115 @@
+package org.uitto.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.typesafe.config.ConfigFactory;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.uitto.Counter;
+import org.uitto.LoopbackCluster;
+import org.uitto.Raft;
+import org.uitto.Readiness;
+import org.uitto.ReplicatedActor;
+import org.uitto.metrics.UittoMetrics;
+
+/** A backup is restored on one node, while the other two keep running with newer data. */
+@Tag("thorough")
+@Timeout(240)
+class PartialRestoreTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private String dataIn(String name) {
+        return """
+                uitto.journal { directory = "%s", segment-size = 1 MiB, reserve = 1 MiB }
+                uitto.snapshot-store.directory = "%s"
+                uitto.log.snapshot-store = "uitto.snapshot-store"
+                uitto.proxy.give-up-after = 60 s
+                uitto.metrics.interval = 100 ms
+                """.formatted(folder.resolve(name + "/journal"), folder.resolve(name + "/snapshots"));
+    }
+
+    private ActorSystem<Void> start(LoopbackCluster cluster, String node, String data) {
+        ActorSystem<Void> system = cluster.startNode(node, dataIn(data));
+        Raft.get(system).start(ReplicatedActor.of("one", Counter::new));
+        return system;
+    }
+
+    private static long add(ActorSystem<?> system, long amount) {
+        return AskPattern.<Counter.Command, Long>ask(
+                        Raft.get(system).ref(Counter.Command.class, "one"),
+                        replyTo -> new Counter.Increment(amount, replyTo),
+                        PATIENCE,
+                        system.scheduler())
+                .toCompletableFuture()
+                .join();
+    }
+
+    private static Readiness readiness(ActorSystem<?> node) {
+        return Raft.get(node)
+                .operations()
+                .readiness(PATIENCE)
+                .toCompletableFuture()
+                .join();
+    }
+
+    private static void await(String what, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (!condition.getAsBoolean()) {
+            assertTrue(System.nanoTime() - deadline < 0, what);
+            LockSupport.parkNanos(50_000_000);
+        }
+    }
+
+    @Test
+    void theRestoredNodeReportsTheConflictAndTheMajorityStaysReady() throws Exception {
+        try (LoopbackCluster cluster = new LoopbackCluster(ConfigFactory.empty(), "a", "b", "c")) {
+            List<ActorSystem<Void>> majority = List.of(start(cluster, "b", "b"), start(cluster, "c", "c"));
+            start(cluster, "a", "a");
+            ActorSystem<Void> b = majority.get(0);
+            add(b, 10);
+            Path file = folder.resolve("backup");
+            Raft.get(b)
+                    .operations()
+                    .backups()
+                    .make(new Backups.Wanted(List.of(), file, Optional.empty(), PATIENCE))
+                    .toCompletableFuture()
+                    .join();
+            add(b, 5);
+            cluster.stop("a");
+
+            Restore.to(cluster.settingsOf("a", dataIn("restored")), BackupChain.endingWith(file));
+            ActorSystem<Void> restored = start(cluster, "a", "restored");
+            MeterRegistry meters = new SimpleMeterRegistry();
+            UittoMetrics.bind(restored, meters);
+
+            await(
+                    "the metric",
+                    () -> meters.find("uitto.node.conflicts").gauges().stream().anyMatch(gauge -> gauge.value() == 1));
+            Readiness ofRestored = readiness(restored);
+            assertFalse(ofRestored.isReady());
+            assertTrue(ofRestored.toString().contains("another group of this name is running"), ofRestored::toString);
+            await(
+                    "b and c are ready",
+                    () -> majority.stream().allMatch(node -> readiness(node).isReady()));
+            cluster.stop("a");
+            assertEquals(16, add(b, 1));
+        }
+    }
+}

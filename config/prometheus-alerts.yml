@@ -43,6 +43,13 @@ groups:
         annotations:
           summary: Node {{ $labels.node }} has {{ $value }} groups that conflict with another group of the same name. Writes may be lost.
 
+      - alert: UittoEntityFailed
+        expr: uitto_entity_failed > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: Entity {{ $labels.entity }} of {{ $labels.group }} has failed on node {{ $labels.node }}. Its events are retained.
+
       - alert: UittoRestartNeeded
         expr: uitto_node_live == 0
         for: 1m

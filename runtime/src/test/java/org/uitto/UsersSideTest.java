@@ -157,6 +157,7 @@ class UsersSideTest {
                     "org.uitto.kryo.RestingValue",
                     "org.uitto.kryo.ShapeReader",
                     "org.uitto.kryo.SizeLimit",
+                    "org.uitto.kryo.StoredValue",
                     "org.uitto.tls.OperatorKeys",
                     "org.uitto.tls.TlsReview"));
 

@@ -4,6 +4,7 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.KryoBufferUnderflowException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,27 @@ import org.jspecify.annotations.Nullable;
 sealed class GuardedInput extends Input permits PiecewiseInput {
     private static final byte[] NOTHING = {};
     private static final int INITIAL_CHARS = 32;
+
+    /** The position in the buffer at which the captured bytes start; negative if nothing is captured. */
+    int captureStart = -1;
+
+    /** Remembers the bytes that are read from now on, until {@link #stopCapture}. */
+    final void startCapture() {
+        captureStart = position;
+    }
+
+    /** Returns to the first captured byte; capturing continues. */
+    void rewindCapture() {
+        position = captureStart;
+    }
+
+    byte[] captured() {
+        return Arrays.copyOfRange(buffer, captureStart, position);
+    }
+
+    void stopCapture() {
+        captureStart = -1;
+    }
 
     /** Forgets the slice, and the characters if they take more than {@code retainedBytes}. */
     void release(int retainedBytes) {

@@ -24,6 +24,11 @@ final class LeftOut {
         pass(kryo, input, part.kind(), limits.maxDepth());
     }
 
+    /** Skips a value that starts with its class id. */
+    void passObject(Kryo kryo, Input input) {
+        passObject(kryo, input, limits.maxDepth());
+    }
+
     private void pass(Kryo kryo, Input input, RecordField.Kind kind, int depth) {
         switch (kind) {
             case OBJECT -> passObject(kryo, input, depth);

@@ -1,9 +1,11 @@
 package org.uitto.kryo;
 
 import com.esotericsoftware.kryo.KryoException;
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,9 @@ final class PiecewiseInput extends GuardedInput {
     private long unfetched;
 
     private @Nullable IOException failure;
+
+    /** The captured bytes that precede those in the buffer; null if there are none. */
+    private @Nullable ByteArrayOutputStream spilled;
 
     /** @param lengthBytes how many of the next bytes of {@code source} are the object's */
     PiecewiseInput(InputStream source, long lengthBytes) {
@@ -63,6 +68,10 @@ final class PiecewiseInput extends GuardedInput {
 
     /** Moves what is not read yet to the front of the array, and fills the rest. Kryo's loops hold on to the array, unless they need a larger one. */
     private void fetch(int leastBytes) {
+        if (captureStart >= 0) {
+            spill(buffer, captureStart, position - captureStart);
+            captureStart = 0;
+        }
         byte[] target = leastBytes > capacity ? new byte[leastBytes] : buffer;
         int kept = limit - position;
         System.arraycopy(buffer, position, target, 0, kept);
@@ -94,7 +103,49 @@ final class PiecewiseInput extends GuardedInput {
         super.readBytes(bytes, offset, here);
         if (here < count) {
             total += fill(bytes, offset + here, count - here);
+            if (captureStart >= 0) {
+                spill(buffer, captureStart, position - captureStart);
+                spill(bytes, offset + here, count - here);
+                captureStart = position;
+            }
         }
+    }
+
+    private void spill(byte[] bytes, int offset, int count) {
+        if (spilled == null) {
+            spilled = new ByteArrayOutputStream();
+        }
+        spilled.write(bytes, offset, count);
+    }
+
+    @Override
+    void rewindCapture() {
+        if (failure != null) {
+            throw new KryoException(failure);
+        } else if (spilled != null) {
+            total -= spilled.size() - captureStart;
+            spilled.write(buffer, captureStart, limit - captureStart);
+            limit = spilled.size();
+            capacity = Math.max(capacity, limit);
+            buffer = Arrays.copyOf(spilled.toByteArray(), capacity);
+            captureStart = 0;
+            spilled = null;
+        }
+        super.rewindCapture();
+    }
+
+    @Override
+    byte[] captured() {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        all.writeBytes(spilled == null ? new byte[0] : spilled.toByteArray());
+        all.writeBytes(super.captured());
+        return all.toByteArray();
+    }
+
+    @Override
+    void stopCapture() {
+        spilled = null;
+        super.stopCapture();
     }
 
     @Override

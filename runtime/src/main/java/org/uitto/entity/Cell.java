@@ -37,6 +37,11 @@ class Cell {
         return HostedTimers.NONE;
     }
 
+    /** Returns the state, or its serialized form. */
+    final Object form() {
+        return form;
+    }
+
     final boolean isAtRest() {
         return form instanceof RestingValue;
     }

@@ -22,7 +22,7 @@ import scala.math.Ordering$;
  */
 public final class Entities implements KryoSerializable {
     static final Entities NONE =
-            new Entities(Slots.empty(Shelf.EMPTY), noAlarms(), Slots.empty(IdTree.empty()), null, null);
+            new Entities(Slots.empty(Shelf.EMPTY), emptySet(), emptySet(), Slots.empty(IdTree.empty()), null, null);
 
     /** The characters of a page's ids, about. */
     private static final int PAGE_LENGTH = 30_000;
@@ -31,6 +31,9 @@ public final class Entities implements KryoSerializable {
 
     /** The next ring of each entity that has timers. */
     private final TreeSet<Alarm> alarms;
+
+    /** The entities whose cell is a {@link FailedCell}. */
+    private final TreeSet<String> failedIds;
 
     /** How far entities were imported, also those that have ended since. */
     private final Slots<ImportMark> imports;
@@ -44,18 +47,20 @@ public final class Entities implements KryoSerializable {
     private Entities(
             Slots<Cell> cells,
             TreeSet<Alarm> alarms,
+            TreeSet<String> failedIds,
             Slots<ImportMark> imports,
             @Nullable KryoCodec codec,
             @Nullable Part part) {
         this.cells = cells;
         this.alarms = alarms;
+        this.failedIds = failedIds;
         this.imports = imports;
         this.codec = codec;
         this.part = part;
     }
 
-    private static TreeSet<Alarm> noAlarms() {
-        return TreeSet$.MODULE$.empty(Ordering$.MODULE$.comparatorToOrdering(Comparator.<Alarm>naturalOrder()));
+    private static <T extends Comparable<T>> TreeSet<T> emptySet() {
+        return TreeSet$.MODULE$.empty(Ordering$.MODULE$.comparatorToOrdering(Comparator.<T>naturalOrder()));
     }
 
     /**
@@ -64,12 +69,12 @@ public final class Entities implements KryoSerializable {
      * @param part what of the type they will be; null if that is yet to be said. The first entity says that all are together
      */
     static Entities none(KryoCodec codec, @Nullable Part part) {
-        return new Entities(NONE.cells, NONE.alarms, NONE.imports, codec, part);
+        return new Entities(NONE.cells, NONE.alarms, NONE.failedIds, NONE.imports, codec, part);
     }
 
     /** These, of which it is now said what of the type they are. */
     Entities as(Part said) {
-        return new Entities(cells, alarms, imports, codec, said);
+        return new Entities(cells, alarms, failedIds, imports, codec, said);
     }
 
     /** What of the type this is; null as long as nothing has happened that says so. */
@@ -112,16 +117,28 @@ public final class Entities implements KryoSerializable {
      * @param before what was found of it
      */
     Entities with(int slot, String entityId, @Nullable Cell before, Cell after) {
-        return with(cells.with(slot, entityId, after, before == null), alarms(entityId, before, after));
+        return with(cells.with(slot, entityId, after, before == null), entityId, before, after);
     }
 
     /** These without the entity, of which {@code before} was found. */
     Entities without(int slot, String entityId, @Nullable Cell before) {
-        return before == null ? this : with(cells.without(slot, entityId), alarms(entityId, before, null));
+        return before == null ? this : with(cells.without(slot, entityId), entityId, before, null);
     }
 
-    private Entities with(Slots<Cell> newCells, TreeSet<Alarm> newAlarms) {
-        return new Entities(newCells, newAlarms, imports, codec, partOrAll());
+    private Entities with(Slots<Cell> newCells, String entityId, @Nullable Cell before, @Nullable Cell after) {
+        TreeSet<String> failed = after instanceof FailedCell
+                ? failedIds.incl(entityId)
+                : before instanceof FailedCell ? failedIds.excl(entityId) : failedIds;
+        return new Entities(newCells, alarms(entityId, before, after), failed, imports, codec, partOrAll());
+    }
+
+    int failedCount() {
+        return failedIds.size();
+    }
+
+    /** Returns the ids of the first failed entities, in order. */
+    List<String> failedIds(int limit) {
+        return first(failedIds, limit);
     }
 
     private TreeSet<Alarm> alarms(String entityId, @Nullable Cell before, @Nullable Cell after) {
@@ -145,7 +162,7 @@ public final class Entities implements KryoSerializable {
         }
         Slots<ImportMark> changed =
                 mark == null ? imports.without(slot, entityId) : imports.with(slot, entityId, mark, isNew);
-        return new Entities(cells, alarms, changed, codec, partOrAll());
+        return new Entities(cells, alarms, failedIds, changed, codec, partOrAll());
     }
 
     /** These, of which one has had an event of its own: if it was imported, that is over. */
@@ -156,8 +173,12 @@ public final class Entities implements KryoSerializable {
 
     /** The next rings, the earliest first. */
     List<Alarm> nextAlarms(int limit) {
-        List<Alarm> next = new ArrayList<>();
-        var each = alarms.iterator();
+        return first(alarms, limit);
+    }
+
+    private static <T> List<T> first(TreeSet<T> all, int limit) {
+        List<T> next = new ArrayList<>();
+        var each = all.iterator();
         while (next.size() < limit && each.hasNext()) {
             next.add(each.next());
         }
@@ -209,6 +230,9 @@ public final class Entities implements KryoSerializable {
     }
 
     private boolean isSame(Cell one, Cell other) {
+        if (one instanceof FailedCell || other instanceof FailedCell) {
+            return one == other; // Its state is unknown.
+        }
         return Arrays.equals(one.times(), other.times()) && codec != null && one.hasStateOf(other, codec);
     }
 

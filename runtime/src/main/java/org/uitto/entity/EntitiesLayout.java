@@ -2,21 +2,23 @@ package org.uitto.entity;
 
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.KryoException;
-import com.esotericsoftware.kryo.Registration;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoLimits;
-import org.uitto.kryo.RestingValue;
+import org.uitto.kryo.StoredValue;
 
 /**
  * All entities of a group as bytes: the first slot and how many there are (varints), and if these are not all, in how many groups the type is
  * (varint). Then for each slot how many entities it has (varint) and, in the
  * order of their ids, the id (text) and the state with its class; that of an entity with timers in a {@link TimedCell}. Equal ones have equal bytes, whether or not they are awake.
+ * An entity that has failed is a {@link FailedCell}.
  * As long as nobody has said in how many groups the type is there are no slots.
  *
  * <p>If entities were imported, the number of all slots stands before the first one, and {@link #writeImports how far each is} behind all.
@@ -45,12 +47,17 @@ final class EntitiesLayout extends ImmutableSerializer<Entities> {
         if (part != null && part.groups() > 1) {
             output.writeVarInt(part.groups(), true);
         }
+        List<ClassShapes> schemas = new ArrayList<>();
         for (int slot = first; slot < end; slot++) {
             List<Map.Entry<String, Cell>> cells = entities.in(slot);
             limits.writeCount(output, cells.size());
             for (Map.Entry<String, Cell> cell : cells) {
                 output.writeString(cell.getKey());
-                cell.getValue().write(kryo, output);
+                if (cell.getValue() instanceof FailedCell failed) {
+                    failed.write(output, limits, schemas);
+                } else {
+                    cell.getValue().write(kryo, output);
+                }
             }
         }
         if (isImported) {
@@ -83,6 +90,7 @@ final class EntitiesLayout extends ImmutableSerializer<Entities> {
         boolean isImported = first == EntityTypeKey.SLOTS;
         Part part = readPart(input, isImported ? input.readVarInt(true) : first);
         Entities entities = Entities.none(KryoCodec.of(kryo), part);
+        List<ClassShapes> schemas = new ArrayList<>();
         for (int slot = part == null ? 0 : part.firstSlot(); part != null && slot < part.endSlot(); slot++) {
             int ids = limits.readCount(input, LEAST_BYTES_EACH);
             for (int i = 0; i < ids; i++) {
@@ -90,7 +98,7 @@ final class EntitiesLayout extends ImmutableSerializer<Entities> {
                 if (id == null) {
                     throw new KryoException("An entity has no id.");
                 }
-                entities = entities.with(slot, id, entities.find(slot, id), readCell(kryo, input));
+                entities = entities.with(slot, id, entities.find(slot, id), readCell(id, kryo, input, schemas));
             }
         }
         return isImported && part != null ? readImports(input, entities, part) : entities;
@@ -132,11 +140,14 @@ final class EntitiesLayout extends ImmutableSerializer<Entities> {
                         + " groups, and none of these has just them. Perhaps a newer version of Uitto has written them: then update this node.");
     }
 
-    private static Cell readCell(Kryo kryo, Input input) {
-        Registration written = kryo.readClass(input);
-        if (written != null && written.getType() == TimedCell.class) {
-            return kryo.readObject(input, TimedCell.class);
+    private Cell readCell(String id, Kryo kryo, Input input, List<ClassShapes> schemas) {
+        int classId = StoredValue.peekClassId(input);
+        if (classId == FailedCell.CLASS_ID) {
+            return FailedCell.read(id, kryo, input, limits, schemas);
         }
-        return new Cell(RestingValue.read(kryo, input, written));
+        Cell cell = classId == EntityRegistrar.TIMED_CELL
+                ? (Cell) kryo.readClassAndObject(input)
+                : new Cell(StoredValue.readOrRetain(kryo, input));
+        return cell.form() instanceof StoredValue unreadable ? FailedCell.of(id, unreadable, cell.times()) : cell;
     }
 }

@@ -1,5 +1,6 @@
 package org.uitto.entity;
 
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializable;
@@ -17,6 +18,10 @@ public sealed interface EntityEvent extends KryoSerializable {
         /** Copies the list. */
         public TimersSet {
             times = List.copyOf(times);
+        }
+
+        static TimersSet of(String entityId, long[] times) {
+            return new TimersSet(entityId, Arrays.stream(times).boxed().toList());
         }
     }
 

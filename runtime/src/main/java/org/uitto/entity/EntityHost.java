@@ -32,6 +32,7 @@ import org.uitto.entity.EntityEvent.Imported;
 import org.uitto.entity.EntityEvent.TimersSet;
 import org.uitto.failure.internal.UserFailures;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
@@ -65,13 +66,14 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     /** Whose timer it is that has the type divided. No entity has this id. */
     private static final String NOBODY = "";
 
-    private record Foreseen(Life<?> life, Object event, Object before, Object after) {}
+    private record Foreseen(Life<?> life, EntityEvent event, Object before, Object after) {}
 
     private final EntityTypeKey<Command> key;
     private final KryoCodec codec;
     private final List<Class<?>> hostedClasses;
     private final AwakeEntities<Command> awake;
     private final StateGuard guard;
+    private final EntityFailures<Command> failures;
     private final HostSetup setup;
     private LongSupplier clock = System::currentTimeMillis;
     private BooleanSupplier hasThirdVersion = () -> true;
@@ -114,6 +116,16 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         this.hostedClasses = hostedClasses;
         this.guard = StateGuard.exact(system);
         this.awake = new AwakeEntities<>(key, behaviors, codec, guard, awakeCount);
+        this.failures = new EntityFailures<>(
+                key,
+                codec,
+                awake,
+                (entities, cell, event) -> apply(entities, key.slotOf(event.entityId()), cell, event, null));
+    }
+
+    @Override
+    public Optional<Failures> failures() {
+        return Optional.of(failures);
     }
 
     @Override
@@ -208,7 +220,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     private Effect<EntityEvent, Entities> handle(Entities entities, EntityCommand<Command> command) {
         if (command instanceof ShardingEnvelope<Command> envelope) {
             String id = envelope.entityId();
-            Told told = new Told(id, awake.wake(find(entities, id), id), isToBeDivided(entities));
+            Told told = new Told(id, failures.activate(entities, id, find(entities, id)), isToBeDivided(entities));
             return handle(told, envelope.message());
         } else if (command instanceof Ring<Command> ring) {
             return !ring.entityId().equals(NOBODY)
@@ -245,7 +257,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         if (!ImportedEvents.isNext(order, standing)) {
             return Effect().reply(order.replyTo(), standing);
         }
-        Awake<Command> entity = awake.wake(cell, id);
+        Awake<Command> entity = failures.activate(entities, id, cell);
         Told told = new Told(id, entity, isToBeDivided(entities));
         told.isChanged = order.isLast();
         List<EntityEvent> events = new ArrayList<>();
@@ -293,15 +305,15 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         }
         Long waitMillis = ringing.putIfAbsent(alarm, PUT_OFF_MILLIS);
         Effect<EntityEvent, Entities> effect =
-                waitMillis == null ? ring(cell, alarm, now) : set(id, later(cell, alarm, now + waitMillis));
+                waitMillis == null ? ring(entities, cell, alarm, now) : set(id, later(cell, alarm, now + waitMillis));
         return effect.thenRun(() -> ringing.remove(alarm));
     }
 
-    private Effect<EntityEvent, Entities> ring(Cell cell, Alarm alarm, long now) {
+    private Effect<EntityEvent, Entities> ring(Entities entities, Cell cell, Alarm alarm, long now) {
         String id = alarm.entityId();
         long[] times = later(cell, alarm, now + PUT_OFF_MILLIS);
         try {
-            Told told = new Told(id, awake.wake(cell, id), false);
+            Told told = new Told(id, failures.activate(entities, id, cell), false);
             HostedTimers<Command, Object> timers = told.life.timers();
             if (timers == null) { // Another version of the application has set them.
                 return set(id, HostedTimers.NONE);
@@ -340,11 +352,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     }
 
     private Effect<EntityEvent, Entities> set(String id, long[] times) {
-        return Effect().persist(timersSet(id, times));
-    }
-
-    private static EntityEvent timersSet(String id, long[] times) {
-        return new TimersSet(id, Arrays.stream(times).boxed().toList());
+        return Effect().persist(TimersSet.of(id, times));
     }
 
     /** An entity that is told something. */
@@ -388,8 +396,9 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
                         + setup.groups() + " groups: send the command again, by ClusterSharding.entityRefFor");
             }
             isChanged = true;
-            foreseen.add(new Foreseen(life, event, before, after));
-            return new Happened(id, event);
+            Happened happened = new Happened(id, event);
+            foreseen.add(new Foreseen(life, happened, before, after));
+            return happened;
         }
 
         @Override
@@ -400,7 +409,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
                 return Optional.empty();
             }
             long[] next = timers.after(state, times, after, clock.getAsLong());
-            return Arrays.equals(next, timesBefore) ? Optional.empty() : Optional.of(timersSet(id, next));
+            return Arrays.equals(next, timesBefore) ? Optional.empty() : Optional.of(TimersSet.of(id, next));
         }
 
         @Override
@@ -424,20 +433,48 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         String id = event.entityId();
         int slot = key.slotOf(id);
         Cell cell = find(entities, id);
+        if (event instanceof Imported imported) { // So those before it were none of its own.
+            return entities.withImport(slot, id, imported.mark());
+        } else if (event instanceof Deleted) {
+            return without(entities, slot, id, cell).withOwnEvent(slot, id);
+        }
+        Foreseen head = foreseen.peek();
+        Entities next =
+                isolated(entities, slot, cell, event, head != null && head.event() == event ? foreseen.poll() : null);
+        return event instanceof Happened ? next.withOwnEvent(slot, id) : next;
+    }
+
+    /** @param proposed null if the event is committed; otherwise a failure rejects the command instead of failing the entity */
+    private Entities isolated(
+            Entities entities, int slot, @Nullable Cell cell, EntityEvent event, @Nullable Foreseen proposed) {
+        if (cell instanceof FailedCell failed) {
+            return failures.append(entities, failed, event, proposed != null);
+        } else if (proposed != null) {
+            return apply(entities, slot, cell, event, proposed);
+        } else if (event instanceof Happened happened && happened.event() instanceof StoredValue) {
+            return failures.unreadable(entities, cell, happened);
+        }
+        try {
+            return apply(entities, slot, cell, event, null);
+        } catch (Throwable e) {
+            return failures.failed(entities, cell, event, UserFailures.contain(e));
+        }
+    }
+
+    private Entities apply(
+            Entities entities, int slot, @Nullable Cell cell, EntityEvent event, @Nullable Foreseen proposed) {
+        String id = event.entityId();
         if (event instanceof Happened happened) {
             Awake<Command> before = awake.wake(cell, id);
-            Object after = after(before, happened.event());
-            Entities next = before.life().isOver(after)
+            Object after = after(before, happened.event(), proposed);
+            return before.life().isOver(after)
                     ? without(entities, slot, id, cell)
                     : entities.with(slot, id, cell, awake.next(id, before, after, timesOf(cell)));
-            return next.withOwnEvent(slot, id);
-        } else if (event instanceof Imported imported) { // So those before it were none of its own.
-            return entities.withImport(slot, id, imported.mark());
         } else if (event instanceof TimersSet set && cell != null) {
             long[] times = set.times().stream().mapToLong(Long::longValue).toArray();
             return entities.with(slot, id, cell, awake.withTimes(id, cell, times));
         }
-        return event instanceof Deleted ? without(entities, slot, id, cell).withOwnEvent(slot, id) : entities;
+        return entities;
     }
 
     private Entities without(Entities entities, int slot, String id, @Nullable Cell cell) {
@@ -445,13 +482,10 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         return entities.without(slot, id, cell);
     }
 
-    private Object after(Awake<Command> before, Object event) {
-        Foreseen next = foreseen.poll();
-        boolean isForeseen = next != null
-                && next.life() == before.life()
-                && next.event() == event
-                && next.before() == before.state();
-        Object after = isForeseen ? next.after() : before.life().apply(before.state(), event);
+    private Object after(Awake<Command> before, Object event, @Nullable Foreseen proposed) {
+        Object after = proposed != null && proposed.life() == before.life() && proposed.before() == before.state()
+                ? proposed.after()
+                : before.life().apply(before.state(), event);
         if (after == null) { // It could be written, and not be read again.
             throw new IllegalStateException("The event handler of " + key.name() + " has no state after "
                     + event.getClass().getName()

@@ -5,6 +5,9 @@ import org.uitto.kryo.KryoRegistrations;
 
 /** The layouts of what the host of entities is told and tells, and of what is in its log; named in {@code uitto.kryo.registrars}. */
 public final class EntityRegistrar implements KryoRegistrar {
+    static final int HAPPENED = 225;
+    static final int TIMED_CELL = 228;
+
     /** Called when the actor system starts. */
     public EntityRegistrar() {}
 
@@ -15,10 +18,10 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(EntityCommand.Count.class, 222);
         registrations.register(EntityCommand.ListIds.class, 223);
         registrations.register(EntityPage.class, 224);
-        registrations.register(EntityEvent.Happened.class, 225);
+        registrations.register(EntityEvent.Happened.class, HAPPENED);
         registrations.register(EntityEvent.Deleted.class, 226);
         registrations.register(Entities.class, 227, new EntitiesLayout(registrations.limits()));
-        registrations.register(TimedCell.class, 228, new TimedCell.Layout(registrations.limits()));
+        registrations.register(TimedCell.class, TIMED_CELL, new TimedCell.Layout(registrations.limits()));
         registrations.register(EntityEvent.TimersSet.class, 229);
         registrations.register(EntityCommand.Ring.class, 230);
         registrations.register(EntityEvent.Divided.class, 231);

@@ -5,7 +5,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
 import org.uitto.kryo.KryoLimits;
-import org.uitto.kryo.RestingValue;
+import org.uitto.kryo.StoredValue;
 
 /** What an entity with timers has come to. */
 final class TimedCell extends Cell {
@@ -52,7 +52,7 @@ final class TimedCell extends Cell {
         @Override
         public TimedCell read(Kryo kryo, Input input, Class<? extends TimedCell> type) {
             long[] times = input.readLongs(2 * limits.readCount(input, 2 * Long.BYTES));
-            return new TimedCell(RestingValue.read(kryo, input), times);
+            return new TimedCell(StoredValue.readOrRetain(kryo, input), times);
         }
     }
 }

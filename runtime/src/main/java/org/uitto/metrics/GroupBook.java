@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.uitto.log.GroupId;
+import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.ReplicaStatus;
 
 /**
@@ -20,6 +21,7 @@ final class GroupBook {
     private final Pulses pulses;
     private final int mostGroups;
     private final Roles roles;
+    private final FailedEntityMeters failedEntities;
     private final TreeMap<String, ReplicaStatus> all = new TreeMap<>();
 
     /** The first of all. */
@@ -42,8 +44,10 @@ final class GroupBook {
         this.pulses = pulses;
         this.mostGroups = mostGroups;
         this.roles = new Roles();
+        this.failedEntities = new FailedEntityMeters(node);
         if (!isClient) {
             roles.register(node);
+            failedEntities.register();
         }
     }
 
@@ -51,6 +55,7 @@ final class GroupBook {
         GroupId group = status.group().group();
         String name = group.value();
         roles.changed(status.group());
+        failedEntities.changed(name, status.failedEntities());
         if (all.put(name, status) == null) {
             pulses.of(group).began(status.group().role());
         }
@@ -94,6 +99,7 @@ final class GroupBook {
 
     void ended(GroupId group) {
         roles.ended(group);
+        failedEntities.changed(group.value(), FailedEntities.NONE);
         all.remove(group.value());
         forget(group.value());
         pulses.forget(group);
@@ -132,6 +138,7 @@ final class GroupBook {
         List.copyOf(measured.keySet()).forEach(this::forget);
         refusals.values().forEach(Meters::remove);
         roles.remove();
+        failedEntities.remove();
         node.remove();
     }
 }

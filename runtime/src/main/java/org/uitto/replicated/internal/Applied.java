@@ -18,12 +18,15 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.EntryKind;
+import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.log.internal.Remarks;
 import org.uitto.log.store.SnapshotBytes;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.internal.Gaps.Extent;
 import org.uitto.replicated.internal.HandledCommand.Proposed;
 import org.uitto.replicated.internal.ValueCodec.CodecException;
+import org.uitto.role.internal.AgreedVersion;
 
 /** What a replica has applied of its log: the committed state, and with it the sessions. Snapshots hold both. */
 final class Applied<Event, State> {
@@ -40,6 +43,8 @@ final class Applied<Event, State> {
     private final List<Event> due = new ArrayList<>();
 
     private @Nullable HostingBehavior host;
+    private HostingBehavior.@Nullable Failures failures;
+    private AgreedVersion version = new AgreedVersion();
     private NoOps noOps = (array, offset, length) -> {};
     private State state;
     private Sessions sessions = new Sessions();
@@ -85,8 +90,24 @@ final class Applied<Event, State> {
     }
 
     /** Has {@code hosting} told from now on which events it is about to be given. */
-    void announceTo(HostingBehavior hosting) {
+    void announceTo(HostingBehavior hosting, AgreedVersion agreed) {
         host = hosting;
+        failures = hosting.failures().orElse(null);
+        version = agreed;
+    }
+
+    FailedEntities failedEntities() {
+        return failures == null ? FailedEntities.NONE : failures.in(state);
+    }
+
+    /** Returns whether the state can be compared with that of other replicas, which may run other code. */
+    boolean isComparable() {
+        return gaps.isEmpty() && (failures == null || !failures.retainsEvents(state));
+    }
+
+    /** Returns whether only the log and the previous snapshot can keep the data of failed entities, so that no snapshot may be taken. */
+    boolean needsLogForFailedEntities() {
+        return failures != null && failures.retainsEvents(state) && !version.isAtLeast(ProtocolVersion.THIRD);
     }
 
     State state() {
@@ -316,12 +337,30 @@ final class Applied<Event, State> {
     /** The next event; empty if it is one of a newer version of the application. */
     @SuppressWarnings("unchecked")
     private Optional<Event> event(LogShapes writtenAs, long atIndex) throws CodecException {
+        int start = entry.position();
         try {
             return Optional.of((Event) codec.read(entry, writtenAs.shapes(), leavesOutParts));
         } catch (CodecException e) {
-            leaveOut(Extent.EVENTS, unknownIn(e, atIndex));
+            // A class that a running leader knows indicates a rolling update: then this node should not lead.
+            boolean isFromNewerLeader = e.unknown().isPresent() && atIndex > replayEndsAtIndex;
+            Optional<Object> placeholder = isFromNewerLeader ? Optional.empty() : placeholder(start, writtenAs);
+            if (placeholder.isEmpty()) {
+                leaveOut(Extent.EVENTS, unknownIn(e, atIndex));
+            }
+            return (Optional<Event>) placeholder;
+        }
+    }
+
+    /** Offers the host the unreadable value between {@code start} and the position of {@link #entry}; see {@link ValueCodec} for its layout. */
+    private Optional<Object> placeholder(int start, LogShapes writtenAs) {
+        Input value = new Input(entry.getBuffer(), start, entry.position() - start);
+        if (failures == null || value.readInt() != codec.kryoIdentifier()) {
             return Optional.empty();
         }
+        String manifest = String.valueOf(value.readString());
+        return value.readInt() == value.limit() - value.position()
+                ? failures.placeholder(manifest, value, writtenAs.shapes())
+                : Optional.empty();
     }
 
     /**
@@ -393,6 +432,9 @@ final class Applied<Event, State> {
             state = (State) layout.stateOf(snapshot, leavesOutParts);
         } catch (CodecException e) {
             leaveOut(Extent.STATE, unknownIn(e, index));
+        }
+        if (failures != null) {
+            state = (State) failures.restored(state);
         }
     }
 }

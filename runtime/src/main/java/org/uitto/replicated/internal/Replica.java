@@ -171,7 +171,10 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         if (behavior instanceof HostingBehavior host) {
             host.goBy(setup.clock());
             host.useVersion(setup.version());
-            applied.announceTo(host);
+            applied.announceTo(host, setup.version());
+            if (!(behavior instanceof WatchedBehavior)) { // The testkit reports the failure of an entity instead.
+                host.failures().ifPresent(HostingBehavior.Failures::isolate);
+            }
         }
         this.timers = new RunningTimers<>(
                 state -> Inside.timers(behavior, state), scheduler, setup.clock(), context.getLog());

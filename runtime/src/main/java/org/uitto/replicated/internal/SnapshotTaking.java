@@ -37,6 +37,10 @@ final class SnapshotTaking {
 
     private static final String NO_PART = "this node takes no part in the group any more; its status says why";
 
+    private static final String FAILED_ENTITIES =
+            "the log keeps the events of failed entities (see status), and a snapshot can hold them only"
+                    + " in protocol version 3. Deploy code that can apply them, or run upgrade";
+
     private final NodeId self;
     private final ReplicaSettings settings;
     private final Applied<?, ?> applied;
@@ -121,6 +125,7 @@ final class SnapshotTaking {
      */
     private boolean isLogNeeded() {
         return applied.gaps().isStateless()
+                || applied.needsLogForFailedEntities()
                 || (!applied.gaps().isEmpty()
                         && (untakenBytes - usualBytes()) / PATIENCE_WITH_GAPS < settings.snapshotAfterBytes());
     }
@@ -165,6 +170,8 @@ final class SnapshotTaking {
                     SnapshotOutcome.Result.FAILED,
                     Optional.of("This node's classes have no place for " + applied.gaps()
                             + ", so its state is not whole. Update this node.")));
+        } else if (applied.needsLogForFailedEntities()) {
+            replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, Optional.of(FAILED_ENTITIES)));
         } else if (applied.index() == latestIndex || !applied.hasState()) {
             replyTo.tell(outcome(SnapshotOutcome.Result.NOTHING_NEW, Optional.empty()));
         } else {

@@ -119,7 +119,7 @@ final class StateComparison {
     /** The log was read back, and reaches this far. */
     void recovered(LogPosition last, boolean mayHaveOldNodes) {
         oldUpTo = last;
-        if (applied.index() > 0 && applied.gaps().isEmpty() && !budget.isOff()) { // Restored from a snapshot.
+        if (applied.index() > 0 && applied.isComparable() && !budget.isOff()) { // Restored from a snapshot.
             setup.verification().start(mayHaveOldNodes);
         }
     }
@@ -228,9 +228,8 @@ final class StateComparison {
     /** The state is that after an entry that changes nothing, and may say that it is to be compared here. */
     private void onNoOp(byte[] array, int offset, int length) {
         seenNoOps++;
-        boolean isWhole = applied.gaps().isEmpty(); // Else it is another than that of the others, and no fault.
         boolean isNew = applied.index() > oldUpTo.index() || applied.shapes().term() > oldUpTo.term();
-        if (length > 0 && isNew && isWhole && applied.hasState()) {
+        if (length > 0 && isNew && applied.hasState()) {
             proposer(array, offset, length).ifPresent(this::sample);
         }
     }
@@ -252,6 +251,10 @@ final class StateComparison {
             round = new ComparisonRound(index, members);
             early.stream().filter(answer -> answer.index() == index).forEach(round::add);
             early.clear();
+        }
+        if (!applied.isComparable()) { // Its code cannot apply all events, so its state differs for a known reason.
+            setup.verdict().accept(new NotComparable());
+            return;
         }
         Sample sample = new Sample(index, proposer, applied.content());
         if (isSumming) {

@@ -78,13 +78,14 @@ final class StatusAnswers<Event, State> {
                 applied.index(),
                 snapshots.isUnderWay(),
                 applied.sessions().count(),
-                gaps.isEmpty() ? digest : "");
+                gaps.isEmpty() ? digest : "",
+                applied.failedEntities());
     }
 
     /** Like a snapshot, the checksum is made while this replica goes on. */
     private void digest(GroupStatus group, List<ActorRef<ReplicaStatus>> askers) {
         ReplicaStatus status = status(group, "");
-        boolean isWhole = applied.gaps().isEmpty(); // Else it is another state than that of the others, and no fault.
+        boolean isWhole = applied.isComparable(); // Else it is another state than that of the others, and no fault.
         if (!isWhole || !applied.hasState()) {
             askers.forEach(asker -> asker.tell(status));
             return;

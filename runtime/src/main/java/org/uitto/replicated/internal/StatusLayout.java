@@ -32,6 +32,7 @@ final class StatusLayout {
 
     static void write(Output output, KryoLimits limits, ReplicaStatus status) {
         writeGroup(output, limits, status.group());
+        writeOptional(output, new StatusText(status.group().trouble(), status.failedEntities()).encode());
         output.writeVarLong(status.appliedIndex(), true);
         output.writeBoolean(status.snapshotUnderWay());
         output.writeVarInt(status.sessionCount(), true);
@@ -40,8 +41,14 @@ final class StatusLayout {
 
     static ReplicaStatus read(Input input, KryoLimits limits) {
         GroupStatus group = readGroup(input, limits);
+        StatusText text = StatusText.decode(readOptional(input));
         return new ReplicaStatus(
-                group, input.readVarLong(true), input.readBoolean(), input.readVarInt(true), LogLayout.text(input));
+                text.trouble().map(group::withTrouble).orElse(group),
+                input.readVarLong(true),
+                input.readBoolean(),
+                input.readVarInt(true),
+                LogLayout.text(input),
+                text.failed());
     }
 
     private static void writeGroup(Output output, KryoLimits limits, GroupStatus group) {
@@ -63,7 +70,6 @@ final class StatusLayout {
         group.peers().forEach(peer -> writePeer(output, peer));
         writeOptional(output, group.transferTarget().map(NodeId::value));
         output.writeBoolean(group.quiescent());
-        writeOptional(output, group.trouble());
     }
 
     private static GroupStatus readGroup(Input input, KryoLimits limits) {
@@ -98,7 +104,7 @@ final class StatusLayout {
                 peers,
                 readNode(input),
                 input.readBoolean(),
-                readOptional(input),
+                Optional.empty(),
                 ProtocolVersion.FIRST + incarnation.note());
     }
 

@@ -245,6 +245,10 @@ final class ValueCodec {
         }
     }
 
+    int kryoIdentifier() {
+        return kryo.identifier();
+    }
+
     /** How many bytes {@link #takeShapes} would have. */
     int shapesLengthBytes() {
         return appended.lengthBytes();

@@ -3,6 +3,7 @@ package org.uitto.replicated.internal;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
@@ -49,6 +50,11 @@ public final class WatchedBehavior<Command, Event, State> extends ReplicatedBeha
     @Override
     public Iterator<?> timerCorrections(Object state) {
         return behavior instanceof HostingBehavior host ? host.timerCorrections(state) : Collections.emptyIterator();
+    }
+
+    @Override
+    public Optional<Failures> failures() {
+        return behavior instanceof HostingBehavior host ? host.failures() : Optional.empty();
     }
 
     @Override

@@ -19,6 +19,7 @@ import org.uitto.Raft;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
@@ -256,6 +257,7 @@ record ClusterView(
                 .filter(group -> leader(group).isEmpty())
                 .forEach(group -> troubles.add("Group " + group + " has no leader among the nodes that answer."));
         replicas().forEach(replica -> troubleOf(replica).ifPresent(troubles::add));
+        replicas().forEach(replica -> troubles.addAll(failedEntities(replica)));
         for (GroupId group : groups()) {
             Configuration members = members(group).orElse(Configuration.UNKNOWN);
             unheard(group).stream()
@@ -265,6 +267,19 @@ record ClusterView(
                             + members.contactOf(node).orElse("?") + ", where its group believes it to be."));
         }
         return troubles;
+    }
+
+    private static List<String> failedEntities(Replica replica) {
+        FailedEntities failed = replica.status().failedEntities();
+        List<String> lines = new ArrayList<>();
+        failed.named().forEach(failure -> lines.add(inWords(replica, true, failure.text())));
+        if (failed.count() > 0) {
+            lines.add(inWords(
+                    replica,
+                    true,
+                    "failed entities: " + failed.count() + ". See UittoEntityFailed in docs/OPERATIONS.md."));
+        }
+        return lines;
     }
 
     /** What could be tidied up although all is well, in words for the operator. */

@@ -3,6 +3,7 @@ package org.uitto.tools.operations;
 import java.time.Instant;
 import java.util.Optional;
 import org.uitto.access.Connections;
+import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.LogStatus;
@@ -48,10 +49,23 @@ final class StatusJson {
                 .put("transfer_target", group.transferTarget())
                 .put("quiescent", group.quiescent())
                 .put("trouble", group.trouble())
+                .put("failed_entity_count", status.failedEntities().count())
+                .put(
+                        "failed_entities",
+                        status.failedEntities().named().stream()
+                                .map(StatusJson::failure)
+                                .toList())
                 .put("certificate_ends", certificateEnds)
                 .put("version", group.version())
                 .put("agreed_version", group.configuration().version())
                 .put("peers", group.peers().stream().map(StatusJson::peer).toList());
+    }
+
+    private static JsonLine failure(FailedEntities.Failure failure) {
+        return new JsonLine()
+                .put("entity", failure.entityId())
+                .put("event", failure.event())
+                .put("error", failure.error());
     }
 
     private static JsonLine peer(PeerStatus peer) {

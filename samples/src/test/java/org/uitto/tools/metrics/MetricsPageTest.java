@@ -59,6 +59,9 @@ class MetricsPageTest {
     /** There with TLS. */
     private static final String CERTIFICATE = "uitto_node_certificate_end_seconds";
 
+    /** Present only while an entity has failed; EntityFailureTest checks it. */
+    private static final String FAILED_ENTITY = "uitto_entity_failed";
+
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `(uitto_\\w+)` \\| ([^|]+) \\|");
     private static final Pattern QUOTED = Pattern.compile("`(\\w+)`");
     private static final Pattern SAMPLE = Pattern.compile("(?m)^(uitto_\\w+)\\{([^}]*)}");
@@ -164,6 +167,7 @@ class MetricsPageTest {
     void theMetersAreThoseOnThePage() throws IOException {
         Map<String, Set<String>> onThePage = onThePage();
         assertEquals(Set.of("cluster", "node"), onThePage.remove(CERTIFICATE));
+        assertEquals(Set.of("cluster", "node", "group", "entity", "event"), onThePage.remove(FAILED_ENTITY));
 
         await(() -> served().keySet().containsAll(onThePage.keySet()), "all of " + onThePage.keySet());
 

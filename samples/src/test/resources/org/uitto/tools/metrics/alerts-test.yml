@@ -113,3 +113,14 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, cluster: one, node: a }
             exp_annotations: { summary: One of a hundred writes to the disk of node a takes longer than 100 ms. }
+
+  - name: An entity has failed
+    interval: 15s
+    input_series:
+      - { series: 'uitto_entity_failed{cluster="one",node="a",group="g",entity="e",event="Paid"}', values: '1x40' }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: UittoEntityFailed
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: one, node: a, group: g, entity: e, event: Paid }
+            exp_annotations: { summary: Entity e of g has failed on node a. Its events are retained. }

@@ -1,0 +1,142 @@
+package org.uitto.kryo;
+
+import com.esotericsoftware.kryo.Kryo;
+import com.esotericsoftware.kryo.KryoException;
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
+import org.uitto.failure.internal.UserFailures;
+
+/**
+ * A serialized value, with its class id and the schemas of the classes that wrote it. Unlike a {@link RestingValue}, it may have been written by
+ * another version of the application, and this version may be unable to read it. Its bytes are preserved exactly. Immutable.
+ */
+@InternalApi
+public final class StoredValue {
+    private final byte[] bytes;
+    private final ClassShapes shapes;
+
+    private StoredValue(byte[] bytes, ClassShapes shapes) {
+        this.bytes = bytes;
+        this.shapes = shapes;
+    }
+
+    /** Returns the value in a copy of the remaining bytes of {@code input}, which start with a class id. */
+    public static StoredValue ofRemaining(Input input, ClassShapes writtenAs) {
+        return new StoredValue(Arrays.copyOfRange(input.getBuffer(), input.position(), input.limit()), writtenAs);
+    }
+
+    /** Returns the same value as {@code value}. */
+    public static StoredValue of(RestingValue value) {
+        byte[] bytes = new byte[value.lengthBytes()];
+        value.copyTo(bytes, 0);
+        return new StoredValue(bytes, value.shapes());
+    }
+
+    /** Returns the class id of the next value of a layout's {@code input} without consuming it; -1 if the value is null. */
+    public static int peekClassId(Input input) {
+        GuardedInput guarded = (GuardedInput) input;
+        guarded.startCapture();
+        int id = guarded.readVarInt(true) - 1;
+        guarded.rewindCapture();
+        guarded.stopCapture();
+        return id;
+    }
+
+    /**
+     * Reads a value like {@link RestingValue#read(Kryo, Input)}. If that fails while a replica restores its state, skips the value by its schemas and
+     * returns it as a {@code StoredValue} instead. A value of a hand-written serializer has no schema and cannot be skipped.
+     */
+    public static Object readOrRetain(Kryo kryo, Input input) {
+        UittoKryo own = (UittoKryo) kryo;
+        ClassShapes writtenAs = own.reading().shapes();
+        if (writtenAs == null || !own.reading().isTolerant()) {
+            return RestingValue.read(kryo, input);
+        }
+        GuardedInput guarded = (GuardedInput) input;
+        guarded.startCapture();
+        try {
+            return RestingValue.read(kryo, input);
+        } catch (Throwable e) {
+            UserFailures.contain(e);
+            guarded.rewindCapture();
+            own.leftOut().passObject(kryo, input);
+            return new StoredValue(guarded.captured(), writtenAs);
+        } finally {
+            guarded.stopCapture();
+        }
+    }
+
+    /**
+     * Deserializes the value with the classes of this process.
+     *
+     * @throws KryoSerializationException also if they would drop a part of it
+     */
+    public Object value(KryoCodec codec) throws KryoSerializationException {
+        List<Omission> omissions = new ArrayList<>();
+        KryoContext context = codec.borrow();
+        Object value;
+        try {
+            context.input.setBuffer(bytes);
+            context.kryo.reading().begin(shapes.isEmpty() ? null : shapes, omissions::add);
+            value = context.kryo.readClassAndObject(context.input);
+        } catch (Throwable e) {
+            throw new UnreadableBytesException(
+                    "it cannot be deserialized: " + UserFailures.describe(e), UserFailures.contain(e));
+        } finally {
+            codec.giveBack(context);
+        }
+        if (!omissions.isEmpty()) {
+            throw new UnreadableBytesException(
+                    "deserializing it would drop " + omissions.get(0).text(), null);
+        }
+        return value;
+    }
+
+    /** Returns the name of its class, or the class id if that is not registered in this process. */
+    public String className(KryoCodec codec) {
+        int id = new Input(bytes).readVarInt(true) - 1;
+        RegisteredType type = codec.shapes().table().byId(id);
+        return type == null ? "class id " + id : type.type().getName();
+    }
+
+    /**
+     * Writes the number of its schemas in {@code written} (varint), the schemas if they are new there, and its bytes; the last two each after
+     * their length.
+     *
+     * @param written the schemas that the enclosing object has written so far; is extended
+     */
+    public void write(Output output, List<ClassShapes> written) {
+        int number = written.indexOf(shapes);
+        output.writeVarInt(number < 0 ? written.size() : number, true);
+        if (number < 0) {
+            written.add(shapes);
+            writeWithLength(output, shapes.toBytes());
+        }
+        writeWithLength(output, bytes);
+    }
+
+    private static void writeWithLength(Output output, byte[] bytes) {
+        output.writeVarInt(bytes.length, true);
+        output.writeBytes(bytes);
+    }
+
+    /**
+     * Reads what {@link #write} wrote.
+     *
+     * @param read the schemas that the enclosing object has read so far; is extended
+     */
+    public static StoredValue read(Kryo kryo, Input input, List<ClassShapes> read) {
+        int number = input.readVarInt(true);
+        if (number == read.size()) {
+            byte[] schemas = input.readBytes(input.readVarInt(true));
+            read.add(new ShapeReader(((UittoKryo) kryo).shapes()).read(schemas, 0, schemas.length));
+        } else if (number < 0 || number > read.size()) {
+            throw new KryoException("A stored value refers to schemas " + number + " of " + read.size() + ".");
+        }
+        return new StoredValue(input.readBytes(input.readVarInt(true)), read.get(number));
+    }
+}

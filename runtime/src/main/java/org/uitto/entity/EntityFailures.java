@@ -1,0 +1,256 @@
+package org.uitto.entity;
+
+import com.esotericsoftware.kryo.io.Input;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.entity.AwakeEntities.Awake;
+import org.uitto.entity.EntityEvent.Happened;
+import org.uitto.failure.internal.UserFailures;
+import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.RestingValue;
+import org.uitto.kryo.StoredValue;
+import org.uitto.replicated.FailedEntities;
+import org.uitto.replicated.FailedEntities.Failure;
+import org.uitto.replicated.internal.HostedTimers;
+import org.uitto.replicated.internal.HostingBehavior;
+
+/**
+ * Confines the failure of an entity to that entity. When a committed event cannot be applied, the entity becomes a {@link FailedCell}, which collects
+ * its later events. They are tried again with each event, command and read for the entity, and whenever a snapshot is restored.
+ *
+ * <p>Whether an entity has failed depends on the code of the node, so it is no part of the replicated state: replicas with different code agree again
+ * as soon as they can all apply the events. Not thread-safe.
+ */
+final class EntityFailures<Command> implements HostingBehavior.Failures {
+    private static final Logger LOG = LoggerFactory.getLogger(EntityFailures.class);
+
+    /** One faulty release can fail millions of entities. */
+    private static final int MAX_LOGGED = 20;
+
+    /** Applies one event to an entity that has not failed; throws what application code throws. */
+    interface Applier {
+        Entities apply(Entities entities, @Nullable Cell cell, EntityEvent event);
+    }
+
+    private final EntityTypeKey<Command> key;
+    private final KryoCodec codec;
+    private final AwakeEntities<Command> awake;
+    private final Applier applier;
+
+    /** Some entities that are up to date, but whose last activation for a command or read failed. */
+    private final Map<String, Failure> notActivated = new TreeMap<>();
+
+    private boolean isIsolating;
+    private int loggedCount;
+
+    EntityFailures(EntityTypeKey<Command> key, KryoCodec codec, AwakeEntities<Command> awake, Applier applier) {
+        this.key = key;
+        this.codec = codec;
+        this.awake = awake;
+        this.applier = applier;
+    }
+
+    @Override
+    public void isolate() {
+        isIsolating = true;
+    }
+
+    /** Returns the entity with its current state, or throws an {@link IllegalStateException} that names it. */
+    Awake<Command> activate(Entities entities, String id, @Nullable Cell found) {
+        Cell cell = found instanceof FailedCell failed ? find(retry(entities, id, failed, false), id) : found;
+        if (cell instanceof FailedCell failed) {
+            throw unavailable(failed.failure(), null);
+        }
+        try {
+            Awake<Command> entity = awake.wake(cell, id);
+            if (!notActivated.isEmpty()) {
+                notActivated.remove(id);
+            }
+            return entity;
+        } catch (Throwable thrown) {
+            Throwable e = UserFailures.contain(thrown);
+            Failure failure = new Failure(id, "", e.toString());
+            if (cell != null
+                    && notActivated.size() < FailedEntities.MAX_NAMED) { // Otherwise the id may just be invalid.
+                notActivated.put(id, failure);
+            }
+            throw unavailable(failure, e);
+        }
+    }
+
+    /** Returns {@code entities} after the committed {@code event} has thrown {@code cause} for an entity that had not failed before. */
+    Entities failed(Entities entities, @Nullable Cell cell, EntityEvent event, Throwable cause) {
+        String id = event.entityId();
+        FailedCell failed = lastGood(id, cell).with(retained(event)).because(failure(event, cause, true));
+        return entities.with(key.slotOf(id), id, cell, failed);
+    }
+
+    /** Returns {@code entities} after a committed {@link #placeholder} for an entity that had not failed before. */
+    Entities unreadable(Entities entities, @Nullable Cell cell, Happened event) {
+        return retry(
+                entities, event.entityId(), lastGood(event.entityId(), cell).with(event), true);
+    }
+
+    /**
+     * Returns {@code entities} after {@code event} of an entity that has failed before.
+     *
+     * @param mustSucceed whether to throw if it still fails, because the event is not committed yet
+     */
+    Entities append(Entities entities, FailedCell cell, EntityEvent event, boolean mustSucceed) {
+        Entities next = retry(entities, event.entityId(), cell.with(retained(event)), false);
+        if (mustSucceed && find(next, event.entityId()) instanceof FailedCell failed) {
+            throw unavailable(failed.failure(), null);
+        }
+        return next;
+    }
+
+    @Override
+    public Object restored(Object state) {
+        Entities entities = (Entities) state;
+        for (String id : entities.failedIds(Integer.MAX_VALUE)) {
+            if (find(entities, id) instanceof FailedCell failed) {
+                entities = retry(entities, id, failed, true);
+            }
+        }
+        return entities;
+    }
+
+    /** Applies as many of the pending events as possible. {@code failed} replaces the cell that {@code entities} has for {@code id}. */
+    private Entities retry(Entities entities, String id, FailedCell failed, boolean logs) {
+        int slot = key.slotOf(id);
+        Cell present = find(entities, id);
+        Object state = failed.lastState();
+        Entities next;
+        try {
+            next = state == null
+                    ? entities.without(slot, id, present)
+                    : entities.with(slot, id, present, new Cell(codec.rest(valueOf(state))));
+        } catch (KryoSerializationException e) {
+            String error = "state " + className(Objects.requireNonNull(state)) + ": " + e.getMessage();
+            Failure failure = report(new Failure(id, "", error), e, logs);
+            return entities.with(slot, id, present, failed.because(failure));
+        }
+        for (int done = 0; done < failed.pending().size(); done++) {
+            Cell cell = find(next, id);
+            EntityEvent event = failed.pending().apply(done);
+            try {
+                next = applier.apply(
+                        next,
+                        cell,
+                        event instanceof Happened happened ? new Happened(id, valueOf(happened.event())) : event);
+            } catch (Throwable e) {
+                Failure failure = failure(event, UserFailures.contain(e), logs);
+                return next.with(
+                        slot,
+                        id,
+                        cell,
+                        lastGood(id, cell).withPendingOf(failed, done).because(failure));
+            }
+        }
+        return next;
+    }
+
+    private FailedCell lastGood(String id, @Nullable Cell cell) {
+        return cell == null
+                ? FailedCell.of(id, null, HostedTimers.NONE)
+                : FailedCell.of(id, retained(cell.form()), cell.times());
+    }
+
+    private Failure failure(EntityEvent event, Throwable cause, boolean logs) {
+        String name = event instanceof Happened happened ? className(happened.event()) : "";
+        String error =
+                cause instanceof KryoSerializationException ? String.valueOf(cause.getMessage()) : cause.toString();
+        return report(new Failure(event.entityId(), name, error), cause, logs);
+    }
+
+    private Failure report(Failure failure, Throwable cause, boolean logs) {
+        if (!isIsolating) {
+            throw unavailable(failure, cause);
+        } else if (logs && loggedCount < MAX_LOGGED) {
+            loggedCount++;
+            LOG.error(
+                    "{}: {}. The entity is unavailable on this node and its events are retained; other entities continue. Deploy code that"
+                            + " can apply them: see UittoEntityFailed in docs/OPERATIONS.md.",
+                    key.name(),
+                    failure.text(),
+                    cause);
+        }
+        return failure;
+    }
+
+    private IllegalStateException unavailable(Failure failure, @Nullable Throwable cause) {
+        return new IllegalStateException(key.name() + " " + failure.text(), cause);
+    }
+
+    private @Nullable Cell find(Entities entities, String id) {
+        return entities.find(key.slotOf(id), id);
+    }
+
+    private EntityEvent retained(EntityEvent event) {
+        return event instanceof Happened happened ? new Happened(event.entityId(), retained(happened.event())) : event;
+    }
+
+    /** Returns a state or an event in serialized form, if possible. */
+    private Object retained(Object value) {
+        try {
+            return value instanceof StoredValue
+                    ? value
+                    : StoredValue.of(value instanceof RestingValue resting ? resting : codec.rest(value));
+        } catch (KryoSerializationException e) {
+            return value;
+        }
+    }
+
+    private Object valueOf(Object retained) throws KryoSerializationException {
+        return retained instanceof StoredValue stored ? stored.value(codec) : retained;
+    }
+
+    private String className(Object retained) {
+        return retained instanceof StoredValue stored
+                ? stored.className(codec)
+                : retained.getClass().getName();
+    }
+
+    /** The record layout of {@link Happened} is the number of its components, the entity id, and the event with its class id. */
+    @Override
+    public Optional<Object> placeholder(String manifest, Input event, ClassShapes writtenAs) {
+        if (!manifest.equals(Integer.toString(EntityRegistrar.HAPPENED)) || event.readVarInt(true) != 2) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(event.readString())
+                .map(id -> new Happened(id, StoredValue.ofRemaining(event, writtenAs)));
+    }
+
+    @Override
+    public boolean retainsEvents(Object state) {
+        return ((Entities) state).failedCount() > 0;
+    }
+
+    @Override
+    public FailedEntities in(Object state) {
+        Entities entities = (Entities) state;
+        if (entities.failedCount() == 0 && notActivated.isEmpty()) {
+            return FailedEntities.NONE;
+        }
+        notActivated.keySet().removeIf(id -> find(entities, id) == null || find(entities, id) instanceof FailedCell);
+        List<Failure> named = new ArrayList<>();
+        for (String id : entities.failedIds(FailedEntities.MAX_NAMED)) {
+            if (find(entities, id) instanceof FailedCell failed) {
+                named.add(failed.failure());
+            }
+        }
+        notActivated.values().stream()
+                .limit(FailedEntities.MAX_NAMED - (long) named.size())
+                .forEach(named::add);
+        return new FailedEntities(entities.failedCount() + notActivated.size(), named);
+    }
+}

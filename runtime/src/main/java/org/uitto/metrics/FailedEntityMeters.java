@@ -1,0 +1,63 @@
+package org.uitto.metrics;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.uitto.replicated.FailedEntities;
+
+/** The meters of a node's failed entities: their count, and a bounded number of series that name them. For one thread. */
+final class FailedEntityMeters {
+    private static final int MAX_SERIES = 20;
+
+    private record Labels(String group, String entity, String event) {}
+
+    private final Meters node;
+    private final Map<String, FailedEntities> byGroup = new TreeMap<>();
+    private final Map<Labels, Meters> series = new HashMap<>();
+    private volatile int count;
+
+    FailedEntityMeters(Meters node) {
+        this.node = node;
+    }
+
+    /** Registers the count, which is removed with the other meters of the node. */
+    void register() {
+        node.gauge("uitto.node.failed.entities", null, "Entities that this node's code cannot run", () -> count);
+    }
+
+    void changed(String group, FailedEntities failed) {
+        FailedEntities before = failed.count() == 0 ? byGroup.remove(group) : byGroup.put(group, failed);
+        if (!failed.equals(before == null ? FailedEntities.NONE : before)) {
+            update();
+        }
+    }
+
+    void remove() {
+        byGroup.clear();
+        update();
+    }
+
+    private void update() {
+        count = byGroup.values().stream().mapToInt(FailedEntities::count).sum();
+        List<Labels> wanted = byGroup.entrySet().stream()
+                .flatMap(group -> group.getValue().named().stream()
+                        .map(failure -> new Labels(group.getKey(), failure.entityId(), failure.event())))
+                .limit(MAX_SERIES)
+                .toList();
+        series.entrySet().stream()
+                .filter(each -> !wanted.contains(each.getKey()))
+                .forEach(each -> each.getValue().remove());
+        series.keySet().retainAll(wanted);
+        wanted.forEach(labels -> series.computeIfAbsent(labels, this::register));
+    }
+
+    private Meters register(Labels labels) {
+        Meters meters = node.with("group", labels.group())
+                .with("entity", labels.entity())
+                .with("event", labels.event());
+        meters.gauge(
+                "uitto.entity.failed", null, "1 while the entity cannot apply the event, or cannot be loaded", () -> 1);
+        return meters;
+    }
+}

@@ -24,6 +24,7 @@
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <protobuf.version>3.25.9</protobuf.version>
     <guava.version>33.6.0-jre</guava.version>
+    <vavr.version>0.10.7</vavr.version>
     <snakeyaml.version>2.5</snakeyaml.version>
   </properties>
 
@@ -189,6 +190,14 @@
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm-analysis</artifactId>
       <version>9.7.1</version>
+      <scope>test</scope>
+    </dependency>
+
+    <!-- Collections that states may hold without Uitto depending on them. -->
+    <dependency>
+      <groupId>io.vavr</groupId>
+      <artifactId>vavr</artifactId>
+      <version>${vavr.version}</version>
       <scope>test</scope>
     </dependency>
 

@@ -27,6 +27,7 @@ import org.uitto.replicated.internal.HostedBehavior;
 import org.uitto.replicated.internal.HostedTimers;
 import org.uitto.replicated.internal.HostingBehavior;
 import org.uitto.replicated.internal.StateGuard;
+import org.uitto.replicated.internal.TransitionCheck;
 
 /** Lower floors know nothing of higher ones. */
 @AnalyzeClasses(packages = "org.uitto", importOptions = DoNotIncludeTests.class)
@@ -258,6 +259,7 @@ class FloorsTest {
                             HostedTimers.class,
                             HostingBehavior.class,
                             StateGuard.class,
+                            TransitionCheck.class,
                             CommandRouter.class,
                             CommandTracer.class))));
 

@@ -67,6 +67,17 @@ public final class AskHome {
         ENTERED.set(Optional.empty());
     }
 
+    /** Runs a write whose bytes may be discarded, so that no later reference may depend on them. */
+    static void suspended(Runnable write) {
+        Optional<AskHome> home = ENTERED.get();
+        leave();
+        try {
+            write.run();
+        } finally {
+            ENTERED.set(home);
+        }
+    }
+
     /** Whether this thread is in a home. */
     static boolean isEntered() {
         return ENTERED.get().isPresent();

@@ -37,6 +37,7 @@ import java.util.function.ToIntFunction;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
+import org.uitto.kryo.internal.LibraryType;
 
 /**
  * The values of the JDK and of Pekko that every message may hold, under ids 1 to 99. Each layout is released and pinned by a
@@ -67,6 +68,7 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
         inline(82, Done.class, (output, done) -> {}, input -> Done.getInstance());
         table.writtenAs(Done.getInstance().getClass(), Done.class);
         table.builtInUnlessRegistered(83, StatusReply.class, new SuccessLayout());
+        table.builtIn(LibrarySerializer.ID, LibraryType.class, new LibrarySerializer(limits));
     }
 
     private void registerPrimitives() {

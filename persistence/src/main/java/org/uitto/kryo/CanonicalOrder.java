@@ -55,11 +55,11 @@ final class CanonicalOrder {
         write((UittoKryo) kryo, output, elements.toArray(), element -> element, (element, index) -> {});
     }
 
-    static void writeEntries(Kryo kryo, Output output, Map<?, ?> map) {
+    static void writeEntries(Kryo kryo, Output output, Collection<?> entries) {
         write(
                 (UittoKryo) kryo,
                 output,
-                map.entrySet().toArray(),
+                entries.toArray(),
                 entry -> ((Map.Entry<?, ?>) entry).getKey(),
                 (entry, index) ->
                         ElementSequence.writeElement(kryo, output, ((Map.Entry<?, ?>) entry).getValue(), index));

@@ -58,7 +58,7 @@ final class EnumCollectionLayout {
                     ? KeyTypeWitness.keyTypeOf(map)
                     : ((Enum<?>) map.keySet().iterator().next()).getDeclaringClass();
             kryo.writeClass(output, keyType);
-            MapLayout.writeEntries(kryo, output, map, limits);
+            MapLayout.writeEntries(kryo, output, map.entrySet(), limits);
         }
 
         @Override

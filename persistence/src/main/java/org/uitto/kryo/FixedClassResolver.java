@@ -83,7 +83,11 @@ final class FixedClassResolver implements ClassResolver {
             return null;
         }
         Registration registration = Objects.requireNonNull(kryo).getRegistration(type);
-        output.writeVarInt(registration.getId() + 1, true);
+        if (registration.getSerializer() instanceof RegisteredLibrarySerializer) {
+            ((UittoKryo) kryo).libraryProgress().isIdPending = true;
+        } else {
+            output.writeVarInt(registration.getId() + 1, true);
+        }
         return registration;
     }
 

@@ -30,6 +30,11 @@ final class KnownShapes {
         return registered == null ? 0 : registered.id();
     }
 
+    /** Returns whether Uitto derived the serializer of this id from its class. */
+    boolean isDerived(int id) {
+        return own.containsKey(id);
+    }
+
     /** Whether the class of this id is written part by part. */
     boolean hasParts(int id) {
         ClassShape shape = own.get(id);

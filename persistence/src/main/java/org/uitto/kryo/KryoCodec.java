@@ -81,6 +81,14 @@ public final class KryoCodec implements Extension {
         return table.of(type) != null;
     }
 
+    /** Returns whether the class is registered with a serializer of its own, not with one that Uitto derives from its fields. */
+    public boolean hasCustomSerializer(Class<?> type) {
+        RegisteredType registered = table.of(type);
+        return registered != null
+                && registered.id() >= RegisteredType.FIRST_UITTO_ID
+                && !shapes.isDerived(registered.id());
+    }
+
     /** Whether a class has this id. */
     public boolean knows(int id) {
         return table.byId(id) != null;
@@ -335,7 +343,19 @@ public final class KryoCodec implements Extension {
         if (type == null) {
             throw failures.unregistered(object.getClass(), "", null);
         }
-        return type;
+        return type.layout() instanceof RegisteredLibrarySerializer.Factory ? libraryFormat(type, object) : type;
+    }
+
+    /** Chooses the format of an outermost library collection, whose id is not part of its bytes. */
+    private RegisteredType libraryFormat(RegisteredType type, Object object) {
+        KryoContext context = pool.borrow();
+        try {
+            return RegisteredLibrarySerializer.succeeds(() -> context.write(type, object))
+                    ? type
+                    : Objects.requireNonNull(table.byId(LibrarySerializer.ID));
+        } finally {
+            giveBack(context);
+        }
     }
 
     private boolean hasLayout(Class<?> type, ClassLoader classLoader) {

@@ -82,6 +82,12 @@ final class LeftOut {
                 input.readVarInt(true);
                 passPairs(kryo, input, depth);
             }
+            case LibrarySerializer.ID -> {
+                input.readVarInt(true);
+                int objectsPerItem = input.readBoolean() ? 2 : 1;
+                passObject(kryo, input, depth);
+                passAll(kryo, input, (long) objectsPerItem * limits.readCount(input, objectsPerItem), depth);
+            }
             default -> {
                 return false;
             }

@@ -5,6 +5,7 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.SortedMap;
@@ -50,9 +51,9 @@ class MapLayout extends Serializer<Map<Object, Object>> {
     public void write(Kryo kryo, Output output, Map<Object, Object> map) {
         if (CanonicalOrder.isFor(map.entrySet())) {
             limits.writeCount(output, map.size());
-            CanonicalOrder.writeEntries(kryo, output, map);
+            CanonicalOrder.writeEntries(kryo, output, map.entrySet());
         } else {
-            writeEntries(kryo, output, map, limits);
+            writeEntries(kryo, output, map.entrySet(), limits);
         }
     }
 
@@ -63,10 +64,11 @@ class MapLayout extends Serializer<Map<Object, Object>> {
         return finisher.apply(map);
     }
 
-    static void writeEntries(Kryo kryo, Output output, Map<?, ?> map, KryoLimits limits) {
-        limits.writeCount(output, map.size());
+    static void writeEntries(Kryo kryo, Output output, Collection<?> entries, KryoLimits limits) {
+        limits.writeCount(output, entries.size());
         int index = 0;
-        for (Map.Entry<?, ?> entry : map.entrySet()) {
+        for (Object item : entries) {
+            Map.Entry<?, ?> entry = (Map.Entry<?, ?>) item;
             ElementSequence.writeElement(kryo, output, entry.getKey(), index);
             ElementSequence.writeElement(kryo, output, entry.getValue(), index);
             index++;
@@ -97,7 +99,7 @@ class MapLayout extends Serializer<Map<Object, Object>> {
         @Override
         public void write(Kryo kryo, Output output, SortedMap<Object, Object> map) {
             kryo.writeClassAndObject(output, map.comparator());
-            writeEntries(kryo, output, map, limits);
+            writeEntries(kryo, output, map.entrySet(), limits);
         }
 
         @Override

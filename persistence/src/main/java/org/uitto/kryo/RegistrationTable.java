@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.LibraryType;
 
 /** Which class has which id. Complete when it is made, and immutable from then on, so any thread may read it. */
 final class RegistrationTable {
@@ -53,13 +54,16 @@ final class RegistrationTable {
         return largest + 1;
     }
 
-    /** The class that stands for all those that nobody can name: implementations of actor references, enum constants. */
+    /** The class that stands for all those that nobody can name: implementations of actor references, enum constants, library collections. */
     private static Class<?> family(Class<?> type) {
         if (ActorRef.class.isAssignableFrom(type)) {
             return ActorRef.class;
         }
         if (org.apache.pekko.actor.ActorRef.class.isAssignableFrom(type)) {
             return org.apache.pekko.actor.ActorRef.class;
+        }
+        if (LibraryType.of(type) != null) {
+            return LibraryType.class;
         }
         if (EnumSet.class.isAssignableFrom(type)) {
             return EnumSet.class;

@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.uitto.kryo.internal.LibraryType;
 
 /** Gathers registrations while an actor system starts, and refuses those that contradict each other. */
 final class RegistrationTableBuilder implements KryoRegistrations {
@@ -55,7 +56,12 @@ final class RegistrationTableBuilder implements KryoRegistrations {
     @Override
     public void register(Class<?> type, int id) {
         requireConcrete(type, id);
-        put(type, id, kryo -> kryo.getDefaultSerializer(type));
+        LibraryType library = LibraryType.of(type);
+        if (library == null) {
+            put(type, id, kryo -> kryo.getDefaultSerializer(type));
+        } else {
+            put(type, id, new RegisteredLibrarySerializer.Factory(type, library));
+        }
     }
 
     @Override

@@ -60,7 +60,7 @@ record TypeSketch(int id, List<TypeSketch> arguments) {
             }
         }
         RegisteredType registered = table.of(type);
-        return registered == null ? ANY : registered.id();
+        return registered == null || registered.id() == LibrarySerializer.ID ? ANY : registered.id();
     }
 
     /** Whether a declaration like this may hold what one like {@code written} did. Only what is certain counts against it. */

@@ -24,6 +24,7 @@ final class UittoKryo extends Kryo {
     private final Reading reading = new Reading();
     private final LeftOut leftOut;
     private final Deque<Output> scratches = new ArrayDeque<>();
+    private final RegisteredLibrarySerializer.Progress libraryProgress = new RegisteredLibrarySerializer.Progress();
     private int maxScratchBytes;
     private @Nullable KryoCodec codec;
 
@@ -82,6 +83,16 @@ final class UittoKryo extends Kryo {
     /** How the object that is being read was written. */
     Reading reading() {
         return reading;
+    }
+
+    RegisteredLibrarySerializer.Progress libraryProgress() {
+        return libraryProgress;
+    }
+
+    @Override
+    public void reset() {
+        super.reset();
+        libraryProgress.isIdPending = false;
     }
 
     LeftOut leftOut() {

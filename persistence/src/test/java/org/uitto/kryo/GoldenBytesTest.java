@@ -46,6 +46,8 @@ final class GoldenBytesTest extends CodecTest {
             case-insensitive order | 77 |
             Done | 82 |
             StatusReply | 83 | 0a6162e3
+            Scala List | 84 | 0100000206020604
+            Scala Map | 84 | 090100010a6162e30602
             byte[] | 10 | 0201ff
             boolean[] | 11 | 020100
             char[] | 12 | 026100ac20

@@ -36,6 +36,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.apache.pekko.Done;
 import org.apache.pekko.pattern.StatusReply;
+import scala.jdk.javaapi.CollectionConverters;
 
 /** One value or more of each built-in type and of each kind of registered class, by a name for the test's report. */
 final class GoldenValues {
@@ -118,6 +119,8 @@ final class GoldenValues {
         values.put("Map.of", Map.of("abc", 1));
         values.put("Collections.unmodifiableSet", Collections.unmodifiableSet(new LinkedHashSet<>(List.of(2, 1))));
         values.put("Collections.singletonMap", Collections.singletonMap("abc", null));
+        values.put("Scala List", CollectionConverters.asScala(List.of(1, 2)).toList());
+        values.put("Scala Map", new scala.collection.immutable.Map.Map1<>("abc", 1));
     }
 
     @SuppressWarnings("JdkObsolete") // LinkedList is a built-in type.

@@ -45,6 +45,7 @@ import org.uitto.replicated.internal.HostedTimers;
 import org.uitto.replicated.internal.HostedTimers.Due;
 import org.uitto.replicated.internal.HostingBehavior;
 import org.uitto.replicated.internal.StateGuard;
+import org.uitto.replicated.internal.TransitionCheck;
 
 /**
  * All entities of a type, or of some of its slots, as one replicated actor. Each command and event concerns one of them, whose own handlers are
@@ -70,6 +71,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
 
     private final EntityTypeKey<Command> key;
     private final KryoCodec codec;
+    private final TransitionCheck roundTrips;
     private final List<Class<?>> hostedClasses;
     private final AwakeEntities<Command> awake;
     private final StateGuard guard;
@@ -113,6 +115,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         this.key = key;
         this.setup = setup;
         this.codec = KryoCodec.get(system);
+        this.roundTrips = new TransitionCheck(system, true, () -> clock.getAsLong());
         this.hostedClasses = hostedClasses;
         this.guard = StateGuard.exact(system);
         this.awake = new AwakeEntities<>(key, behaviors, codec, guard, awakeCount);
@@ -395,6 +398,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
                 throw new IllegalStateException("The entities of " + key.name() + " are about to be spread over "
                         + setup.groups() + " groups: send the command again, by ClusterSharding.entityRefFor");
             }
+            roundTrips.require(List.of(event), after);
             isChanged = true;
             Happened happened = new Happened(id, event);
             foreseen.add(new Foreseen(life, happened, before, after));

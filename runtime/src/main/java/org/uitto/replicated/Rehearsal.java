@@ -73,7 +73,8 @@ public final class Rehearsal<Command, Event, State> {
      * A rehearsal of {@code behavior}, which serves nothing else, with real serialization: each command, event, state and reply is written as
      * bytes and read back, as the settings of {@code system} say.
      *
-     * @throws IllegalArgumentException if they lack a class, with what to do; so does {@link #handle} where only a value shows it
+     * @throws IllegalArgumentException if they lack a class, with what to do; so does {@link #handle} where only a value shows it, and where an
+     *     event, a state or a reply is not read back as it was
      */
     public static <Command, Event, State> Rehearsal<Command, Event, State> of(
             ReplicatedBehavior<Command, Event, State> behavior, ActorSystem<?> system) {
@@ -98,7 +99,8 @@ public final class Rehearsal<Command, Event, State> {
     /** Handles {@code command} in {@code state}. What the handler throws comes out: the command would be rejected. */
     public Outcome<Event, State> handle(State state, Command command) {
         Effect<Event, State> effect = commandHandler.apply(state, readBack(command));
-        List<Event> events = effect.events().stream().map(this::readBack).toList();
+        List<Event> events =
+                effect.events().stream().map(event -> checked("event", event)).toList();
         State after = state;
         for (Event event : events) {
             after = apply(after, event);
@@ -106,7 +108,8 @@ public final class Rehearsal<Command, Event, State> {
         List<Reply> replies = new ArrayList<>();
         for (Step<State> step : effect.steps()) {
             if (step instanceof Step.Reply<State> reply) {
-                replies.add(new Reply(reply.replyTo(), readBack(reply.message().apply(after))));
+                replies.add(new Reply(
+                        reply.replyTo(), checked("reply", reply.message().apply(after))));
             }
         }
         return new Outcome<>(events, after, replies);
@@ -120,6 +123,12 @@ public final class Rehearsal<Command, Event, State> {
                 : (T) serialization.read(serialization.write(value)).value();
     }
 
+    /** Returns the deserialized copy of a value, or throws if a leader would reject it. */
+    @SuppressWarnings("unchecked")
+    private <T> T checked(String role, T value) {
+        return serialization == null || value == null ? value : (T) serialization.checkedCopy(role, value);
+    }
+
     /** The timers that run in {@code state}. */
     public Timers<Command> timers(State state) {
         return behavior.timers(state);
@@ -127,6 +136,6 @@ public final class Rehearsal<Command, Event, State> {
 
     /** The state after {@code event}. */
     public State apply(State state, Event event) {
-        return readBack(eventHandler.apply(state, event));
+        return checked("state", eventHandler.apply(state, event));
     }
 }

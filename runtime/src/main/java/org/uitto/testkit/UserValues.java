@@ -59,7 +59,7 @@ final class UserValues {
             // Some have the class in the manifest alone.
             bytes.writeBytes((serializer.identifier() + Serializers.manifestFor(serializer, value))
                     .getBytes(StandardCharsets.UTF_8));
-            bytes.writeBytes(serializer.toBinary(value));
+            bytes.writeBytes(serialization.serialize(value).get());
             return Optional.of(bytes.toByteArray());
         } catch (Exception e) {
             return Optional.empty();
@@ -69,7 +69,7 @@ final class UserValues {
     /** Why {@code value} can't be serialized; empty if it can. */
     Optional<String> trouble(Object value) {
         try {
-            serialization.findSerializerFor(value).toBinary(value);
+            serialization.serialize(value).get();
             return Optional.empty();
         } catch (Exception e) {
             return Optional.of(String.valueOf(e.getMessage()));

@@ -286,7 +286,9 @@ class EntityHostTest {
             Entities deepest = nested(kit, 255, false); // The innermost holds a null, which counts.
 
             assertEquals(deepest, readAgain(deepest));
-            assertThrows(KryoSerializationException.class, () -> readAgain(nested(kit, 256, false)));
+            String refusal = assertThrows(IllegalArgumentException.class, () -> nested(kit, 256, false))
+                    .toString();
+            assertTrue(refusal.contains("max-depth"), refusal);
         }
     }
 

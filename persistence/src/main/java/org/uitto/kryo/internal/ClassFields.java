@@ -1,9 +1,12 @@
 package org.uitto.kryo.internal;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reflective access to the instance fields of application classes. Thread-safe. */
@@ -23,14 +26,22 @@ public final class ClassFields {
         }
     };
 
-    private static final ClassValue<Boolean> HAS_EQUALS = new ClassValue<>() {
+    private static final ClassValue<Set<String>> OVERRIDDEN = new ClassValue<>() {
         @Override
-        protected Boolean computeValue(Class<?> type) {
-            try {
-                return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
-            } catch (NoSuchMethodException e) {
-                return false;
+        protected Set<String> computeValue(Class<?> type) {
+            Set<String> names = new HashSet<>();
+            for (Method method : Object.class.getMethods()) {
+                try {
+                    if (type.getMethod(method.getName(), method.getParameterTypes())
+                                    .getDeclaringClass()
+                            != Object.class) {
+                        names.add(method.getName());
+                    }
+                } catch (NoSuchMethodException e) {
+                    return Set.of(); // An interface or a primitive type.
+                }
             }
+            return names;
         }
     };
 
@@ -61,9 +72,9 @@ public final class ClassFields {
         return base;
     }
 
-    /** Returns whether the class overrides {@code equals}, itself or in a superclass. */
-    public static boolean hasEquals(Class<?> type) {
-        return HAS_EQUALS.get(type);
+    /** Returns whether the class overrides the named method of {@code Object}, itself or in a superclass. */
+    public static boolean overrides(Class<?> type, String method) {
+        return OVERRIDDEN.get(type).contains(method);
     }
 
     /** Reads one of the fields that {@link #of} returned. */

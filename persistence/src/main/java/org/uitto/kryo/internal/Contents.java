@@ -1,5 +1,6 @@
 package org.uitto.kryo.internal;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.Spliterator;
@@ -22,21 +24,28 @@ import org.jspecify.annotations.Nullable;
  * @param items the elements, or for a map its {@link Map.Entry entries}
  * @param isMap whether the items are the entries of a map
  * @param isOrdered whether the order of the items is part of the value
+ * @param isHashed whether elements or keys are found by {@code hashCode} and {@code equals}
  * @param comparator the comparator of a sorted container; null if it has none or uses the natural order
  */
 public record Contents(
         Iterable<?> items,
         boolean isMap,
         boolean isOrdered,
+        boolean isHashed,
         @Nullable Object comparator) {
     /** Returns the view of {@code value}, or null if it is not a container. */
     public static @Nullable Contents of(Object value) {
-        if (value instanceof List<?> list) {
+        LibraryType library = LibraryType.of(value.getClass());
+        if (library != null) {
+            return library.contents(value);
+        } else if (value instanceof List<?> list) {
             return sequence(list);
         } else if (value instanceof Map<?, ?> map) {
-            return new Contents(map.entrySet(), true, isOrdered(map.entrySet()), comparatorOf(map));
+            return new Contents(
+                    map.entrySet(), true, isOrdered(map.entrySet()), !(map instanceof SortedMap), comparatorOf(map));
         } else if (value instanceof Collection<?> collection) {
-            return new Contents(collection, false, isOrdered(collection), comparatorOf(collection));
+            boolean isHashed = collection instanceof Set && !(collection instanceof SortedSet);
+            return new Contents(collection, false, isOrdered(collection), isHashed, comparatorOf(collection));
         } else if (value instanceof Object[] array) {
             return sequence(Arrays.asList(array));
         } else if (value instanceof Optional<?> optional) {
@@ -66,8 +75,20 @@ public record Contents(
         return Comparator.naturalOrder().equals(comparator) ? null : comparator;
     }
 
+    /** Returns the key of an item of a map, and any other item itself. */
+    public @Nullable Object keyOf(Object item) {
+        return isMap ? ((Map.Entry<?, ?>) item).getKey() : item;
+    }
+
+    /** Copies the items to a list. */
+    public List<Object> toList() {
+        List<Object> list = new ArrayList<>();
+        items.forEach(list::add);
+        return list;
+    }
+
     private static Contents sequence(Iterable<?> items) {
-        return new Contents(items, false, true, null);
+        return new Contents(items, false, true, false, null);
     }
 
     private static boolean isOrdered(Collection<?> collection) {

@@ -119,10 +119,10 @@ public final class ValueDiff {
             return changed(pair);
         } else if (isScalar(before)) {
             return before.equals(after) ? null : changed(pair);
-        } else if (pathOf(before) != null) { // A reference to an actor that has stopped is read as another class.
-            return Objects.equals(pathOf(before), pathOf(after)) ? null : changed(pair);
         } else if (visited.put(before, after) == after || rules.accepts(before, after)) {
             return null;
+        } else if (pathOf(before) != null) { // A reference to an actor that has stopped is read as another class.
+            return Objects.equals(pathOf(before), pathOf(after)) ? null : changed(pair);
         }
         String found = rules.inspect(before, after);
         if (found != null) {
@@ -173,7 +173,7 @@ public final class ValueDiff {
             return true;
         } else if (before instanceof Throwable failure) {
             return Objects.equals(failure.getMessage(), ((Throwable) after).getMessage());
-        } else if (ClassFields.hasEquals(base)) {
+        } else if (ClassFields.overrides(base, "equals")) {
             return before.equals(after);
         }
         boolean isShownAsText = before instanceof Number
@@ -197,8 +197,8 @@ public final class ValueDiff {
     }
 
     private @Nullable Difference compareContents(Pair pair, Contents first, Contents second) {
-        List<Object> before = listOf(first);
-        List<Object> after = listOf(second);
+        List<Object> before = first.toList();
+        List<Object> after = second.toList();
         if (before.size() != after.size()) {
             return resized(pair, before.size(), after.size());
         } else if (!areSame(first.comparator(), second.comparator())) {
@@ -280,12 +280,12 @@ public final class ValueDiff {
         Contents contents = Contents.of(value);
         if (contents != null) {
             for (Object item : contents.items()) {
-                hash += fingerprint(keyOf(item, contents.isMap()), depth - 1);
+                hash += fingerprint(contents.keyOf(item), depth - 1);
             }
         } else if (value instanceof byte[] bytes) {
             hash = Arrays.hashCode(bytes);
         } else if (ClassFields.isJdk(value.getClass())) {
-            hash = ClassFields.hasEquals(value.getClass()) ? value.hashCode() : 0;
+            hash = ClassFields.overrides(value.getClass(), "hashCode") ? value.hashCode() : 0;
         } else {
             for (Field field : ClassFields.of(value.getClass())) {
                 if (ClassFields.isSerialized(field)) {
@@ -306,7 +306,7 @@ public final class ValueDiff {
                 || value instanceof Class;
     }
 
-    private static @Nullable ActorPath pathOf(Object value) {
+    static @Nullable ActorPath pathOf(Object value) {
         if (value instanceof org.apache.pekko.actor.typed.ActorRef<?> typed) {
             return typed.path();
         }
@@ -315,12 +315,6 @@ public final class ValueDiff {
 
     private static @Nullable Object keyOf(Object item, boolean isMap) {
         return isMap ? ((Map.Entry<?, ?>) item).getKey() : item;
-    }
-
-    private static List<Object> listOf(Contents contents) {
-        List<Object> items = new ArrayList<>();
-        contents.items().forEach(items::add);
-        return items;
     }
 
     private static Difference changed(Pair pair) {

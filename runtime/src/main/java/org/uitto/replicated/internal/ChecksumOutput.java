@@ -32,7 +32,7 @@ final class ChecksumOutput extends Output {
         if (serializer instanceof KryoSerializer) {
             KryoCodec.get(system).write(state, output);
         } else {
-            output.writeBytes(serializer.toBinary(state));
+            output.writeBytes(ValueCodec.toBinary(system, serializer, state));
         }
         return output.checksum();
     }

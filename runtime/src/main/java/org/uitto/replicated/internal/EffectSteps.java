@@ -99,7 +99,7 @@ final class EffectSteps<Event, State> {
                     origin.number(),
                     attempt,
                     limits.reply(message, origin.sending().takesPieces(), codec));
-        } catch (CodecException e) {
+        } catch (CodecException | RoundTripCheck.Refusal e) {
             log.error("A reply can't be sent", e);
             return new Failed(origin.number(), attempt, Failure.REJECTED, "Its reply can't be sent: " + e.getMessage());
         }

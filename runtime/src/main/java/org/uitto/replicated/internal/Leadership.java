@@ -90,6 +90,7 @@ final class Leadership<Command, Event, State> {
     private final Repeats repeats;
     private final EffectSteps<Event, State> steps;
     private final RejectionLog rejections;
+    private final TransitionCheck roundTrips;
     private final Output entry = new Output(1024, -1);
 
     private final WaitingEffects<Event, State> waiting = new WaitingEffects<>();
@@ -125,6 +126,7 @@ final class Leadership<Command, Event, State> {
         this.answers = setup.answers();
         this.repeats = new Repeats(ahead, setup.sessions(), answers, this::keysUnderWay);
         this.steps = new EffectSteps<>(setup.codec(), setup.limits(), setup.log());
+        this.roundTrips = new TransitionCheck(setup.codec().system(), false, () -> timeMillis);
         this.rejections = new RejectionLog(setup::log);
     }
 
@@ -272,7 +274,7 @@ final class Leadership<Command, Event, State> {
             } else {
                 awaitCommit(origin, effect, command);
             }
-        } catch (CodecException e) {
+        } catch (CodecException | RoundTripCheck.Refusal e) {
             rejections.tell(command, "can't be replicated", e);
             reject(origin, String.valueOf(e.getMessage()));
         } catch (Throwable thrown) { // The next leader would get it too.
@@ -342,6 +344,9 @@ final class Leadership<Command, Event, State> {
             reject(origin, "Its events and its reply have " + lengthBytes + " bytes or more; " + limit.inWords());
             return;
         }
+        if (host == null) { // A host checks the values of its entities.
+            roundTrips.require(Inside.events(effect), after);
+        }
         if (isNews) {
             notedShapes = notedShapes.and(shapes);
             if (replyBytes.isEmpty()) {
@@ -364,8 +369,7 @@ final class Leadership<Command, Event, State> {
     /** Empty if only this process can have it, and the first release would not have kept it either. */
     private Optional<byte[]> written(Object reply, Origin origin, Command command) throws CodecException {
         try {
-            return Optional.of(
-                    setup.codec().write(List.of(reply), setup.limits().events()));
+            return Optional.of(setup.codec().writeReply(reply, setup.limits().events()));
         } catch (CodecException e) {
             if (origin.isLocal() && ReplyTargets.returnedBy(command).isEmpty()) {
                 return Optional.empty();

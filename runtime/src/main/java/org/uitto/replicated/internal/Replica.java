@@ -199,7 +199,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 context,
                 scheduler);
         this.events = new EventDoor(context, raft, applied, setup.keeping(), setup.clock());
-        this.snapshots = new SnapshotTaking(setup.self(), setup.settings(), applied, context, events::kept, raft::tell);
+        this.snapshots = new SnapshotTaking(
+                setup.self(), setup.settings(), applied, context, events::kept, raft::tell, setup.clock());
         this.requests =
                 new LeaderRequests(setup.self(), context.getSelf(), raft, OperatorAccess.get(context.getSystem()));
         this.givingWay = new GivingWay(setup.self(), applied, raft, context);

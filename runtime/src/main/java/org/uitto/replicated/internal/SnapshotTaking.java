@@ -6,6 +6,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -47,6 +48,7 @@ final class SnapshotTaking {
     private final ActorContext<ReplicaInput> context;
     private final LongFunction<CompletableFuture<Void>> dispensable;
     private final Consumer<SnapshotTaken> raft;
+    private final SnapshotProbe probe;
 
     private long untakenBytes;
 
@@ -74,13 +76,23 @@ final class SnapshotTaking {
             Applied<?, ?> applied,
             ActorContext<ReplicaInput> context,
             LongFunction<CompletableFuture<Void>> dispensable,
-            Consumer<SnapshotTaken> raft) {
+            Consumer<SnapshotTaken> raft,
+            LongSupplier clock) {
         this.self = self;
         this.settings = settings;
         this.applied = applied;
         this.context = context;
         this.dispensable = dispensable;
         this.raft = raft;
+        this.probe = new SnapshotProbe(context.getSystem(), clock);
+    }
+
+    /** Returns why the state cannot be serialized, if that is known, and has a changed state examined for a later call. */
+    Optional<String> trouble() {
+        if (applied.hasState() && !isOver && !isUnderWay() && applied.index() != latestIndex) {
+            probe.startIfDue(applied.index(), applied.state(), isOfAnySize, aside());
+        }
+        return probe.failure();
     }
 
     boolean isUnderWay() {
@@ -152,6 +164,7 @@ final class SnapshotTaking {
     /** The state was taken over from a snapshot of this index. */
     void restored(long index, long lengthBytes) {
         latestIndex = index;
+        probe.record(Optional.empty());
         stateBytes = lengthBytes;
         untakenBytes = 0;
     }
@@ -274,6 +287,7 @@ final class SnapshotTaking {
         stateBytes = why.isEmpty() ? draft.lengthBytes() : Math.max(stateBytes, draft.lengthBytes());
         if (why.isEmpty()) {
             latestIndex = Math.max(latestIndex, underWayIndex);
+            probe.record(Optional.empty());
         }
         SnapshotOutcome.Result result = why.isEmpty() ? SnapshotOutcome.Result.TAKEN : SnapshotOutcome.Result.FAILED;
         asker.ifPresent(replyTo -> replyTo.tell(outcome(result, why)));
@@ -289,6 +303,7 @@ final class SnapshotTaking {
                                 + " version 2, with which a state may have any size: see docs/OPERATIONS.md.",
                         underWayIndex,
                         failure);
+        probe.record(Optional.of(String.valueOf(failure.getMessage())));
         return "the state can't be turned to bytes: " + failure;
     }
 

@@ -73,6 +73,7 @@ final class StatusAnswers<Event, State> {
                 group.trouble()
                         .or(repair::trouble)
                         .or(givingWay::trouble)
+                        .or(snapshots::trouble)
                         .map(group::withTrouble)
                         .orElse(group),
                 applied.index(),

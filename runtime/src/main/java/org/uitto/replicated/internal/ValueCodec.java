@@ -20,6 +20,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.StatusReply;
 import org.apache.pekko.serialization.DisabledJavaSerializer;
 import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.Serialization$;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
@@ -46,6 +47,7 @@ import org.uitto.kryo.UnreadableBytesException;
 final class ValueCodec {
     private static final SizeLimit LARGEST = new SizeLimit(Integer.MAX_VALUE, "uitto.kryo.limits.max-message-bytes");
 
+    private final ActorSystem<?> system;
     private final Serialization serialization;
     private final KryoSerializer kryo;
     private final LargeObjects largeObjects;
@@ -57,8 +59,10 @@ final class ValueCodec {
     private final Set<Omission> told = new HashSet<>();
     private final Consumer<Omission> tells = this::tell;
     private ClassShapes appended = ClassShapes.NONE;
+    private @Nullable RoundTripCheck replies;
 
     ValueCodec(ActorSystem<?> system) {
+        this.system = system;
         this.serialization = SerializationExtension.get(system);
         this.kryo = new KryoSerializer((ExtendedActorSystem) Adapter.toClassic(system));
         this.largeObjects = LargeObjects.of(system);
@@ -112,6 +116,25 @@ final class ValueCodec {
         return bytes;
     }
 
+    ActorSystem<?> system() {
+        return system;
+    }
+
+    /**
+     * Does what {@link #write(List, SizeLimit)} does, for a reply.
+     *
+     * @throws RoundTripCheck.Refusal if its recipient would not read it as it is
+     */
+    byte[] writeReply(Object reply, SizeLimit limit) throws CodecException {
+        byte[] bytes = write(List.of(reply), limit);
+        if (replies == null) {
+            replies = new RoundTripCheck(
+                    "reply", system, false, () -> 0); // Without a clock: new classes only, no samples.
+        }
+        replies.require(reply, false);
+        return bytes;
+    }
+
     /** Who would write {@code value}. */
     WrittenBy writerOf(Object value) throws CodecException {
         try {
@@ -134,7 +157,7 @@ final class ValueCodec {
             if (serializer instanceof KryoSerializer) {
                 return isOfAnySize ? largeObjects.write(value, pieces) : largeObjects.writeAsMessage(value, pieces);
             }
-            pieces.accept(ByteString.fromArrayUnsafe(serializer.toBinary(value)));
+            pieces.accept(ByteString.fromArrayUnsafe(toBinary(system, serializer, value)));
             return ClassShapes.NONE;
         } catch (Throwable e) {
             throw unwritable(value, UserFailures.contain(e));
@@ -190,9 +213,7 @@ final class ValueCodec {
 
     private static Serializer serializerFor(Serialization serialization, KryoSerializer kryo, Object value)
             throws NotSerializableException {
-        Object content = value instanceof Optional<?> optional
-                ? optional.orElse(null)
-                : value instanceof StatusReply<?> status && status.isSuccess() ? status.getValue() : null;
+        Object content = contentOf(value);
         if (content != null && kryo.isRegistered(content.getClass()) && !hasSerializer(serialization, content)) {
             return kryo; // Pekko has one for what is around it, which needs another for the content.
         }
@@ -206,6 +227,19 @@ final class ValueCodec {
             throw e;
         }
         return serializer instanceof DisabledJavaSerializer && kryo.isRegistered(value.getClass()) ? kryo : serializer;
+    }
+
+    /** Returns the content of an {@code Optional} or a successful {@code StatusReply}, and null for any other value. */
+    static @Nullable Object contentOf(Object value) {
+        return value instanceof Optional<?> optional
+                ? optional.orElse(null)
+                : value instanceof StatusReply<?> status && status.isSuccess() ? status.getValue() : null;
+    }
+
+    /** Calls a serializer other than Uitto's. One that writes actor references, such as Jackson's, needs this node's address. */
+    static byte[] toBinary(ActorSystem<?> system, Serializer serializer, Object value) {
+        return Serialization$.MODULE$.withTransportInformation(
+                (ExtendedActorSystem) Adapter.toClassic(system), () -> serializer.toBinary(value));
     }
 
     private static boolean hasSerializer(Serialization serialization, Object value) {
@@ -235,7 +269,7 @@ final class ValueCodec {
                 appended = appended.and(kryo.append(value, output, limit));
             } else {
                 output.writeString(Serializers.manifestFor(serializer, value));
-                byte[] bytes = serializer.toBinary(value);
+                byte[] bytes = toBinary(system, serializer, value);
                 output.writeInt(bytes.length);
                 output.writeBytes(bytes);
             }

@@ -1,6 +1,5 @@
 package org.uitto.replicated.internal;
 
-import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.util.ByteString;
@@ -70,7 +69,7 @@ final class ValueLimits implements AnswerSheet.Way {
      */
     ByteString reply(Object message, boolean takesPieces, ValueCodec codec) throws CodecException {
         SizeLimit limit = takesPieces ? inPieces(answerLimit) : answerLimit;
-        byte[] value = codec.write(List.of(message), limit);
+        byte[] value = codec.writeReply(message, limit);
         if (value.length > limit.maxBytes()) {
             throw new CodecException("Its reply has " + value.length + " bytes; " + limit.inWords());
         }

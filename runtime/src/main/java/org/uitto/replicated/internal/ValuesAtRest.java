@@ -29,6 +29,15 @@ public final class ValuesAtRest {
     }
 
     /**
+     * Returns the deserialized copy of an event, a state or a reply, as {@code role} says.
+     *
+     * @throws RoundTripCheck.Refusal if it cannot be made, or differs from {@code value}
+     */
+    public Object checkedCopy(String role, Object value) {
+        return new RoundTripCheck(role, codec.system(), false, () -> 0).copyOf(value);
+    }
+
+    /**
      * The bytes of {@code value}.
      *
      * @throws IllegalArgumentException if it has none

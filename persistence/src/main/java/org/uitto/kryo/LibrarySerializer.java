@@ -1,0 +1,73 @@
+package org.uitto.kryo;
+
+import com.esotericsoftware.kryo.Kryo;
+import com.esotericsoftware.kryo.KryoException;
+import com.esotericsoftware.kryo.Serializer;
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.uitto.kryo.internal.Contents;
+import org.uitto.kryo.internal.LibraryType;
+
+/**
+ * Serializes every {@link LibraryType} under one built-in id: its tag, whether it is a map, its comparator with its class (null
+ * for none), and then its items as {@link CollectionLayout} or {@link MapLayout} writes them.
+ */
+final class LibrarySerializer extends Serializer<Object> {
+    static final int ID = 84;
+
+    private static final Map<Integer, LibraryType> BY_TAG =
+            LibraryType.all().stream().collect(Collectors.toUnmodifiableMap(LibraryType::tag, type -> type));
+
+    private final ElementSequence elements;
+
+    LibrarySerializer(KryoLimits limits) {
+        this.elements = new ElementSequence(limits);
+    }
+
+    @Override
+    public void write(Kryo kryo, Output output, Object value) {
+        LibraryType type = Objects.requireNonNull(LibraryType.of(value.getClass()));
+        Contents contents = type.contents(value);
+        output.writeVarInt(type.tag(), true);
+        output.writeBoolean(contents.isMap());
+        kryo.writeClassAndObject(output, contents.comparator());
+        List<Object> items = contents.toList();
+        if (!contents.isOrdered() && items.size() > 1) {
+            elements.limits().writeCount(output, items.size());
+            if (contents.isMap()) {
+                CanonicalOrder.writeEntries(kryo, output, items);
+            } else {
+                CanonicalOrder.writeElements(kryo, output, items);
+            }
+        } else if (contents.isMap()) {
+            MapLayout.writeEntries(kryo, output, items, elements.limits());
+        } else {
+            elements.write(kryo, output, items.size(), items);
+        }
+    }
+
+    @Override
+    public Object read(Kryo kryo, Input input, Class<?> registered) {
+        int tag = input.readVarInt(true);
+        LibraryType type = BY_TAG.get(tag);
+        if (type == null || type.form().isMap() != input.readBoolean()) {
+            throw new KryoException("Unknown type of library collection " + tag
+                    + ": the data is corrupt or was written by a newer version of Uitto.");
+        }
+        Object comparator = kryo.readClassAndObject(input);
+        List<Object> items = type.form().isMap() ? readEntries(kryo, input) : elements.read(kryo, input);
+        return type.factory().create(new LibraryType.Parts(kryo.getClassLoader(), comparator, items));
+    }
+
+    private List<Object> readEntries(Kryo kryo, Input input) {
+        Map<Object, Object> map = new LinkedHashMap<>();
+        MapLayout.readEntries(kryo, input, map, elements.limits());
+        return new ArrayList<>(map.entrySet());
+    }
+}

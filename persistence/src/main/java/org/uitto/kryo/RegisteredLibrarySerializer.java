@@ -1,0 +1,140 @@
+package org.uitto.kryo;
+
+import com.esotericsoftware.kryo.Kryo;
+import com.esotericsoftware.kryo.KryoException;
+import com.esotericsoftware.kryo.Serializer;
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import java.lang.reflect.Modifier;
+import java.util.Collection;
+import java.util.function.Function;
+import org.apache.pekko.ConfigurationException;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.ClassFields;
+import org.uitto.kryo.internal.Contents;
+import org.uitto.kryo.internal.HashCodes;
+import org.uitto.kryo.internal.LibraryType;
+import scala.collection.mutable.ListBuffer;
+
+/**
+ * Serializes a {@link LibraryType} to which the application has given an id, as versions 0.1 and 0.2 required. One per Kryo instance.
+ *
+ * <p>Those versions wrote the internal fields. That format is still read, and still written for every value for which it works, so
+ * that their nodes can read it. Any other value is written by {@link LibrarySerializer}: a list longer than the depth limit, a
+ * collection with unregistered nodes, a hash table whose hash codes differ between JVMs. The choice depends on the value alone, so
+ * all replicas write the same bytes.
+ */
+final class RegisteredLibrarySerializer extends Serializer<Object> {
+    /** The layout of a registration that this serializer handles. */
+    record Factory(Class<?> type, LibraryType library) implements Function<Kryo, Serializer<?>> {
+        @Override
+        public Serializer<?> apply(Kryo kryo) {
+            return new RegisteredLibrarySerializer(type, library, (UittoKryo) kryo);
+        }
+    }
+
+    /** The state of the write in progress, shared by all of these serializers of a Kryo instance. */
+    static final class Progress {
+        /** The class id of the next value was held back, because it depends on the format. */
+        boolean isIdPending;
+
+        /** An enclosing value is being written by its fields, and falls back as a whole if a part fails. */
+        boolean isWithinFields;
+    }
+
+    private final LibraryType library;
+    private final int id;
+    private final Progress progress;
+    private final @Nullable Serializer<Object> byFields;
+    private final boolean canWriteFields;
+
+    @SuppressWarnings("unchecked")
+    private RegisteredLibrarySerializer(Class<?> type, LibraryType library, UittoKryo kryo) {
+        this.library = library;
+        this.id = kryo.shapes().idOf(type);
+        this.progress = kryo.libraryProgress();
+        Serializer<Object> earlier;
+        try {
+            earlier = kryo.getDefaultSerializer(type);
+        } catch (ConfigurationException e) {
+            earlier = null; // Earlier versions refused the registration, so there is no such data.
+        }
+        this.byFields = earlier;
+        this.canWriteFields = earlier != null && wasReadable(type);
+    }
+
+    /** PCollections cannot be filled in place, and Guava's multimaps keep their entries in transient fields. */
+    private static boolean wasReadable(Class<?> type) {
+        if (Collection.class.isAssignableFrom(type)) {
+            return !type.getName().startsWith("org.pcollections.");
+        }
+        return ClassFields.of(type).stream()
+                .noneMatch(field -> Modifier.isTransient(field.getModifiers())
+                        && !field.getType().isPrimitive());
+    }
+
+    @Override
+    public void write(Kryo kryo, Output output, Object value) {
+        boolean writesId = progress.isIdPending;
+        progress.isIdPending = false;
+        if (!writesId || progress.isWithinFields) {
+            if (writesId) {
+                output.writeVarInt(id + 1, true);
+            }
+            writeFields(kryo, output, value);
+            return;
+        }
+        UittoKryo own = (UittoKryo) kryo;
+        Output scratch = own.takeScratch();
+        if (succeeds(() -> writeFields(kryo, scratch, value))) {
+            output.writeVarInt(id + 1, true);
+            output.writeBytes(scratch.getBuffer(), 0, scratch.position());
+        } else {
+            output.writeVarInt(LibrarySerializer.ID + 1, true);
+            LibrarySerializer byElements = (LibrarySerializer)
+                    kryo.getRegistration(LibrarySerializer.ID).getSerializer();
+            byElements.write(kryo, output, value);
+        }
+        own.giveBack(scratch);
+    }
+
+    /** Runs a write whose bytes may be discarded, and returns whether it succeeded. */
+    static boolean succeeds(Runnable write) {
+        try {
+            AskHome.suspended(write);
+            return true;
+        } catch (KryoException e) {
+            return false;
+        }
+    }
+
+    private void writeFields(Kryo kryo, Output output, Object value) {
+        if (byFields == null || !canWriteFields || !HashCodes.areStable(library.contents(value))) {
+            throw new KryoException("A " + value.getClass().getName() + " cannot be written by its fields.");
+        }
+        boolean wasWithin = progress.isWithinFields;
+        progress.isWithinFields = true;
+        try {
+            byFields.write(kryo, output, value);
+        } finally {
+            progress.isWithinFields = wasWithin;
+        }
+    }
+
+    @Override
+    public Object read(Kryo kryo, Input input, Class<?> type) {
+        if (byFields == null) {
+            throw new KryoException("No " + type.getName() + " is ever written under the id " + id + ".");
+        }
+        Object value = byFields.read(kryo, input, type);
+        if (!canWriteFields) {
+            return value;
+        }
+        // Stored hash codes may be those of another JVM, and a ListBuffer refers to its last cell twice.
+        Contents contents = library.contents(value);
+        return HashCodes.areStable(contents) && !(value instanceof ListBuffer)
+                ? value
+                : library.factory()
+                        .create(new LibraryType.Parts(kryo.getClassLoader(), contents.comparator(), contents.toList()));
+    }
+}

@@ -1,0 +1,55 @@
+package org.uitto.kryo.internal;
+
+import java.lang.reflect.Field;
+import org.jspecify.annotations.Nullable;
+
+/** Finds values whose hash code may differ between JVMs: enums, arrays, objects without {@code hashCode}, and what holds them. */
+public final class HashCodes {
+    private static final int MAX_DEPTH = 16;
+
+    private HashCodes() {}
+
+    /** Returns whether the container is not a hash table, or all its keys have the same hash code in every JVM. */
+    public static boolean areStable(Contents contents) {
+        if (contents.isHashed()) {
+            for (Object item : contents.items()) {
+                if (!isStable(contents.keyOf(item))) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether the value certainly has the same hash code in every JVM. */
+    static boolean isStable(@Nullable Object value) {
+        return isStable(value, MAX_DEPTH);
+    }
+
+    private static boolean isStable(@Nullable Object value, int depth) {
+        if (value == null || value instanceof String || value instanceof Number || ValueDiff.pathOf(value) != null) {
+            return true;
+        } else if (depth == 0 || value instanceof Enum || hasIdentityHash(value.getClass())) {
+            return false;
+        }
+        Contents contents = Contents.of(value);
+        if (contents != null) {
+            for (Object item : contents.items()) {
+                if (!isStable(item, depth - 1)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+        for (Field field : ClassFields.of(value.getClass())) {
+            if (ClassFields.isSerialized(field) && !isStable(ClassFields.read(field, value), depth - 1)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean hasIdentityHash(Class<?> type) {
+        return !ClassFields.overrides(type, "hashCode");
+    }
+}

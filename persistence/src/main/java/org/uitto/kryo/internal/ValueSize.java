@@ -1,0 +1,49 @@
+package org.uitto.kryo.internal;
+
+import java.lang.reflect.Array;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+
+/** Estimates the size of a value in bounded time, to decide whether it is cheap enough to serialize. */
+public final class ValueSize {
+    private ValueSize() {}
+
+    /** Returns the approximate number of objects and fields in a value, or a number above {@code max} as soon as that is exceeded. */
+    public static int estimate(Object value, int max) {
+        List<Object> open = new ArrayList<>(List.of(value));
+        int size = 1;
+        while (!open.isEmpty() && size <= max) {
+            Object next = open.remove(open.size() - 1);
+            if (next instanceof String text) {
+                size += text.length() / 8;
+            } else if (next != null && next.getClass().isArray() && !(next instanceof Object[])) {
+                size += Array.getLength(next) / (next instanceof byte[] ? 32 : 4);
+            } else if (next != null && !(next instanceof Enum) && ValueDiff.pathOf(next) == null) {
+                int countBefore = open.size();
+                addParts(next, open, max - size + 1);
+                size += open.size() - countBefore;
+            }
+        }
+        return size;
+    }
+
+    private static void addParts(Object value, List<Object> parts, int maxCount) {
+        Contents contents = Contents.of(value);
+        if (contents == null) {
+            ClassFields.of(value.getClass()).stream()
+                    .filter(ClassFields::isSerialized)
+                    .forEach(field -> parts.add(ClassFields.read(field, value)));
+            return;
+        }
+        int end = parts.size() + maxCount;
+        for (Iterator<?> items = contents.items().iterator(); items.hasNext() && parts.size() < end; ) {
+            Object item = items.next();
+            parts.add(contents.keyOf(item));
+            if (contents.isMap()) {
+                parts.add(((Map.Entry<?, ?>) item).getValue());
+            }
+        }
+    }
+}

@@ -175,6 +175,23 @@ class FailedEntityClusterTest {
     }
 
     @Tag("thorough")
+    @Test
+    void keepsAnEventOfAClassThatAReleaseHasRemoved() throws Exception {
+        String withBookmarks =
+                disk("a") + "uitto.kryo.registrations { \"" + Notebook.Bookmark.class.getName() + "\" = 1304 }";
+        restart("a", Fault.NONE, withBookmarks);
+        write(VICTIM, Notebook.BOOKMARK, "later");
+
+        restart("a", Fault.NONE);
+        assertRejectedByName(() -> show(VICTIM));
+        upgrade();
+        assertEquals(SnapshotOutcome.Result.TAKEN, snapshot("a"));
+        restart("a", Fault.NONE, withBookmarks);
+
+        assertEquals("bookmark later", show(VICTIM));
+    }
+
+    @Tag("thorough")
     @ParameterizedTest
     @EnumSource(names = {"EVENT_HANDLER", "EVENT_CONSTRUCTOR", "STATE_CONSTRUCTOR"})
     void keepsTheEventsInSnapshotsAndBackupsAfterTheUpgrade(Fault fault) throws Exception {

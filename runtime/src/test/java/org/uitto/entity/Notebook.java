@@ -28,6 +28,9 @@ final class Notebook extends ReplicatedBehavior<Notebook.Command, Notebook.Writt
     /** After this line the notebook has a timer. */
     static final String REMIND = "remind";
 
+    /** The event of this line holds a {@link Bookmark}. */
+    static final String BOOKMARK = "bookmark";
+
     static final Config REGISTRATIONS = ConfigFactory.parseString("""
             uitto.kryo.registrations {
               "org.uitto.entity.Notebook$Command" { Write = 1300, Show = 1301 }
@@ -63,7 +66,18 @@ final class Notebook extends ReplicatedBehavior<Notebook.Command, Notebook.Writt
     /** Replies with the first 10 characters of each line. */
     record Show(ActorRef<String> replyTo) implements Command {}
 
-    record Written(String line) implements KryoSerializable {
+    /** A class that only some releases register. */
+    record Bookmark(int page) implements KryoSerializable {}
+
+    static List<Object> attachmentsOf(String line) {
+        return line.equals(BOOKMARK) ? List.of(new Bookmark(7)) : List.of();
+    }
+
+    record Written(String line, List<Object> attachments) implements KryoSerializable {
+        Written(String line) {
+            this(line, attachmentsOf(line));
+        }
+
         Written {
             ofClasses.raiseIf(Fault.EVENT_CONSTRUCTOR, line.equals(POISON));
         }

@@ -18,6 +18,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
@@ -125,6 +126,19 @@ class TopPictureTest {
                 busy   a       7     20        3    b
                 idle   a       7     0         0    -
                 """.strip(), String.join("\n", texts(picture(before, now).whole())));
+    }
+
+    @Test
+    void namesFailedEntitiesAndTheirEvents() {
+        FailedEntities failed = new FailedEntities(12, List.of(new FailedEntities.Failure("anna", "Paid", "Overflow")));
+        ReplicaStatus follower =
+                new ReplicaStatus(follows("cart", 5, Optional.empty()).group(), 5, false, 1, "", failed);
+
+        assertEquals(
+                List.of(
+                        "Node b in group cart: entity \"anna\" cannot apply event Paid: Overflow",
+                        "Node b in group cart: failed entities: 12. See UittoEntityFailed in docs/OPERATIONS.md."),
+                view(List.of(leads("cart", 5, 0)), List.of(follower)).troubles());
     }
 
     @Test

@@ -30,6 +30,7 @@ import org.uitto.backup.UnusableBackupException;
 import org.uitto.backup.internal.LogKeeper;
 import org.uitto.backup.internal.LogTail;
 import org.uitto.backup.internal.Reach;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
@@ -78,11 +79,13 @@ final class OperatorCommands implements Reach, Recovery.Access {
                             "keeper-" + node,
                             LogKeeper.create(
                                     group -> nodes.cluster().replicaOf(node).map(ActorRef::path),
-                                    group -> plain(AskPattern.ask(
-                                            replica(node),
-                                            ReplicaInput.GetStateTrouble::new,
-                                            REPLY_TIMEOUT,
-                                            system.scheduler())))));
+                                    group -> Stages.of(
+                                            system,
+                                            AskPattern.ask(
+                                                    replica(node),
+                                                    ReplicaInput.GetStateTrouble::new,
+                                                    REPLY_TIMEOUT,
+                                                    system.scheduler())))));
             recoverers.put(
                     node,
                     nodes.spawn(
@@ -183,7 +186,7 @@ final class OperatorCommands implements Reach, Recovery.Access {
             return Optional.empty();
         }
         CompletionStage<T> reply =
-                plain(AskPattern.ask(replica(node), request::apply, REPLY_TIMEOUT, system.scheduler()));
+                Stages.of(system, AskPattern.ask(replica(node), request::apply, REPLY_TIMEOUT, system.scheduler()));
         return platform.join(reply.handle((value, timeout) -> Optional.ofNullable(value)));
     }
 
@@ -191,14 +194,9 @@ final class OperatorCommands implements Reach, Recovery.Access {
         return nodes.cluster().replicaOf(node).orElseGet(system::deadLetters);
     }
 
-    /** Pekko's futures run their continuations on the common pool; the returned one runs them in the world. */
-    private <T> CompletionStage<T> plain(CompletionStage<T> stage) {
-        return stage.whenCompleteAsync((value, failure) -> {}, system.executionContext());
-    }
-
     /** The production code joins futures directly, so it gets them only when they are complete. */
     private <T> CompletionStage<T> completed(CompletionStage<T> stage) {
-        CompletionStage<T> result = plain(stage);
+        CompletionStage<T> result = Stages.of(system, stage);
         platform.join(result.handle((value, failure) -> true));
         return result;
     }

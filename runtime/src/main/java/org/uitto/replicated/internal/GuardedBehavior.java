@@ -80,6 +80,10 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
         return behavior instanceof HostingBehavior ? behavior : new GuardedBehavior<>(behavior, guard, true);
     }
 
+    Class<?> guardedClass() {
+        return behavior.getClass();
+    }
+
     StateGuard guard() {
         return guard;
     }

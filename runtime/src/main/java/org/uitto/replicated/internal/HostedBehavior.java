@@ -64,7 +64,7 @@ public final class HostedBehavior<Command, Event, State> {
 
     /** Returns the declared class of the state, or {@code Object} if the behavior's class does not name one. */
     public Class<?> stateClass() {
-        return BehaviorClasses.stateClass(behavior.getClass());
+        return BehaviorClasses.stateClass(behavior.guardedClass());
     }
 
     /** The state after {@code event}. */

@@ -21,7 +21,20 @@ final class Till extends ReplicatedBehavior<Till.Add, Till.Added, Till.Total> {
 
     record Added(long cents) implements KryoSerializable {}
 
-    record Total(long cents) implements KryoSerializable {}
+    /** Mutable, as many ported states are. */
+    static final class Total implements KryoSerializable {
+        private long cents;
+
+        Total() {}
+
+        Total(long cents) {
+            this.cents = cents;
+        }
+
+        long cents() {
+            return cents;
+        }
+    }
 
     @Override
     protected Total emptyState() {
@@ -37,6 +50,9 @@ final class Till extends ReplicatedBehavior<Till.Add, Till.Added, Till.Total> {
 
     @Override
     protected EventHandler<Total, Added> eventHandler() {
-        return (total, added) -> new Total(total.cents() + added.cents());
+        return (total, added) -> {
+            total.cents += added.cents();
+            return total;
+        };
     }
 }

@@ -6,7 +6,7 @@ import org.uitto.tls.OperatorKeys.Proof;
 
 /** Messages between {@link OperatorLogins} and the {@link OperatorGateway} of a node. They are sent only to nodes that have a gateway. */
 public sealed interface OperatorMessage extends NoSerializationVerificationNeeded {
-    /** Asks for a token; {@code proof} is the signature of {@link OperatorGateway#loginText}. */
+    /** Asks for a token; {@code proof} is the signature of the login text of {@link OperatorGateway}. */
     record Login(Proof proof, ActorRef<LoginReply> replyTo) implements OperatorMessage {}
 
     /** The reply to {@link Login}: exactly one of the two texts is empty. */

@@ -2,6 +2,7 @@ package org.uitto;
 
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,6 +92,7 @@ final class Hosting {
     private final DataWatch dataWatch;
     private final ComparisonBudget comparisons;
     private final OperatorsLog operatorsLog;
+    private final long startedAtNanos = System.nanoTime();
     private boolean isDataPrepared;
 
     /**
@@ -388,7 +390,7 @@ final class Hosting {
                 own.toString(),
                 first,
                 settings.raft(),
-                new ArteryTransport(system, settings.members(), group, contacts, hub),
+                new ArteryTransport(system, settings.members(), group, contacts, hub, discovery(first)),
                 stateMachine,
                 System::nanoTime,
                 new SplittableRandom(),
@@ -405,6 +407,21 @@ final class Hosting {
             return participation.behaviorInTurn(turns.orElseThrow(), () -> awaitingTurn.remove(group));
         });
         return new LogMarks(group, self).on(RaftInput.class, behavior);
+    }
+
+    /** Connections are slow only just after this node has started. Later a few heartbeat intervals are enough for a reply. */
+    private ArteryTransport.Discovery discovery(Configuration first) {
+        Set<Contact> others = new LinkedHashSet<>(settings.members().contacts().values());
+        others.addAll(settings.contactPoints());
+        first.members()
+                .keySet()
+                .forEach(node -> settings.members().contactOf(node).ifPresent(others::remove));
+        Duration shortest = settings.raft().electionTimeoutMin().dividedBy(others.isEmpty() ? 2 : 1);
+        boolean isAlone = first.members().size() == 1 && others.isEmpty();
+        return new ArteryTransport.Discovery(List.copyOf(others), () -> {
+            Duration left = settings.bootstrapDelay().minusNanos(System.nanoTime() - startedAtNanos);
+            return isAlone || left.compareTo(shortest) < 0 ? shortest : left;
+        });
     }
 
     /** Who takes part in the group of {@code actor} when it begins; nobody known on a node that is to join. */

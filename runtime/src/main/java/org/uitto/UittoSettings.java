@@ -31,6 +31,7 @@ import org.uitto.role.internal.RaftSettings;
  * @param self where this node is reached; empty on a system that hosts no replica
  * @param members the nodes that host replicas; empty on a system that knows only contact points
  * @param contactPoints where a system that hosts no replica asks for the leader
+ * @param bootstrapDelay how long after its start a node looks for existing groups before it bootstraps one
  * @param askAroundInterval how often a system that hosts no replica asks for members
  * @param comparisonInterval how long a busy group goes on before its replicas' states are compared; zero for never
  * @param events how long committed events can be read
@@ -42,6 +43,7 @@ record UittoSettings(
         List<Contact> contactPoints,
         RaftSettings raft,
         boolean noticesCrashes,
+        Duration bootstrapDelay,
         String raftDispatcher,
         ReplicaSettings replica,
         String replicaDispatcher,
@@ -90,6 +92,7 @@ record UittoSettings(
                 flag(config, "uitto.raft.notice-crashes")
                         && !flag(config, "uitto.raft.lease-reads")
                         && !config.getString(TRANSPORT).equals("aeron-udp"), // Nobody takes connections then.
+                durationOrOff(config, "uitto.raft.bootstrap-delay"),
                 config.getString("uitto.raft.dispatcher"),
                 replica(config),
                 config.getString("uitto.replica.dispatcher"),

@@ -1,11 +1,14 @@
 package org.uitto.node;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -48,8 +51,17 @@ public final class ArteryTransport implements PeerTransport {
     private final ActorRef<NodeHub.Message> hub;
     private final Map<ReplicaAddress, ActorRef<RaftInput>> peers = new HashMap<>();
     private final Map<ReplicaAddress, ActorRef<SnapshotTransfer>> snapshots = new ConcurrentHashMap<>();
+    private final Discovery discovery;
     private final LargeMessages messages;
     private final SnapshotWays ways = new SnapshotWays();
+
+    /**
+     * Describes the search for an existing group that precedes a bootstrap.
+     *
+     * @param nodes the configured nodes that are not first members of the group
+     * @param time see {@link PeerTransport#discoveryTime()}
+     */
+    public record Discovery(List<Contact> nodes, Supplier<Duration> time) {}
 
     /**
      * The ways of {@code group}'s messages.
@@ -62,13 +74,15 @@ public final class ArteryTransport implements PeerTransport {
             Members members,
             GroupId group,
             GroupContacts contacts,
-            ActorRef<NodeHub.Message> hub) {
+            ActorRef<NodeHub.Message> hub,
+            Discovery discovery) {
         this.system = system;
         this.resolver = ActorRefResolver.get(system);
         this.members = members;
         this.group = group;
         this.contacts = contacts;
         this.hub = hub;
+        this.discovery = discovery;
         this.messages = LargeMessages.get(system);
     }
 
@@ -89,11 +103,29 @@ public final class ArteryTransport implements PeerTransport {
 
     @Override
     public void quiesce(Quiescent quiescent, SortedSet<NodeId> followers, ActorRef<RaftInput> raft) {
-        List<Contact> contactsOfFollowers = followers.stream()
-                .flatMap(follower -> contacts.addressOf(follower).stream())
+        hub.tell(new Quiesces(group, quiescent, contactsOf(followers), raft));
+    }
+
+    private List<Contact> contactsOf(Set<NodeId> nodes) {
+        return nodes.stream()
+                .flatMap(node -> contacts.addressOf(node).stream())
                 .map(ReplicaAddress::contact)
                 .toList();
-        hub.tell(new Quiesces(group, quiescent, contactsOfFollowers, raft));
+    }
+
+    @Override
+    public void pingAbsent(Set<NodeId> absent) {
+        hub.tell(new NodeHub.PingAbsent(group, contactsOf(absent)));
+    }
+
+    @Override
+    public void discover(PeerEnvelope query) {
+        hub.tell(new NodeHub.Discover(query, discovery.nodes()));
+    }
+
+    @Override
+    public Duration discoveryTime() {
+        return discovery.time().get();
     }
 
     @Override

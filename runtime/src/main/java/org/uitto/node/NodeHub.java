@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -73,6 +74,20 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
 
     /** This node's part in {@code group} is quiescent no more. */
     public record Wakes(GroupId group) implements Message {}
+
+    /** Follows {@link Quiesces}: the group, which this node leads, has members at {@code absent} that do not reply. */
+    public record PingAbsent(GroupId group, List<Contact> absent) implements Message {
+        public PingAbsent {
+            absent = List.copyOf(absent);
+        }
+    }
+
+    /** Sends {@code query} to {@code nodes}, and to the nodes that ping this one as an absent member. */
+    public record Discover(PeerEnvelope query, List<Contact> nodes) implements Message {
+        public Discover {
+            nodes = List.copyOf(nodes);
+        }
+    }
 
     /** A quiescent group. */
     public record QuiescentGroup(GroupId group, Quiescent quiescent) {}
@@ -179,6 +194,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
     private final Map<GroupId, ActorRef<RaftInput>> hosted = new HashMap<>();
     private final Optional<WatchedLeaders> leaders;
     private final Quiescence quiescence;
+    private final AbsentMembers absent;
     private final MessageParts parts;
     private final ClockExchange clocks;
     private boolean isFlushNext;
@@ -195,6 +211,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
         this.quiescence =
                 new Quiescence(setup.silence().toNanos(), setup.random().nextLong());
         this.clocks = new ClockExchange(setup.own(), ClusterClock.get(context.getSystem()), setup.link());
+        this.absent = new AbsentMembers(setup.silence().toNanos());
         this.parts = new MessageParts(context.getSystem().settings().config());
         this.lastTickNanos = setup.clock().getAsLong();
     }
@@ -219,6 +236,8 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
                 .onMessage(Outgoing.class, this::onOutgoing)
                 .onMessage(Merged.class, this::onMerged)
                 .onMessage(Quiesces.class, this::onQuiesces)
+                .onMessage(PingAbsent.class, this::onPingAbsent)
+                .onMessage(Discover.class, this::onDiscover)
                 .onMessage(Wakes.class, this::onWakes)
                 .onMessage(QuiescentGroups.class, this::onQuiescentGroups)
                 .onMessage(StillQuiescent.class, this::onStillQuiescent)
@@ -291,9 +310,26 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
         return this;
     }
 
-    private Behavior<Message> onWakes(Wakes part) {
-        quiescence.wakes(part.group());
+    private Behavior<Message> onPingAbsent(PingAbsent request) {
+        absent.add(request.group(), request.absent());
         return this;
+    }
+
+    private Behavior<Message> onDiscover(Discover request) {
+        Stream.concat(request.nodes().stream(), absent.pinging(setup.clock().getAsLong()).stream())
+                .distinct()
+                .forEach(node -> onOutgoing(new Outgoing(node, request.query())));
+        return this;
+    }
+
+    private Behavior<Message> onWakes(Wakes part) {
+        wakes(part.group());
+        return this;
+    }
+
+    private void wakes(GroupId group) {
+        quiescence.wakes(group);
+        absent.remove(group);
     }
 
     private void awaitTick() {
@@ -319,6 +355,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
                 setup.link().send(to, new StillQuiescent(setup.own(), to, version));
             }
         });
+        absent.forEachAbsent(to -> setup.link().send(to, new StillQuiescent(setup.own(), to, AbsentMembers.PING)));
         if (!quiescence.isEmpty()) {
             awaitTick();
         }
@@ -334,7 +371,9 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
     }
 
     private Behavior<Message> onStillQuiescent(StillQuiescent told) {
-        if (quiescence.heardStill(told.from(), told.version(), listenedNanos())) {
+        if (told.version() == AbsentMembers.PING) {
+            absent.onPing(told.from(), setup.clock().getAsLong());
+        } else if (quiescence.heardStill(told.from(), told.version(), listenedNanos())) {
             answer(told.from(), told.to(), told.version());
         } else {
             setup.link().send(told.from(), new QuiescentGroupsHeard(told.to(), told.version(), false, List.of()));
@@ -389,14 +428,14 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
 
     private Behavior<Message> onHosted(Hosted added) {
         hosted.put(added.group(), added.raft());
-        quiescence.wakes(added.group());
+        wakes(added.group());
         getContext().watchWith(added.raft(), new Gone(added.group(), added.raft()));
         return this;
     }
 
     private Behavior<Message> onGone(Gone gone) {
         if (hosted.remove(gone.group(), gone.raft())) {
-            quiescence.wakes(gone.group());
+            wakes(gone.group());
         }
         return this;
     }

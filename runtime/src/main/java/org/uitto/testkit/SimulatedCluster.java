@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -88,6 +89,7 @@ final class SimulatedCluster {
     private final Map<NodeId, NodeId> misdirected = new HashMap<>();
     private final Map<NodeId, Integer> versions = new HashMap<>();
     private boolean comparesStates;
+    private Optional<List<NodeId>> discoverable = Optional.empty();
     private boolean isHistoryCopied = true;
 
     /** @param members who take part, for ever */
@@ -260,6 +262,11 @@ final class SimulatedCluster {
         comparesStates = true;
     }
 
+    /** Makes the nodes that start from now on look for an existing group before a bootstrap; {@code configured} are in their settings. */
+    void discoverBeforeBootstrap(List<NodeId> configured) {
+        discoverable = Optional.of(configured);
+    }
+
     private Comparing comparing(NodeId id, SimulatedNode node) {
         return new Comparing(
                 GROUP,
@@ -370,6 +377,32 @@ final class SimulatedCluster {
                     quiescent,
                     followers.stream().map(SimulatedCluster::contactOf).toList(),
                     raft));
+        }
+
+        @Override
+        public void pingAbsent(Set<NodeId> absent) {
+            if (discoverable.isPresent()) {
+                hub.tell(new NodeHub.PingAbsent(
+                        GROUP,
+                        absent.stream()
+                                .sorted()
+                                .map(SimulatedCluster::contactOf)
+                                .toList()));
+            }
+        }
+
+        @Override
+        public void discover(PeerEnvelope query) {
+            hub.tell(new NodeHub.Discover(
+                    query,
+                    discoverable.orElseThrow().stream()
+                            .map(SimulatedCluster::contactOf)
+                            .toList()));
+        }
+
+        @Override
+        public Duration discoveryTime() {
+            return discoverable.isPresent() ? settings.electionTimeoutMin() : Duration.ZERO;
         }
 
         @Override

@@ -51,6 +51,11 @@ public final class ForeignNodes {
         return new HelloReply(0, self, ownStart, new StorageId(weight + 1L), false);
     }
 
+    /** Returns whether {@code envelope} carries a {@linkplain #notice notice}. */
+    static boolean isNotice(PeerEnvelope envelope) {
+        return envelope.message() instanceof HelloReply reply && reply.start().equals(envelope.start());
+    }
+
     /** Returns the {@code host:port} of the sender, without the suffix that names its start. */
     static String addressOf(PeerEnvelope envelope) {
         int suffix = envelope.contact().indexOf('~');
@@ -66,8 +71,8 @@ public final class ForeignNodes {
         NodeId node = envelope.message().from();
         Sighting before = sightings.get(node);
         int weight = before == null ? 0 : before.weight();
-        if (envelope.message() instanceof HelloReply reply && reply.start().equals(envelope.start())) {
-            weight = (int) (reply.known().value() - 1);
+        if (isNotice(envelope)) {
+            weight = (int) (((HelloReply) envelope.message()).known().value() - 1);
         } else if (Strangers.isLeaders(envelope.message())
                 && envelope.allegiance().version() < ProtocolVersion.THIRD) {
             weight = UNKNOWN_WEIGHT;

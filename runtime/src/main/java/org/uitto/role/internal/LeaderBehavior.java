@@ -242,6 +242,7 @@ final class LeaderBehavior extends RoleBehavior<RoleState.Leader, LeaderRules> {
         silent.removeAll(quiesced.followers());
         missed = new Missed(silent, 0);
         if (!silent.isEmpty()) {
+            node.given.transport().pingAbsent(silent);
             Duration quiesceAfter = node.given.settings().quiesceAfter();
             node.timers.startSingleTimer(HeartbeatTick.INSTANCE, quiesceAfter.multipliedBy(LOOKS_FOR_THE_SILENT_AFTER));
         }

@@ -1,6 +1,8 @@
 package org.uitto.role.internal;
 
+import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.core.Quiescent;
@@ -35,6 +37,17 @@ public interface PeerTransport {
      * @param raft is told to wake if the other side is not heard in time
      */
     void quiesce(Quiescent quiescent, SortedSet<NodeId> followers, ActorRef<RaftInput> raft);
+
+    /** Keeps this quiescent leader discoverable by the {@code absent} members until {@link #wake()}. Follows {@link #quiesce}. */
+    default void pingAbsent(Set<NodeId> absent) {}
+
+    /** Sends {@code query} to the nodes outside the first members that may have this group. */
+    default void discover(PeerEnvelope query) {}
+
+    /** Returns how long, from now, a reply to {@link #discover} may take; zero if this transport has no discovery. */
+    default Duration discoveryTime() {
+        return Duration.ZERO;
+    }
 
     /** Ends {@link #quiesce}. */
     void wake();

@@ -3,7 +3,6 @@ package org.uitto.role.internal;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.uitto.core.PeerMessage;
 import org.uitto.core.Transition.Outbound;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
@@ -141,14 +140,33 @@ final class Peers {
     }
 
     private void sendNotice(NodeId to, String address, int weight) {
-        PeerMessage notice = ForeignNodes.notice(given.self(), storages.ownStart(), weight);
-        Allegiance allegiance =
-                Allegiance.told(group()).speaking(given.settings().version());
-        given.transport()
-                .sendTo(
-                        to,
-                        address,
-                        new PeerEnvelope(given.group(), storages.ownStart(), given.contact(), notice, allegiance));
+        given.transport().sendTo(to, address, notice(weight, Allegiance.told(group())));
+    }
+
+    private PeerEnvelope notice(int weight, Allegiance allegiance) {
+        return new PeerEnvelope(
+                given.group(),
+                storages.ownStart(),
+                given.contact(),
+                ForeignNodes.notice(given.self(), storages.ownStart(), weight),
+                allegiance.speaking(given.settings().version()));
+    }
+
+    /** Asks other nodes whether the group exists. The query is a notice without an identity, which version 0.1 can read too. */
+    void discover() {
+        given.transport().discover(notice(0, Allegiance.SILENT));
+    }
+
+    /** Returns whether {@code envelope} is from {@link #discover}. */
+    static boolean isDiscovery(PeerEnvelope envelope) {
+        return ForeignNodes.isNotice(envelope) && envelope.allegiance().kind() == Allegiance.Kind.SILENT;
+    }
+
+    /** Replies to {@link #discover} with the identity of this node's group, if it has one. */
+    void onDiscovery(PeerEnvelope query, int weight) {
+        if (group().isPresent()) {
+            sendNotice(query.message().from(), ForeignNodes.addressOf(query), weight);
+        }
     }
 
     /** Returns the conflict with another group that this node reports, if any. */

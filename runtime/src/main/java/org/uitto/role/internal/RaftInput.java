@@ -182,6 +182,11 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
         INSTANCE
     }
 
+    /** Triggers the next query of a node with an empty log whether its group exists elsewhere. */
+    enum BootstrapTick implements RaftInput {
+        INSTANCE
+    }
+
     /** The timer of the election may have run out. */
     enum ElectionTimerFired implements RaftInput {
         INSTANCE

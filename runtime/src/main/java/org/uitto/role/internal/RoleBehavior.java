@@ -17,6 +17,7 @@ import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.log.store.SnapshotNotice.Fetched;
 import org.uitto.log.store.SnapshotNotice.NotSaved;
 import org.uitto.log.store.SnapshotNotice.Saved;
+import org.uitto.role.internal.RaftInput.BootstrapTick;
 import org.uitto.role.internal.RaftInput.ChangeMembers;
 import org.uitto.role.internal.RaftInput.ConfirmReads;
 import org.uitto.role.internal.RaftInput.ConflictTick;
@@ -119,6 +120,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
                 .onMessageEquals(ElectionTimerFired.INSTANCE, this::onElectionTimer)
                 .onMessageEquals(HeartbeatTick.INSTANCE, this::onHeartbeatTick)
                 .onMessageEquals(ConflictTick.INSTANCE, this::onConflictTick)
+                .onMessageEquals(BootstrapTick.INSTANCE, () -> same(node.bootstrapGuard()::tick))
                 .onMessage(StateMachineFailed.class, this::onStateMachineFailed)
                 .onMessage(ProposalsHeld.class, this::onProposalsHeld)
                 .onMessage(TransferLeadership.class, this::onTransferLeadership)
@@ -158,9 +160,17 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         if (message.from().equals(node.given.self())) {
             return this; // What this node has said, to another that is said to be here.
         }
+        if (Peers.isDiscovery(envelope)) {
+            node.peers().onDiscovery(envelope, weight());
+            boolean isMissed = state instanceof RoleState.Leader
+                    && node.view().configuration().isMember(message.from());
+            return isMissed ? decide(rules -> rules.onStranger(message.from())) : this;
+        }
         Strangers.Speaker origin = node.peers().speakerOf(envelope);
         if (origin != Strangers.Speaker.PEER) {
             return onStranger(envelope, origin);
+        } else if (node.bootstrapGuard().delays(envelope)) {
+            return this;
         }
         boolean isFirst = node.storages().latestStart(message.from()).isEmpty();
         SenderStart start = node.peers().startOf(envelope);
@@ -246,7 +256,12 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
     }
 
     private Behavior<RaftInput> onElectionTimer() {
-        return node.electionTimeout().isOver() ? decide(Rules::onElectionTimeout) : this;
+        if (!node.electionTimeout().isOver()) {
+            return this;
+        }
+        // A single first member needs no confirmation, so its election must wait. A newcomer only repeats its hello.
+        boolean mustWait = node.bootstrapGuard().isClosed() && !(state instanceof RoleState.Newcomer);
+        return mustWait ? same(node.electionTimeout()::restart) : decide(Rules::onElectionTimeout);
     }
 
     private Behavior<RaftInput> onStateMachineFailed(StateMachineFailed failed) {

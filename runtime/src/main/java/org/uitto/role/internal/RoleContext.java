@@ -51,6 +51,7 @@ final class RoleContext {
     private final ElectionTimeout electionTimeout;
     private final Lateness lateness;
     private final Aftermath aftermath;
+    private final BootstrapGuard bootstrapGuard;
     private long configurationTold;
 
     RoleContext(
@@ -86,6 +87,7 @@ final class RoleContext {
                 new ElectionAlarm(timers));
         this.lateness = new Lateness(given.settings().heartbeatInterval().toNanos());
         this.aftermath = new Aftermath(this, electionTimeout);
+        this.bootstrapGuard = new BootstrapGuard(this);
         tellWhoTakesPart();
     }
 
@@ -134,6 +136,10 @@ final class RoleContext {
         return view;
     }
 
+    BootstrapGuard bootstrapGuard() {
+        return bootstrapGuard;
+    }
+
     /** The other nodes. */
     Peers peers() {
         return peers;
@@ -161,6 +167,7 @@ final class RoleContext {
     /** Has the rules begin in {@code initial}, and takes on the role that they say. */
     Behavior<RaftInput> begin(RoleState initial) {
         electionTimeout.restart();
+        bootstrapGuard.tick();
         return enter(perform(initial, Rules.decide(Rules.of(view, initial, nowNanos()), Rules::onStarted)));
     }
 

@@ -63,8 +63,8 @@ final class Strangers {
                 .isPresent();
     }
 
-    /** Whether the sender may be answered without an end to it. */
-    private static boolean isGreeting(PeerMessage message) {
+    /** Returns whether {@code message} is a hello or the reply to one. */
+    static boolean isGreeting(PeerMessage message) {
         return message instanceof PeerMessage.Hello || message instanceof PeerMessage.HelloReply;
     }
 

@@ -1,0 +1,104 @@
+package org.uitto.role.internal;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.uitto.core.PeerMessage;
+import org.uitto.log.NodeId;
+import org.uitto.role.internal.RaftInput.BootstrapTick;
+import org.uitto.role.internal.RaftInput.PeerEnvelope;
+
+/**
+ * Keeps a node with an empty log from bootstrapping a group that already exists on other nodes.
+ *
+ * <p>To its first members, a group that has moved away from them looks like a new one once their disks are empty. So the node first asks the other
+ * nodes whether they know the group, see {@link PeerTransport#discover}. During the discovery, and permanently once a node outside the first
+ * members has shown that it has the group, this node delays the greetings that confirm a first start and starts no election. A bootstrap needs the
+ * confirmation of every first member, so one such node is enough. The rules already tolerate any delay. Owned by one actor; not thread-safe.
+ */
+final class BootstrapGuard {
+    private record Kind(NodeId from, Class<?> message) {}
+
+    private final RoleContext node;
+    private final Map<Kind, PeerEnvelope> delayed = new LinkedHashMap<>();
+    private final boolean isEnabled;
+    private final long discoveryEndNanos;
+
+    /** Never reset: an outage of the existing group must not permit a second one. */
+    private boolean existsElsewhere;
+
+    BootstrapGuard(RoleContext node) {
+        Duration discoveryTime = node.given.transport().discoveryTime();
+        this.node = node;
+        this.isEnabled = !discoveryTime.isZero() && node.given.configuration().isVoter(node.given.self());
+        this.discoveryEndNanos = node.nowNanos() + discoveryTime.toNanos();
+    }
+
+    private boolean couldBootstrap() {
+        return isEnabled
+                && node.view().log().last().index() == 0
+                && node.storages().record().group().isEmpty();
+    }
+
+    /** Returns whether the node must not take part in a bootstrap now. */
+    boolean isClosed() {
+        return couldBootstrap() && (existsElsewhere || node.nowNanos() - discoveryEndNanos < 0);
+    }
+
+    /** Returns whether {@code envelope} is held back. It is then delivered again when the guard opens. */
+    boolean delays(PeerEnvelope envelope) {
+        if (!couldBootstrap()) {
+            return false;
+        }
+        PeerMessage message = envelope.message();
+        if (envelope.allegiance().group().isPresent()
+                && !node.given.configuration().isMember(message.from())) {
+            onExistingGroup(envelope);
+        }
+        if (!Strangers.isGreeting(message) || !isClosed()) {
+            return false;
+        }
+        if (!ForeignNodes.isNotice(envelope)) {
+            delayed.put(new Kind(message.from(), message.getClass()), envelope);
+        }
+        return true;
+    }
+
+    private void onExistingGroup(PeerEnvelope envelope) {
+        if (!existsElsewhere) {
+            existsElsewhere = true;
+            node.say()
+                    .warn(
+                            "Node {} does not bootstrap group {}: the group already exists on node {} at {}. If {} is a"
+                                    + " member, it rejoins by itself. To start a new group of this name, stop the nodes"
+                                    + " of the existing one and restart this node.",
+                            node.given.self(),
+                            node.given.group(),
+                            envelope.message().from(),
+                            ForeignNodes.addressOf(envelope),
+                            node.given.self());
+        }
+    }
+
+    /** Asks the other nodes again, and delivers the delayed messages if the guard is open. Repeats until the log has an entry. */
+    void tick() {
+        if (!couldBootstrap()) {
+            delayed.clear();
+            return;
+        }
+        node.peers().discover();
+        if (!isClosed()) {
+            List.copyOf(delayed.values()).forEach(node.actor.getSelf()::tell);
+            delayed.clear();
+        }
+        RaftSettings settings = node.given.settings();
+        long leftNanos = discoveryEndNanos - node.nowNanos();
+        node.timers.startSingleTimer(
+                BootstrapTick.INSTANCE,
+                leftNanos > 0
+                        ? Duration.ofNanos(
+                                Math.min(leftNanos, settings.heartbeatInterval().toNanos()))
+                        : settings.electionTimeoutMax());
+    }
+}

@@ -1,0 +1,62 @@
+package org.uitto;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.uitto.log.Member;
+import org.uitto.log.MembershipChange;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.MembershipOutcome;
+import org.uitto.role.internal.Participation;
+
+/** A group with first members of its own has moved to another node of the cluster. */
+@Tag("thorough")
+@Timeout(180)
+class SecondBootstrapOnLoopbackTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String SETTINGS = "uitto.log.journal = \"pekko.persistence.journal.inmem\"";
+
+    private static long add(ActorSystem<?> system, long amount) {
+        return AskPattern.<Counter.Command, Long>ask(
+                        Raft.get(system).ref(Counter.Command.class, "one"),
+                        replyTo -> new Counter.Increment(amount, replyTo),
+                        PATIENCE,
+                        system.scheduler())
+                .toCompletableFuture()
+                .join();
+    }
+
+    @Test
+    void theFirstMemberDoesNotBootstrapItAgainOnAnEmptyDisk() throws Exception {
+        ReplicatedActor<Counter.Command> one =
+                ReplicatedActor.of("one", Counter::new).withFirstMembers("a");
+        try (LoggedLines lines = new LoggedLines(Participation.class);
+                LoopbackCluster cluster = new LoopbackCluster(ConfigFactory.parseString(SETTINGS), "a", "b")) {
+            Raft.get(cluster.startNode("a")).start(one);
+            ActorSystem<Void> b = cluster.startNode("b");
+            Raft.get(b).start(one);
+            add(b, 100);
+            MembershipChange move =
+                    MembershipChange.NONE.replacing(new NodeId("a"), new NodeId("b"), Member.at(cluster.contact("b")));
+            MembershipOutcome moved = Raft.get(b)
+                    .operations()
+                    .changeMembers("one", move, PATIENCE)
+                    .toCompletableFuture()
+                    .join();
+            assertEquals(MembershipOutcome.Result.DONE, moved.result(), moved::toString);
+            cluster.stop("a");
+
+            ActorSystem<Void> a = cluster.startNode("a", "uitto.raft.bootstrap-delay = 60 s");
+            Raft.get(a).start(one);
+
+            lines.await("Node a does not bootstrap group one: the group already exists on node b");
+            assertEquals(107, add(a, 7));
+        }
+    }
+}

@@ -27,6 +27,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.backup.internal.LogKeeper;
 import org.uitto.concurrent.internal.Stages;
+import org.uitto.history.EventPage;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
@@ -138,7 +139,8 @@ final class Hosting {
                     LogKeeper.create(
                             group -> Optional.ofNullable(hosted.running().get(group))
                                     .map(ActorRef::path),
-                            this::stateTrouble),
+                            this::stateTrouble,
+                            this::keptEvents),
                     LogKeeper.NAME,
                     raftProps()));
             lasting.add(system.systemActorOf(
@@ -157,6 +159,21 @@ final class Hosting {
                         system,
                         AskPattern.ask(
                                 replica, ReplicaInput.GetStateTrouble::new, PATIENCE_WITH_REPLICA, system.scheduler()));
+    }
+
+    private CompletionStage<Optional<EventPage>> keptEvents(GroupId group, long index) {
+        ActorRef<ReplicaInput> replica = hosted.running().get(group);
+        if (!settings.events().isKept()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        } else if (replica == null) {
+            return CompletableFuture.failedFuture(new IllegalStateException("This node runs no replica of " + group));
+        }
+        return Stages.direct(AskPattern.<ReplicaInput, EventPage>ask(
+                        replica,
+                        replyTo -> new ReplicaInput.GetEvents(index, replyTo),
+                        PATIENCE_WITH_REPLICA,
+                        system.scheduler()))
+                .thenApply(Optional::of);
     }
 
     private ActorRef<NodeHub.Message> newHub(Contact self) {

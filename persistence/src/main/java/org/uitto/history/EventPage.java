@@ -47,6 +47,44 @@ public record EventPage(long firstIndex, long lastIndex, long timeMillis, ByteSt
         return new EventPage(index, lastIndex, timeMillis, events);
     }
 
+    /**
+     * Returns this page without the events after {@code index}, which is not before its first index. The events are in sections: the length of the
+     * class schemas, the schemas, the number of commands, then each command's index, time, length and events (all numbers are varints).
+     */
+    public EventPage upTo(long index) {
+        if (lastIndex <= index) {
+            return this;
+        }
+        Input input = new Input(events.toArrayUnsafe());
+        Output output = new Output(events.length() + 1, -1);
+        long lastMillis = 0;
+        while (!input.end()) {
+            int shapesStart = input.position();
+            input.skip(input.readVarInt(true));
+            int shapesEnd = input.position();
+            int total = input.readVarInt(true);
+            int start = input.position();
+            int end = start;
+            int count = 0;
+            for (int seen = 1; seen <= total; seen++) {
+                long commandIndex = input.readVarLong(true);
+                long commandMillis = input.readVarLong(true);
+                input.skip(input.readVarInt(true));
+                if (commandIndex <= index) {
+                    count = seen;
+                    end = input.position();
+                    lastMillis = commandMillis;
+                }
+            }
+            if (count > 0) {
+                output.writeBytes(input.getBuffer(), shapesStart, shapesEnd - shapesStart);
+                output.writeVarInt(count, true);
+                output.writeBytes(input.getBuffer(), start, end - start);
+            }
+        }
+        return new EventPage(firstIndex, index, lastMillis, ByteString.fromArrayUnsafe(output.toBytes()));
+    }
+
     /** The same, with a time that is {@code millis} at least. */
     EventPage notBefore(long millis) {
         return millis <= timeMillis ? this : new EventPage(firstIndex, lastIndex, millis, events);
@@ -85,13 +123,15 @@ public record EventPage(long firstIndex, long lastIndex, long timeMillis, ByteSt
         }
     }
 
-    byte[] toBytes() {
+    /** Returns the page as {@link #write} writes it. */
+    public byte[] toBytes() {
         Output output = new Output(events.length() + MAX_HEAD_BYTES);
         write(output);
         return output.toBytes();
     }
 
-    static EventPage ofBytes(byte[] bytes) {
+    /** Reads the result of {@link #toBytes}. */
+    public static EventPage ofBytes(byte[] bytes) {
         return read(new Input(bytes));
     }
 }

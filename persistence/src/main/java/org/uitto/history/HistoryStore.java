@@ -20,6 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.history.HistoryNotice.Added;
 import org.uitto.history.HistoryNotice.Opened;
+import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
 import org.uitto.log.store.LogStore;
 
 /**
@@ -69,6 +71,11 @@ public final class HistoryStore extends AbstractPersistentActor {
         this.owner = owner;
         this.search = getContext()
                 .watch(getContext().actorOf(PageSearch.props(setup.persistenceId(), journalPluginId()), "search"));
+    }
+
+    /** Returns the persistence id under which {@code node} keeps the events of {@code group}. */
+    public static String persistenceId(GroupId group, NodeId node) {
+        return "uitto/" + group + "/events/" + node;
     }
 
     /** How to make a store that reports to {@code owner}. */

@@ -3,6 +3,7 @@ package org.uitto.backup;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.uitto.backup.internal.BackupLayout;
+import org.uitto.log.GroupId;
 
 /**
  * How a file with a backup is made up. Version 1; all numbers are big endian.
@@ -15,6 +16,9 @@ import org.uitto.backup.internal.BackupLayout;
  * The checksum is CRC-32C of the record's number in the file (8 bytes, from 0), kind, length and body: so none can be missing, stand twice
  * or come from another place. The records are one {@link #LABEL}; for each group one {@link #GROUP}, a {@link #SNAPSHOT} if
  * there is one, the {@link #ENTRIES} that follow it, its {@link #PIECE}s, and {@link #GROUP_END}; at last one {@link #END}, without which a file is cut.
+ *
+ * <p>The event history of a group follows its {@link #GROUP_END}: a {@link #GROUP} with the name {@link #historyName}, then one {@link #PIECE} for
+ * each page of events, and no {@link #GROUP_END}. Version 0.2 skips such a section, so it can still restore the rest.
  */
 final class BackupFormat {
     static final byte[] MAGIC = {'U', 'i', 't', 't', 'o', 'B', 'a', 'k'};
@@ -46,6 +50,11 @@ final class BackupFormat {
     static final int CHECKSUM_BYTES = 4;
 
     private BackupFormat() {}
+
+    /** Returns the name that marks event history in the backup with this label. It contains the backup's random id, so no real group has it. */
+    static GroupId historyName(BackupLabel label) {
+        return new GroupId("event-history-" + Long.toHexString(label.id()));
+    }
 
     static int checksum(long number, byte kind, byte[] body) {
         CRC32C sum = new CRC32C();

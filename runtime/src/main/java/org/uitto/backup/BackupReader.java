@@ -1,5 +1,6 @@
 package org.uitto.backup;
 
+import com.esotericsoftware.kryo.KryoException;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -13,6 +14,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.uitto.backup.internal.BackupLayout;
+import org.uitto.history.EventPage;
+import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.SnapshotInfo;
@@ -35,6 +38,9 @@ final class BackupReader {
         default void piece(byte[] bytes) throws IOException {}
 
         default void endOfGroup(LogPosition last) throws IOException {}
+
+        /** Receives the next page of the event history of the group that has ended last. */
+        default void history(EventPage page) throws IOException {}
     }
 
     private final Path file;
@@ -43,6 +49,8 @@ final class BackupReader {
     private long offset = BackupFormat.HEADER_BYTES;
     private long records;
     private int groups;
+    private @Nullable GroupId historyName;
+    private boolean isInHistory;
 
     private BackupReader(Path file, DataInputStream input, Visitor visitor) {
         this.file = file;
@@ -109,7 +117,7 @@ final class BackupReader {
             }
             try {
                 isEnd = show(kind, body);
-            } catch (IllegalArgumentException | BufferUnderflowException | EOFException e) {
+            } catch (IllegalArgumentException | BufferUnderflowException | KryoException | EOFException e) {
                 throw damaged(String.valueOf(e.getMessage()), e);
             }
             offset += BackupFormat.RECORD_HEADER_BYTES + body.length + BackupFormat.CHECKSUM_BYTES;
@@ -131,11 +139,27 @@ final class BackupReader {
             throw new IllegalArgumentException("its label is not where it should be.");
         }
         switch (kind) {
-            case BackupFormat.LABEL -> visitor.label(BackupLabel.ofBytes(body));
-            case BackupFormat.GROUP -> visitor.group(GroupLabel.ofBytes(body));
+            case BackupFormat.LABEL -> {
+                BackupLabel label = BackupLabel.ofBytes(body);
+                historyName = BackupFormat.historyName(label);
+                visitor.label(label);
+            }
+            case BackupFormat.GROUP -> {
+                GroupLabel label = GroupLabel.ofBytes(body);
+                isInHistory = label.group().equals(historyName);
+                if (!isInHistory) {
+                    visitor.group(label);
+                }
+            }
             case BackupFormat.ENTRIES -> visitor.entries(BackupLayout.toBatches(body));
             case BackupFormat.SNAPSHOT -> visitor.snapshot(BackupLayout.toSnapshot(body));
-            case BackupFormat.PIECE -> visitor.piece(body);
+            case BackupFormat.PIECE -> {
+                if (isInHistory) {
+                    visitor.history(EventPage.ofBytes(body));
+                } else {
+                    visitor.piece(body);
+                }
+            }
             case BackupFormat.GROUP_END -> {
                 ByteBuffer last = ByteBuffer.wrap(body);
                 visitor.endOfGroup(new LogPosition(last.getLong(), last.getLong()));

@@ -6,6 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import org.uitto.history.EventPage;
+import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 
 /**
@@ -18,14 +20,17 @@ final class BackupWriter implements Closeable {
 
     private final PartFile file;
     private final FileChannel channel;
+    private final GroupId historyName;
+    private boolean isInHistory;
     private long records;
     private long syncedBytes;
     private int groups;
 
     /** Where the file can be cut to. */
-    record Mark(long position, long records) {}
+    record Mark(long position, long records, int groups) {}
 
-    private BackupWriter(PartFile file) {
+    private BackupWriter(PartFile file, BackupLabel label) {
+        this.historyName = BackupFormat.historyName(label);
         this.file = file;
         this.channel = file.channel();
     }
@@ -36,7 +41,7 @@ final class BackupWriter implements Closeable {
      * @throws UnusableBackupException if {@code target} is there, or is being written
      */
     static BackupWriter create(Path target, BackupLabel label) throws IOException {
-        BackupWriter writer = new BackupWriter(PartFile.create(target));
+        BackupWriter writer = new BackupWriter(PartFile.create(target), label);
         try {
             writer.channel.write(ByteBuffer.allocate(BackupFormat.HEADER_BYTES)
                     .put(BackupFormat.MAGIC)
@@ -74,10 +79,22 @@ final class BackupWriter implements Closeable {
                         .putLong(last.index())
                         .array());
         groups++;
+        isInHistory = false;
+    }
+
+    /** Appends a page to the event history of {@code group}, the group that has just ended. */
+    void history(GroupLabel group, EventPage page) throws IOException {
+        if (!isInHistory) {
+            isInHistory = true;
+            record(
+                    BackupFormat.GROUP,
+                    new GroupLabel(historyName, group.source(), group.after(), group.configuration()).toBytes());
+        }
+        record(BackupFormat.PIECE, page.toBytes());
     }
 
     Mark mark() throws IOException {
-        return new Mark(channel.position(), records);
+        return new Mark(channel.position(), records, groups);
     }
 
     /** Forgets what was written behind {@code mark}. */
@@ -85,6 +102,7 @@ final class BackupWriter implements Closeable {
         channel.truncate(mark.position());
         channel.position(mark.position());
         records = mark.records();
+        groups = mark.groups();
         syncedBytes = Math.min(syncedBytes, mark.position());
     }
 

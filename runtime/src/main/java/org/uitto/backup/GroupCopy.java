@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.backup.KeeperMessage.Entries;
 import org.uitto.backup.KeeperMessage.Extent;
@@ -21,6 +22,7 @@ import org.uitto.backup.KeeperMessage.GetPiece;
 import org.uitto.backup.KeeperMessage.Piece;
 import org.uitto.backup.internal.BackupLayout;
 import org.uitto.backup.internal.Reach;
+import org.uitto.history.EventPage;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
@@ -59,6 +61,10 @@ final class GroupCopy {
     private final Duration timeout;
     private final Set<String> silent;
     private long touchedNanos;
+
+    /** The intact replicas that replied when the source was chosen. */
+    private List<Source> intact = List.of();
+
     private volatile Optional<String> refusal = Optional.empty();
 
     /** @param silent where nobody has answered a moment ago: with many groups it would take hours to ask there for each */
@@ -90,6 +96,9 @@ final class GroupCopy {
                                     (Source answer) -> !answer.extent().leads())
                             .thenComparing(answer -> answer.extent().commitIndex()));
             if (best.isPresent()) {
+                intact = answers.stream()
+                        .filter(answer -> answer.extent().sound())
+                        .toList();
                 return best.get();
             } else if (refusal.isPresent()) {
                 throw new UnusableBackupException(refusal.get() + ".");
@@ -181,9 +190,8 @@ final class GroupCopy {
     /** Writes all of the group, or what follows {@code after}; false if the log or the snapshot went away meanwhile. */
     boolean write(BackupWriter writer, Source source, LogPosition after) throws IOException {
         boolean isWhole = after.equals(LogPosition.ZERO);
-        writer.record(
-                BackupFormat.GROUP,
-                new GroupLabel(group, new NodeId(source.extent().node()), after, source.configuration()).toBytes());
+        GroupLabel label = new GroupLabel(group, new NodeId(source.extent().node()), after, source.configuration());
+        writer.record(BackupFormat.GROUP, label.toBytes());
         Optional<SnapshotInfo> snapshot = isWhole ? source.snapshot() : Optional.empty();
         LogPosition before = snapshot.map(SnapshotInfo::position).orElse(after);
         touchedNanos = 0;
@@ -195,7 +203,17 @@ final class GroupCopy {
             return false;
         }
         writer.endGroup(last.get());
+        if (snapshot.isPresent()) {
+            List<Source> sources =
+                    Stream.concat(Stream.of(source), intact.stream()).distinct().toList();
+            new HistoryCopy(this::historyPage, sources).copy(before.index(), page -> writer.history(label, page));
+        }
         return true;
+    }
+
+    private Optional<EventPage> historyPage(Source source, long index) throws IOException {
+        Entries reply = answer(source, replyTo -> new GetEntries(group, index, GetEntries.EVENT_HISTORY, replyTo));
+        return Optional.of(reply.batches()).filter(bytes -> bytes.length > 0).map(EventPage::ofBytes);
     }
 
     private Optional<LogPosition> writeEntries(

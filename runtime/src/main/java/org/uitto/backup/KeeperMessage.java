@@ -48,7 +48,13 @@ public sealed interface KeeperMessage extends NoSerializationVerificationNeeded 
             implements KeeperMessage {}
 
     /** Wanted: entries from the first to the last of these indexes, as many as are convenient. */
-    record GetEntries(GroupId group, long firstIndex, long lastIndex, ActorRef<Entries> replyTo) implements Question {}
+    record GetEntries(GroupId group, long firstIndex, long lastIndex, ActorRef<Entries> replyTo) implements Question {
+        /**
+         * The {@code lastIndex} that asks for a page of the event history instead. The reply has no bytes if the node keeps no events, or is
+         * of version 0.2, to which this is an empty range.
+         */
+        public static final long EVENT_HISTORY = -1;
+    }
 
     /**
      * Entries of a log.

@@ -17,6 +17,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
+import org.uitto.history.EventPage;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
@@ -175,6 +176,7 @@ public final class Restore {
         private int at;
         private @Nullable GroupId group;
         private @Nullable GroupSeed seed;
+        private @Nullable HistoryRestore history;
 
         Writing(ActorSystem<?> system) {
             this.system = system;
@@ -189,6 +191,7 @@ public final class Restore {
         public void group(GroupLabel label) throws UnusableBackupException {
             Integer begin = begins.get(label.group().value());
             group = label.group();
+            history = null;
             seed = begin == null || begin > at ? null : seeds.get(label.group());
             if (begin != null && begin == at) {
                 DataAtRest data = DataAtRest.open(
@@ -224,6 +227,16 @@ public final class Restore {
         public void piece(byte[] bytes) {
             if (seed != null) {
                 seed.piece(bytes);
+            }
+        }
+
+        @Override
+        public void history(EventPage page) {
+            if (seed != null && group != null) {
+                if (history == null) {
+                    history = new HistoryRestore(system, group, self, PATIENCE_WITH_DISK);
+                }
+                history.add(page);
             }
         }
 

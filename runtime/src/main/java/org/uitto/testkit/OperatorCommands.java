@@ -85,7 +85,8 @@ final class OperatorCommands implements Reach, Recovery.Access {
                                                     replica(node),
                                                     ReplicaInput.GetStateTrouble::new,
                                                     REPLY_TIMEOUT,
-                                                    system.scheduler())))));
+                                                    system.scheduler())),
+                                    (group, index) -> CompletableFuture.completedFuture(Optional.empty()))));
             recoverers.put(
                     node,
                     nodes.spawn(

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -23,13 +24,16 @@ import org.uitto.LoopbackCluster;
 import org.uitto.Operations;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
+import org.uitto.backup.BackupChain;
+import org.uitto.backup.Backups;
+import org.uitto.backup.Restore;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.SnapshotOutcome;
 
-/** The event history of a compacted log follows its group to another node. */
+/** The event history of a compacted log follows its group to another node, and through a backup. */
 @Tag("thorough")
 @Timeout(300)
 class MovedHistoryTest {
@@ -120,5 +124,28 @@ class MovedHistoryTest {
                 joined(operations.changeMembers(NAME, change, PATIENCE)).result());
         cluster.stop("a");
         assertEventsUpTo(30, "d");
+    }
+
+    @Test
+    void aRestoredGroupHasTheHistoryUpToItsBackup() throws Exception {
+        Operations operations = start("a", settings("a", "all"));
+        add(1, 20);
+        compact(operations);
+        add(21, 25);
+        Path full = folder.resolve("full.uitto");
+        Path incremental = folder.resolve("incremental.uitto");
+        joined(operations.backups().make(new Backups.Wanted(List.of(), full, Optional.empty(), PATIENCE)));
+        add(26, 30);
+        joined(operations.backups().make(new Backups.Wanted(List.of(), incremental, Optional.of(full), PATIENCE)));
+        add(31, 35);
+        cluster.stop("a");
+
+        Restore.to(cluster.settingsOf("a", settings("restored", "all")), BackupChain.endingWith(incremental));
+        operations = start("a", settings("restored", "all"));
+
+        assertEventsUpTo(30, "a");
+        add(31, 32);
+        compact(operations);
+        assertEventsUpTo(32, "a");
     }
 }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorSelection;
@@ -25,6 +26,7 @@ import org.uitto.backup.KeeperMessage.GetPiece;
 import org.uitto.backup.KeeperMessage.Piece;
 import org.uitto.backup.KeeperMessage.Question;
 import org.uitto.concurrent.internal.Stages;
+import org.uitto.history.EventPage;
 import org.uitto.kryo.MessageRoom;
 import org.uitto.log.GroupId;
 import org.uitto.log.internal.SnapshotInfo;
@@ -51,6 +53,7 @@ public final class LogKeeper extends AbstractBehavior<Question> {
 
     private final String cluster;
     private final int pieceBytes;
+    private final BiFunction<GroupId, Long, CompletionStage<Optional<EventPage>>> history;
     private final LargeMessages messages;
 
     /** Where answers are passed on. Left to Java, each would get a new thread on a machine with two cores. */
@@ -62,12 +65,14 @@ public final class LogKeeper extends AbstractBehavior<Question> {
     private LogKeeper(
             ActorContext<Question> context,
             Function<GroupId, Optional<ActorPath>> replicas,
-            Function<GroupId, CompletionStage<String>> troubles) {
+            Function<GroupId, CompletionStage<String>> troubles,
+            BiFunction<GroupId, Long, CompletionStage<Optional<EventPage>>> history) {
         super(context);
         this.troubles = troubles;
         Config config = context.getSystem().settings().config();
         this.cluster = config.getString("uitto.cluster");
         this.pieceBytes = MessageRoom.atMost(PIECE_BYTES, config);
+        this.history = history;
         this.replicas = replicas;
         this.messages = LargeMessages.get(context.getSystem());
         this.threads = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
@@ -78,10 +83,14 @@ public final class LogKeeper extends AbstractBehavior<Question> {
      *
      * @param replicas where the replica of a group runs
      * @param troubles why the state of a replica should not be copied; an empty text if it may
+     * @param history reads a replica's events from an index on; empty if this node keeps none
      */
     public static Behavior<Question> create(
-            Function<GroupId, Optional<ActorPath>> replicas, Function<GroupId, CompletionStage<String>> troubles) {
-        return Behaviors.supervise(Behaviors.<Question>setup(context -> new LogKeeper(context, replicas, troubles)))
+            Function<GroupId, Optional<ActorPath>> replicas,
+            Function<GroupId, CompletionStage<String>> troubles,
+            BiFunction<GroupId, Long, CompletionStage<Optional<EventPage>>> history) {
+        return Behaviors.supervise(
+                        Behaviors.<Question>setup(context -> new LogKeeper(context, replicas, troubles, history)))
                 .onFailure(SupervisorStrategy.restart()); // A question that makes no sense is no reason to end.
     }
 
@@ -91,6 +100,10 @@ public final class LogKeeper extends AbstractBehavior<Question> {
         return newReceiveBuilder()
                 .onMessage(Question.class, question -> access.refusal(question).isPresent(), refused -> this)
                 .onMessage(GetExtent.class, this::onGetExtent)
+                .onMessage(
+                        GetEntries.class,
+                        question -> question.lastIndex() == GetEntries.EVENT_HISTORY,
+                        this::onGetHistory)
                 .onMessage(GetEntries.class, this::onGetEntries)
                 .onMessage(GetPiece.class, this::onGetPiece)
                 .build();
@@ -160,6 +173,17 @@ public final class LogKeeper extends AbstractBehavior<Question> {
     private void tell(GetEntries question, RaftInput.Entries found) {
         byte[] batches = BackupLayout.ofBatches(found.batches());
         messages.tell(question.replyTo(), new Entries(found.firstIndex(), batches), batches.length);
+    }
+
+    private Behavior<Question> onGetHistory(GetEntries question) {
+        history.apply(question.group(), question.firstIndex())
+                .thenAcceptAsync(
+                        page -> {
+                            byte[] bytes = page.map(EventPage::toBytes).orElse(new byte[0]);
+                            messages.tell(question.replyTo(), new Entries(question.firstIndex(), bytes), bytes.length);
+                        },
+                        threads);
+        return this;
     }
 
     private Behavior<Question> onGetPiece(GetPiece question) {

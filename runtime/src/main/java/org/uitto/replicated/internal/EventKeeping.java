@@ -2,6 +2,7 @@ package org.uitto.replicated.internal;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.uitto.history.HistoryStore;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 
@@ -18,6 +19,6 @@ public record EventKeeping(boolean isOn, Optional<Duration> keep, String persist
 
     /** The persistence id under which a journal keeps the events of {@code group} that {@code node} has seen. */
     public static String persistenceId(GroupId group, NodeId node) {
-        return "uitto/" + group + "/events/" + node;
+        return HistoryStore.persistenceId(group, node);
     }
 }

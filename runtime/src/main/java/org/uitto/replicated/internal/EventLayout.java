@@ -17,7 +17,7 @@ import org.uitto.replicated.internal.ValueCodec.CodecException;
  * their classes, so that each page can be read by itself.
  *
  * <p>Layout, repeated to the end: length of the shapes (varint), shapes, number of commands (varint); then for each command its index, its
- * time, the length of its events (varints), and these as {@link ValueCodec} writes them.
+ * time, the length of its events (varints), and these as {@link ValueCodec} writes them. {@link EventPage#upTo} relies on it.
  */
 final class EventLayout {
     private EventLayout() {}

@@ -133,4 +133,25 @@ class EventLayoutTest {
 
         assertEquals(events, read(batches, Map.of()));
     }
+
+    @Test
+    void aPageIsCutAfterAnyIndex() throws Exception {
+        List<EntryBatch> batches = new ArrayList<>();
+        for (long index = 1; index <= 9; index++) {
+            batches.add(batch(1 + index / 4, index, new Incremented(index)));
+        }
+        EventPage page = EventLayout.page(1, batches, Map.of(1L, codec.takeShapes()), codec, MAX_BYTES);
+
+        for (long last = 1; last <= 9; last++) {
+            EventPage cut = page.upTo(last);
+
+            assertEquals(List.of(last, last), List.of(cut.lastIndex(), cut.timeMillis()));
+            assertEquals(
+                    LongStream.rangeClosed(1, last).mapToObj(Incremented::new).toList(),
+                    new EventReader(KIT.system())
+                            .read(cut, 1).stream()
+                                    .flatMap(each -> each.events().stream())
+                                    .toList());
+        }
+    }
 }

@@ -50,6 +50,13 @@ groups:
         annotations:
           summary: Entity {{ $labels.entity }} of {{ $labels.group }} has failed on node {{ $labels.node }}. Its events are retained.
 
+      - alert: UittoTooFewVoters
+        expr: sum by (cluster) (uitto_node_missing_voters) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: In cluster {{ $labels.cluster }}, {{ $value }} groups have fewer voters than expected.
+
       - alert: UittoRestartNeeded
         expr: uitto_node_live == 0
         for: 1m

@@ -94,6 +94,11 @@ public final class Operations {
         return settings.contacts();
     }
 
+    /** Returns the number of voters below which a group is reported: the setting {@code uitto.expected-voters}, with {@code auto} resolved. */
+    public int expectedVoters() {
+        return settings.expectedVoters().orElse(Math.min(3, contacts().size()));
+    }
+
     /** How this actor system talks to nodes and clients, and whom it believes. Who talks to it does so in the same way. */
     public Connections connections() {
         return Connections.of(system.settings().config());

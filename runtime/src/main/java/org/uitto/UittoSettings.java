@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -31,6 +32,7 @@ import org.uitto.role.internal.RaftSettings;
  * @param self where this node is reached; empty on a system that hosts no replica
  * @param members the nodes that host replicas; empty on a system that knows only contact points
  * @param contactPoints where a system that hosts no replica asks for the leader
+ * @param expectedVoters the number of voters below which a group is reported; empty for {@code auto}
  * @param bootstrapDelay how long after its start a node looks for existing groups before it bootstraps one
  * @param askAroundInterval how often a system that hosts no replica asks for members
  * @param comparisonInterval how long a busy group goes on before its replicas' states are compared; zero for never
@@ -41,6 +43,7 @@ record UittoSettings(
         Optional<Contact> self,
         Members members,
         List<Contact> contactPoints,
+        OptionalInt expectedVoters,
         RaftSettings raft,
         boolean noticesCrashes,
         Duration bootstrapDelay,
@@ -52,6 +55,7 @@ record UittoSettings(
         LeaderSettings leaders,
         Duration comparisonInterval,
         EventSettings events) {
+    private static final String EXPECTED_VOTERS = "uitto.expected-voters";
     private static final String TRANSPORT = "pekko.remote.artery.transport";
     private static final Duration MIN_KEEP = Duration.ofMinutes(1);
 
@@ -88,6 +92,9 @@ record UittoSettings(
                 node.map(id -> Optional.ofNullable(contacts.get(id)).orElseGet(() -> ownContact(config))),
                 new Members(membersSystem.isEmpty() ? systemName : membersSystem, contacts),
                 contactPoints(config),
+                config.getValue(EXPECTED_VOTERS).unwrapped().equals("auto")
+                        ? OptionalInt.empty()
+                        : OptionalInt.of(count(config, EXPECTED_VOTERS)),
                 raft(config),
                 flag(config, "uitto.raft.notice-crashes")
                         && !flag(config, "uitto.raft.lease-reads")

@@ -38,12 +38,12 @@ final class GroupBook {
      * @param isClient whether there will be no replicas
      * @param mostGroups how many may have meters of their own
      */
-    GroupBook(Meters node, boolean isClient, Pulses pulses, int mostGroups) {
+    GroupBook(Meters node, boolean isClient, Pulses pulses, Roles roles, int mostGroups) {
         this.node = node;
         this.isClient = isClient;
         this.pulses = pulses;
         this.mostGroups = mostGroups;
-        this.roles = new Roles();
+        this.roles = roles;
         this.failedEntities = new FailedEntityMeters(node);
         if (!isClient) {
             roles.register(node);

@@ -35,6 +35,12 @@ final class Roles {
     private final AtomicInteger troubles = new AtomicInteger();
     private final Set<GroupId> conflicting = ConcurrentHashMap.newKeySet();
     private final List<Meters> meters = new ArrayList<>();
+    private final Set<GroupId> missingVoters = ConcurrentHashMap.newKeySet();
+    private final int expectedVoters;
+
+    Roles(int expectedVoters) {
+        this.expectedVoters = expectedVoters;
+    }
 
     /** Registers their meters, with the tags of {@code others}. */
     void register(Meters others) {
@@ -54,6 +60,11 @@ final class Roles {
                 null,
                 "Number of the node's groups that conflict with another running group of the same name",
                 conflicting::size);
+        others.gauge(
+                "uitto.node.missing.voters",
+                null,
+                "Number of the groups led by the node that have fewer voters than uitto.expected-voters",
+                missingVoters::size);
     }
 
     /** The number of a role, which stays the same whatever roles are added: the more it has to say the higher. */
@@ -87,6 +98,10 @@ final class Roles {
                 conflicting,
                 group,
                 status.trouble().filter(ForeignNodes::isConflict).isPresent());
+        note(
+                missingVoters,
+                group,
+                role == Role.LEADER && status.configuration().voters().size() < expectedVoters);
         countTroubles();
         boolean follows = role == Role.FOLLOWER && status.leader().isPresent();
         boolean isMember = status.configuration().isMember(status.node()); // Whoever is none may have to be none.
@@ -106,6 +121,7 @@ final class Roles {
         unsettled.remove(group);
         troubled.remove(group);
         conflicting.remove(group);
+        missingVoters.remove(group);
         silent.remove(group);
         countTroubles();
     }

@@ -65,7 +65,8 @@ public final class UittoMetrics implements AutoCloseable {
                 MetricsWatch.create(
                         operations,
                         node,
-                        new GroupBook(meters.alike(), isClient, pulses, mostGroups),
+                        new GroupBook(
+                                meters.alike(), isClient, pulses, new Roles(operations.expectedVoters()), mostGroups),
                         interval,
                         () -> removed.complete(true)),
                 "uitto-metrics-" + COUNT.incrementAndGet(),

@@ -102,6 +102,9 @@ class PartialRestoreTest {
             await(
                     "the metric",
                     () -> meters.find("uitto.node.conflicts").gauges().stream().anyMatch(gauge -> gauge.value() == 1));
+            await(
+                    "the restored group has one voter of three",
+                    () -> meters.get("uitto.node.missing.voters").gauge().value() == 1);
             Readiness ofRestored = readiness(restored);
             assertFalse(ofRestored.isReady());
             assertTrue(ofRestored.toString().contains("another group of this name is running"), ofRestored::toString);

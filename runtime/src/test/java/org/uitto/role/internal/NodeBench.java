@@ -7,8 +7,10 @@ import com.typesafe.config.ConfigValueFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -70,6 +72,9 @@ final class NodeBench implements AutoCloseable {
     final TestProbe<Rest> rests;
     final AtomicReference<String> halted = new AtomicReference<>("");
 
+    /** The group that the node named in its last message to each peer. */
+    final Map<NodeId, Allegiance> toldTo = new ConcurrentHashMap<>();
+
     private final List<NodeId> voters;
     private final AtomicLong nowNanos = new AtomicLong();
     private Duration quiesceAfter = Duration.ZERO;
@@ -124,6 +129,7 @@ final class NodeBench implements AutoCloseable {
                 new PeerTransport() {
                     @Override
                     public void send(NodeId to, RaftInput.PeerEnvelope envelope) {
+                        toldTo.put(to, envelope.allegiance());
                         Sent sent = new Sent(to, envelope.start().incarnation(), envelope.message());
                         (sent.isGreeting() ? greetings : peers).getRef().tell(sent);
                     }
@@ -197,6 +203,12 @@ final class NodeBench implements AutoCloseable {
 
     void hear(long incarnation, PeerMessage message) {
         node.tell(new PeerEnvelope(GROUP, startOf(message.from(), incarnation), "", message));
+    }
+
+    /** Delivers {@code message} from a node of {@code group}. */
+    void hear(PeerMessage message, GroupIdentity group) {
+        node.tell(
+                new PeerEnvelope(GROUP, startOf(message.from(), 1), "", message, Allegiance.told(Optional.of(group))));
     }
 
     /** How the node stands when it has handled all that it was told before. */

@@ -248,7 +248,7 @@ record ClusterView(
 
     /** What is not as it should be, in words for the operator; empty if all is well. */
     List<String> troubles() {
-        List<String> troubles = new ArrayList<>();
+        List<String> troubles = new ArrayList<>(new GroupVerdicts(this).duplicates());
         absent.forEach(contact -> troubles.add("The node at " + contact + " does not answer."));
         answers.forEach((contact, status) -> status.silent()
                 .forEach(group -> troubles.add("The replica of " + group + " at " + contact

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,9 @@ public final class MembersCommand {
                 names = "--force",
                 description = "Change it although the nodes that are to decide don't answer as a majority just now.")
         private boolean force;
+
+        @Option(names = "--yes", description = "Confirm a change that removes a majority of the voters.")
+        private boolean isConfirmed;
 
         @Parameters(
                 index = "0",
@@ -265,7 +269,7 @@ public final class MembersCommand {
             } else if (!change.removed().isEmpty()) {
                 all.join(); // Asks the leaving nodes while the group still knows their addresses.
             }
-            CompletableFuture<MembershipOutcome> changed = begin(raft, changing, group, change, wait);
+            CompletableFuture<MembershipOutcome> changed = begin(raft, changing, group, change, wait, all::join);
             // A name that nobody knows is not waited for: while the one looks for a leader, the other looks for the
             // group.
             CompletableFuture<Optional<String>> unknown = all.handle((view, failure) ->
@@ -298,7 +302,7 @@ public final class MembersCommand {
         int exitCode = AllGroups.forEach(view, members, spec.commandLine().getErr(), group -> {
             MembershipChange change = changes.apply(node -> AllGroups.mayHave(view, group, node));
             MembershipOutcome outcome =
-                    begin(raft, changing, group, change, wait).join();
+                    begin(raft, changing, group, change, wait, () -> view).join();
             if (outcome.result() == MembershipOutcome.Result.DONE) {
                 done.add(group);
                 removed.addAll(change.removed());
@@ -314,7 +318,19 @@ public final class MembersCommand {
     }
 
     private CompletableFuture<MembershipOutcome> begin(
-            Raft raft, Changing changing, GroupId group, MembershipChange change, Duration wait) {
+            Raft raft,
+            Changing changing,
+            GroupId group,
+            MembershipChange change,
+            Duration wait,
+            Supplier<ClusterView> view) {
+        Optional<String> unconfirmed = changing.isConfirmed || change.removed().isEmpty()
+                ? Optional.empty()
+                : new GroupVerdicts(view.get()).majorityRemoval(group, change);
+        if (unconfirmed.isPresent()) {
+            return CompletableFuture.completedFuture(new MembershipOutcome(
+                    MembershipOutcome.Result.REFUSED, view.get().members(group), unconfirmed.get()));
+        }
         try {
             return raft.operations()
                     .changeMembers(group.value(), changing.force ? change.byForce() : change, wait)

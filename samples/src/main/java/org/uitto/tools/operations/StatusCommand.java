@@ -106,6 +106,9 @@ public final class StatusCommand implements Callable<Integer> {
             all.absenceOf(group).ifPresent(troubles::add);
         }
         List<String> remarks = remarks(raft.operations().certificates(), view);
+        new GroupVerdicts(view)
+                .missingVoters(raft.operations().expectedVoters())
+                .ifPresent(remarks::add);
         Set<Object> now = timeless(view);
         now.addAll(troubles);
         now.addAll(remarks);

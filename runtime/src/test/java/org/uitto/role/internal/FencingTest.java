@@ -1,0 +1,68 @@
+package org.uitto.role.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.uitto.role.internal.NodeBench.A;
+import static org.uitto.role.internal.NodeBench.B;
+import static org.uitto.role.internal.NodeBench.C;
+import static org.uitto.role.internal.NodeBench.GROUP;
+import static org.uitto.role.internal.NodeBench.storageOf;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.uitto.core.PeerMessage.Heartbeat;
+import org.uitto.log.LogMutation.StorageSaved;
+import org.uitto.log.NodeId;
+import org.uitto.log.internal.GroupIdentity;
+import org.uitto.log.internal.StorageRecord;
+import org.uitto.log.store.LogMutations;
+import org.uitto.log.store.LogStore;
+import org.uitto.role.GroupStatus;
+
+/** The reaction of one node to the leaders of other groups that have the name of its own. */
+class FencingTest {
+    private static final GroupIdentity OURS = new GroupIdentity(1);
+    private static final GroupIdentity THEIRS = new GroupIdentity(2);
+    private static final StorageRecord RECORD = StorageRecord.begun(storageOf(A))
+            .as(StorageRecord.Admission.BY_THE_LOG)
+            .of(OURS);
+
+    private static Heartbeat heartbeat(NodeId leader, long term) {
+        return new Heartbeat(term, leader, 0, 0, false);
+    }
+
+    /** Returns the identity with which a node that has {@code record} replies to b, the leader of another group. */
+    private static Allegiance replyToB(StorageRecord record) {
+        try (NodeBench bench = new NodeBench(A, B, C)) {
+            bench.journal.stored(
+                    LogStore.persistenceId(GROUP, A, 1), List.of(new LogMutations(List.of(new StorageSaved(record)))));
+            bench.start().recovered().hear(heartbeat(B, 1), THEIRS);
+            bench.status();
+            return bench.toldTo.getOrDefault(B, Allegiance.SILENT);
+        }
+    }
+
+    @Test
+    void aRestoredNodeDoesNotTellTheClusterOfItsBackupToHalt() {
+        assertEquals(Allegiance.told(Optional.of(OURS)), replyToB(RECORD.givingUp(List.of(storageOf(B)))));
+    }
+
+    @Test
+    void aRecoveredNodeTellsALostNodeToHalt() {
+        assertEquals(
+                Allegiance.told(Optional.of(GroupIdentity.without(storageOf(B)))),
+                replyToB(RECORD.fencing(List.of(storageOf(B)))));
+    }
+
+    @Test
+    void anEmptyNodeFollowsTheLeadersOfOneGroupOnly() {
+        try (NodeBench bench = new NodeBench(A, B, C).start().recovered()) {
+            bench.hear(heartbeat(B, 2), OURS);
+            bench.hear(heartbeat(C, 1_000_000), THEIRS);
+
+            GroupStatus status = bench.status();
+            assertEquals(2, status.term());
+            assertEquals(Optional.of(B), status.leader());
+        }
+    }
+}

@@ -77,6 +77,7 @@
             <include>org/uitto/kryo/package-info.java</include>
             <include>org/uitto/log/Configuration.java</include>
             <include>org/uitto/log/GroupId.java</include>
+            <include>org/uitto/log/Lineage.java</include>
             <include>org/uitto/log/LogPosition.java</include>
             <include>org/uitto/log/Member.java</include>
             <include>org/uitto/log/MembershipChange.java</include>

@@ -18,6 +18,7 @@ import org.uitto.reach.Misaddressed;
 import org.uitto.replicated.internal.KnownContacts;
 import org.uitto.replicated.internal.Proxy;
 import org.uitto.replicated.internal.Proxy.ProxySetup;
+import org.uitto.replicated.internal.ProxyAddress;
 import org.uitto.replicated.internal.ProxyMailbox;
 import org.uitto.tls.Certificates;
 
@@ -84,7 +85,7 @@ final class Proxies {
         long ended = endedProxies.get();
         ActorRef<Object> proxy = system.systemActorOf(
                 Proxy.create(setup),
-                ProxyMailbox.PROXY + group + (ended == 0 ? "" : "~" + ended),
+                ProxyMailbox.PROXY + group + (ended == 0 ? "" : "~" + ended) + ProxyAddress.READS_LINEAGE,
                 DispatcherSelector.fromConfig(settings.replicaDispatcher()).withMailboxFromConfig(ProxyMailbox.CONFIG));
         return lasting.add(proxy, gone -> {
             endedProxies.incrementAndGet();

@@ -85,7 +85,7 @@ class EndedFromOutsideTest {
                 "/system/uitto-lasting",
                 "/system/uitto-leaders",
                 "/system/uitto-group-counter",
-                "/system/uitto-proxy-counter",
+                "/system/uitto-proxy-counter~v3",
                 "/system/pekko.persistence.journal.inmem",
                 "/system/pekko.persistence.no-snapshot-store",
                 "/system/Materializers",
@@ -146,7 +146,7 @@ class EndedFromOutsideTest {
         ActorRef<Counter.Command> first = Raft.get(client).ref(Counter.Command.class, "counter");
         assertEquals(0, value(client, first));
 
-        end(client, "/system/uitto-proxy-counter");
+        end(client, "/system/uitto-proxy-counter~v3");
 
         long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
         while (first.equals(Raft.get(client).ref(Counter.Command.class, "counter"))) {

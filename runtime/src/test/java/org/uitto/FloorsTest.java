@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
+import org.uitto.log.Lineage;
 import org.uitto.replicated.internal.CommandRouter;
 import org.uitto.replicated.internal.CommandTracer;
 import org.uitto.replicated.internal.HostedBehavior;
@@ -125,8 +126,13 @@ class FloorsTest {
             .dependOnClassesThat(resideInAnyPackage("org.uitto.lease..", "org.apache.pekko.coordination.."));
 
     @ArchTest
-    static final ArchRule LEASES_KNOW_NO_MORE_THAN_AN_APPLICATION =
-            floor("org.uitto.lease..", "org.uitto.core..", "org.uitto.role..", "org.uitto.node..", "org.uitto.log..");
+    static final ArchRule LEASES_KNOW_NO_MORE_THAN_AN_APPLICATION = noClasses()
+            .that()
+            .resideInAPackage("org.uitto.lease..")
+            .should()
+            .dependOnClassesThat(
+                    resideInAnyPackage("org.uitto.core..", "org.uitto.role..", "org.uitto.node..", "org.uitto.log..")
+                            .and(not(belongToAnyOf(Lineage.class)))); // Applications receive it through LineageAware.
 
     @ArchTest
     static final ArchRule NOBODY_KNOWS_THE_ENTITIES = noClasses()

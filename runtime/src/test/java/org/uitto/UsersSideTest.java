@@ -53,6 +53,7 @@ class UsersSideTest {
             "org.uitto.replicated.ReplicationException",
             "org.uitto.replicated.Rehearsal",
             "org.uitto.replicated.Immutable",
+            "org.uitto.replicated.LineageAware",
             "org.uitto.backup.BackupChain",
             "org.uitto.backup.Restore",
             "org.uitto.backup.UnusableBackupException",

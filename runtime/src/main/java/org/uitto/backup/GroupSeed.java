@@ -114,8 +114,14 @@ final class GroupSeed {
      * @param skipped how many indexes are left out, that nobody gets one who had it in the former group; empty for what is usual
      */
     void finish(OptionalInt skipped) {
-        long term = Transplant.termBehind(reached.term());
-        for (int left = skipped.orElse(Transplant.indexesToSkip(reached)); left > 0; left -= SKIPPED_IN_EVENT) {
+        long nowMillis = platform.currentTimeMillis();
+        long term = Transplant.termBehind(reached.term(), nowMillis);
+        GroupIdentity identity = GroupIdentity.drawn(platform.randomLong());
+        int skippedCount = Math.max(1, skipped.orElse(Transplant.indexesToSkip(reached)));
+        EntriesAppended start = Transplant.starting(reached, term, identity, skippedCount, nowMillis);
+        data.write(List.of(start));
+        reached = start.last();
+        for (int left = skippedCount - 1; left > 0; left -= SKIPPED_IN_EVENT) {
             EntriesAppended skipping = Transplant.skipping(reached, term, Math.min(left, SKIPPED_IN_EVENT));
             data.write(List.of(skipping));
             reached = skipping.last();
@@ -125,7 +131,7 @@ final class GroupSeed {
                 new TermAndVoteSaved(new TermAndVote(term, Optional.of(self))),
                 new StorageSaved(StorageRecord.begun(data.recovered().storage().own())
                         .as(StorageRecord.Admission.BY_THE_LOG)
-                        .of(GroupIdentity.drawn(platform.randomLong()))
+                        .of(identity)
                         .givingUp(former))));
         data.close();
     }

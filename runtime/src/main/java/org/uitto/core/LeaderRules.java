@@ -141,7 +141,11 @@ public final class LeaderRules extends Rules<Leader> {
     Transition persisted(LogPosition last, TermAndVote saved) {
         // By position, not by index: the write may be of an entry that has since been replaced.
         boolean isOurs = last.index() > state.durableIndex() && node.log().contains(last);
-        return isOurs ? members().goingOn(advanced(state.withDisk(last.index(), nowNanos))) : Transition.to(state);
+        // The identity follows a new group's first entry at once, so that clients know the history of their first
+        // commands.
+        return isOurs
+                ? identifying(members().goingOn(advanced(state.withDisk(last.index(), nowNanos))))
+                : Transition.to(state);
     }
 
     /** Figure 2, Leaders 3: sends each follower what it lacks, from its nextIndex on, as far as its window has room. */

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.japi.Pair;
@@ -38,11 +39,12 @@ final class EntityStream {
         this.maxSlice = maxSlice;
     }
 
-    /** @param streams makes the stream of a group that begins after an offset */
+    /** @param streams given whether there are several groups, makes the stream of a group that begins after an offset */
     Source<EventEnvelope<EntityEvent>, NotUsed> after(
-            EventOffset after, BiFunction<String, EventOffset, Source<EventEnvelope<EntityEvent>, NotUsed>> streams) {
-        return Source.lazySource(
-                        () -> Source.completionStageSource(groups().thenApply(groups -> from(groups, after, streams))))
+            EventOffset after,
+            Function<Boolean, BiFunction<String, EventOffset, Source<EventEnvelope<EntityEvent>, NotUsed>>> streams) {
+        return Source.lazySource(() -> Source.completionStageSource(
+                        groups().thenApply(groups -> from(groups, after, streams.apply(groups.size() > 1)))))
                 .mapMaterializedValue(started -> NotUsed.getInstance())
                 .mapError(
                         CompletionException.class, wrapped -> wrapped.getCause() == null ? wrapped : wrapped.getCause())
@@ -92,6 +94,15 @@ final class EntityStream {
                         return new EventsGoneException(
                                 group, wanted, gone.oldest().among(left));
                     })
+                    .mapError(
+                            HistoryDivergedException.class,
+                            diverged -> diverged.lastShared()
+                                    .map(shared -> {
+                                        List<EventOffset> left = new ArrayList<>(begun);
+                                        left.set(place, shared);
+                                        return diverged.withLastShared(shared.among(left));
+                                    })
+                                    .orElse(diverged))
                     .map(envelope -> Pair.create(place, envelope)));
         }
         return all.map(next -> {

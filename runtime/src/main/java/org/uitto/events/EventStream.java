@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.japi.Pair;
@@ -20,37 +19,44 @@ final class EventStream {
     private final EventOffset after;
     private final EventPages pages;
     private final EventReader reader;
+    private final OffsetChecker offsets;
+    private final boolean isMerged;
 
-    private EventStream(ActorSystem<?> system, Function<String, EventPages> groups, String name, EventOffset after) {
+    /** @param isMerged whether the offsets become parts of one for several groups, where Uitto 0.2 cannot read a history */
+    EventStream(ActorSystem<?> system, EventPages pages, String name, EventOffset after, boolean isMerged) {
         this.name = name;
         this.after = after;
-        this.pages = groups.apply(name);
+        this.pages = pages;
         this.reader = new EventReader(system);
+        this.offsets = new OffsetChecker(name, after);
+        this.isMerged = isMerged;
+        pages.expectHistory(after.history());
     }
 
     /** Where to go on, and whether the log is known to reach so far. */
     private record Position(long next, boolean isChecked) {}
 
-    static Source<EventEnvelope<Object>, NotUsed> live(
-            ActorSystem<?> system, Function<String, EventPages> groups, String name, EventOffset after) {
-        return Source.lazySource(() -> new EventStream(system, groups, name, after).upTo(Long.MAX_VALUE))
+    Source<EventEnvelope<Object>, NotUsed> live() {
+        return upTo(Long.MAX_VALUE);
+    }
+
+    Source<EventEnvelope<Object>, NotUsed> current() {
+        return Source.completionStageSource(pages.committedIndex().thenCompose(this::checkedUpTo))
                 .mapMaterializedValue(started -> NotUsed.getInstance());
     }
 
-    static Source<EventEnvelope<Object>, NotUsed> current(
-            ActorSystem<?> system, Function<String, EventPages> groups, String name, EventOffset after) {
-        return Source.lazySource(() -> {
-                    EventStream stream = new EventStream(system, groups, name, after);
-                    return Source.completionStageSource(
-                            stream.pages.committedIndex().thenApply(stream::upTo));
-                })
-                .mapMaterializedValue(started -> NotUsed.getInstance());
+    /** A stream that has nothing to read must still notice that its offset was cut. */
+    private CompletionStage<Source<EventEnvelope<Object>, NotUsed>> checkedUpTo(long lastIndex) {
+        if (after.nextIndex() <= lastIndex || after.index() == 0) {
+            return CompletableFuture.completedFuture(upTo(lastIndex));
+        }
+        return pages.from(Math.max(1, lastIndex)).thenApply(page -> {
+            offsets.enter(pages.origin().lineage(), after.nextIndex());
+            return after.index() > lastIndex ? Source.failed(beyond(lastIndex)) : upTo(lastIndex);
+        });
     }
 
     private Source<EventEnvelope<Object>, NotUsed> upTo(long lastIndex) {
-        if (after.index() > lastIndex) {
-            return Source.failed(beyond(lastIndex));
-        }
         return Source.unfoldAsync(new Position(after.nextIndex(), false), at -> step(at, lastIndex))
                 .mapConcat(this::envelopes)
                 .takeWhile(envelope -> envelope.offset().index() <= lastIndex);
@@ -61,15 +67,22 @@ final class EventStream {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return pages.from(at.next()).thenCompose(page -> {
-            if (page.firstIndex() > at.next()) {
+            long wanted = offsets.enter(pages.origin().lineage(), at.next());
+            if (wanted < at.next()) {
+                return step(new Position(wanted, at.isChecked()), lastIndex);
+            } else if (page.firstIndex() > at.next()) {
                 throw new EventsGoneException(
-                        name, new EventOffset(at.next() - 1, 0), new EventOffset(page.firstIndex() - 1, 0));
+                        name, new EventOffset(at.next() - 1, 0), storable(offsets.at(page.firstIndex() - 1)));
             }
             boolean isEnd = page.lastIndex() < at.next();
             Position next = new Position(Math.max(at.next(), page.lastIndex() + 1), true);
             return (isEnd && !at.isChecked() ? checked() : CompletableFuture.completedFuture(next))
                     .thenApply(done -> Optional.of(Pair.create(next, Pair.create(at.next(), page))));
         });
+    }
+
+    private EventOffset storable(EventOffset offset) {
+        return isMerged && !pages.origin().isUpgraded() ? offset.withoutHistory() : offset;
     }
 
     /** Else an offset of a group that was given up would wait for ever. If nobody leads, that is no reason not to wait. */
@@ -97,7 +110,8 @@ final class EventStream {
                 EventOffset offset = new EventOffset(persisted.index(), part == count ? 0 : part);
                 if (offset.compareTo(after) > 0) {
                     Object event = persisted.events().get(part - 1);
-                    envelopes.add(new EventEnvelope<>(offset, persisted.timeMillis(), event));
+                    envelopes.add(new EventEnvelope<>(
+                            storable(offsets.emitted(offset.index(), offset.part())), persisted.timeMillis(), event));
                 }
             }
         }

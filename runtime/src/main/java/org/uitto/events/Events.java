@@ -5,6 +5,7 @@ import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
+import org.apache.pekko.japi.function.Creator;
 import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.Raft;
 import org.uitto.entity.EntityEvent;
@@ -16,7 +17,8 @@ import org.uitto.replicated.internal.EventPages;
  * other; a replica that is lost or has fallen behind is changed for another. Thread-safe.
  *
  * <p>Streams run until they are cancelled, those named {@code current} up to what was committed when they began. They fail with an {@link
- * EventsGoneException} if what they are to go on with is gone, and with a {@link java.util.concurrent.TimeoutException} if no replica answers
+ * EventsGoneException} if what they are to go on with is gone, with a {@link HistoryDivergedException} if a restore or a recovery has
+ * removed events that they have emitted or that their offset covers, and with a {@link java.util.concurrent.TimeoutException} if no replica answers
  * for {@code uitto.proxy.give-up-after}. Whoever begins again after the last offset that he has dealt with misses nothing.
  */
 public final class Events {
@@ -42,18 +44,24 @@ public final class Events {
      * @param after the last that has been read; {@link EventOffset#NONE} for all
      */
     public <Event> Source<EventEnvelope<Event>, NotUsed> events(Class<Event> events, String name, EventOffset after) {
-        return typed(events, EventStream.live(system, groups, name, after));
+        return typed(events, () -> stream(name, after, false).live());
     }
 
     /** The events of a replicated actor that are committed when the stream begins. */
     public <Event> Source<EventEnvelope<Event>, NotUsed> currentEvents(
             Class<Event> events, String name, EventOffset after) {
-        return typed(events, EventStream.current(system, groups, name, after));
+        return typed(events, () -> stream(name, after, false).current());
+    }
+
+    private EventStream stream(String name, EventOffset after, boolean isMerged) {
+        return new EventStream(system, groups.apply(name), name, after, isMerged);
     }
 
     private static <Event> Source<EventEnvelope<Event>, NotUsed> typed(
-            Class<Event> events, Source<EventEnvelope<Object>, NotUsed> stream) {
-        return stream.mapError(
+            Class<Event> events, Creator<Source<EventEnvelope<Object>, NotUsed>> stream) {
+        return Source.lazySource(stream)
+                .mapMaterializedValue(started -> NotUsed.getInstance())
+                .mapError(
                         CompletionException.class, wrapped -> wrapped.getCause() == null ? wrapped : wrapped.getCause())
                 .map(envelope ->
                         new EventEnvelope<>(envelope.offset(), envelope.timestamp(), events.cast(envelope.event())));
@@ -70,14 +78,22 @@ public final class Events {
     public Source<EventEnvelope<EntityEvent>, NotUsed> eventsBySlices(
             EntityTypeKey<?> typeKey, int minSlice, int maxSlice, EventOffset after) {
         return new EntityStream(system, typeKey, minSlice, maxSlice)
-                .after(after, (group, last) -> events(EntityEvent.class, group, last));
+                .after(
+                        after,
+                        isMerged -> (group, last) -> typed(
+                                EntityEvent.class,
+                                () -> stream(group, last, isMerged).live()));
     }
 
     /** The same, of those events that are committed when the stream begins. */
     public Source<EventEnvelope<EntityEvent>, NotUsed> currentEventsBySlices(
             EntityTypeKey<?> typeKey, int minSlice, int maxSlice, EventOffset after) {
         return new EntityStream(system, typeKey, minSlice, maxSlice)
-                .after(after, (group, last) -> currentEvents(EntityEvent.class, group, last));
+                .after(
+                        after,
+                        isMerged -> (group, last) -> typed(
+                                EntityEvent.class,
+                                () -> stream(group, last, isMerged).current()));
     }
 
     /** The events of one entity. All those of its group are read for that. */

@@ -16,10 +16,12 @@ import org.uitto.lease.LeaseEvent.Released;
 import org.uitto.lease.LeaseReply.Held;
 import org.uitto.lease.LeaseReply.NotHeld;
 import org.uitto.lease.LeaseReply.Taken;
+import org.uitto.log.Lineage;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Immutable;
+import org.uitto.replicated.LineageAware;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
@@ -31,8 +33,11 @@ import org.uitto.replicated.SignalHandler;
  * <p>That is never too early: a renewal is answered only once its leader is known to have led after it came in, and whoever
  * leads next was elected after that. So nobody else gets a lease before its timeout has passed since its owner sent the
  * last renewal that was answered.
+ *
+ * <p>A restore or a recovery may lose a grant whose owner still relies on it. So a new history grants no lease for one timeout.
  */
-final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, LeaseRegistry.State> {
+final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, LeaseRegistry.State>
+        implements LineageAware {
     /**
      * Who has a lease, or had it last and did not give it back.
      *
@@ -59,7 +64,11 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
         }
     }
 
+    private static final String FORMER_OWNER = "a possible owner from before the restore or recovery";
+
     private final LongSupplier clock;
+    private final LongSupplier timeOfDay;
+    private long historyStartedAtMillis;
 
     // Leader only, volatile: by names of leases.
     private final Map<String, Long> renewedAtNanos = new HashMap<>();
@@ -67,8 +76,19 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
 
     /** @param clock monotonic nanoseconds */
     LeaseRegistry(LongSupplier clock) {
+        this(clock, System::currentTimeMillis);
+    }
+
+    /** @param timeOfDay milliseconds since 1970 */
+    LeaseRegistry(LongSupplier clock, LongSupplier timeOfDay) {
+        this.timeOfDay = timeOfDay;
         this.clock = clock;
         this.leadingSinceNanos = clock.getAsLong();
+    }
+
+    @Override
+    public void onLineage(Lineage lineage) {
+        historyStartedAtMillis = lineage.current().startedAtMillis();
     }
 
     @Override
@@ -104,11 +124,20 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
             return held(lease, command.replyTo());
         } else if (current != null && !mayPass(lease, current, command.claim())) {
             return Effect().reply(command.replyTo(), new Taken(current.claim().owner()));
+        } else if (mayHaveLostGrant(command.timeout())) {
+            return Effect().reply(command.replyTo(), new Taken(FORMER_OWNER));
         }
         renewedAtNanos.put(lease, clock.getAsLong());
         return Effect()
                 .persist(new Granted(lease, command.claim(), command.timeout()))
                 .thenReply(command.replyTo(), after -> new Held());
+    }
+
+    /** The time of day only spares later leaders the wait; the monotonic clock bounds it. */
+    private boolean mayHaveLostGrant(Duration timeout) {
+        return historyStartedAtMillis != 0
+                && clock.getAsLong() - leadingSinceNanos < timeout.toNanos()
+                && timeOfDay.getAsLong() - historyStartedAtMillis < timeout.toMillis();
     }
 
     /** Its owner takes a lease over from its own earlier attempts; others get it when its time is over. */

@@ -1,10 +1,12 @@
 package org.uitto.replicated;
 
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.uitto.log.Lineage;
 
 /**
  * A moment in the life of a replicated actor, to be named to other nodes and processes: what was acknowledged before it is in
@@ -12,15 +14,34 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
  *
  * @param index an index of the actor's log; at least 0
  * @param others those of others that the token is of as well, such as all that host the entities of a type
+ * @param histories the id of the {@linkplain Lineage history} that each index belongs to, in the same order; empty if none is known. A
+ *     read fails if a restore or a recovery has cut that history before the index. Not part of {@link #equals}
  */
-public record ReadToken(long index, List<Long> others) implements NoSerializationVerificationNeeded {
+public record ReadToken(long index, List<Long> others, List<Integer> histories)
+        implements NoSerializationVerificationNeeded {
     private static final String BETWEEN = "/";
+
+    /** Marks a history id in the text form, which Uitto 0.2 reads as the index of a further actor and ignores. */
+    private static final String BEFORE_HISTORY = "0";
 
     public ReadToken {
         others = others == null ? List.of() : List.copyOf(others); // Version 0.1 wrote none.
+        histories = histories == null || histories.stream().allMatch(id -> id == Lineage.NO_ID)
+                ? List.of()
+                : List.copyOf(histories);
         if (index < 0 || others.stream().anyMatch(other -> other < 0)) {
-            throw new IllegalArgumentException("A log has no index below 0, such as in " + text(index, others));
+            throw new IllegalArgumentException(
+                    "A log has no index below 0, such as in " + text(index, others, histories));
+        } else if (!histories.isEmpty() && histories.size() != 1 + others.size()) {
+            throw new IllegalArgumentException(
+                    "Token " + text(index, others, histories) + " does not have one history for each index");
         }
+        histories.forEach(Lineage::requireId);
+    }
+
+    /** Creates a token that names no history. */
+    public ReadToken(long index, List<Long> others) {
+        this(index, others, List.of());
     }
 
     /** A token of one replicated actor. */
@@ -32,7 +53,13 @@ public record ReadToken(long index, List<Long> others) implements NoSerializatio
     public static ReadToken ofAll(List<ReadToken> tokens) {
         return new ReadToken(
                 tokens.get(0).index(),
-                tokens.stream().skip(1).map(ReadToken::index).toList());
+                tokens.stream().skip(1).map(ReadToken::index).toList(),
+                tokens.stream().map(ReadToken::history).toList());
+    }
+
+    /** Returns the id of the history that {@link #index()} belongs to, or {@link Lineage#NO_ID}. */
+    public int history() {
+        return histories.isEmpty() ? Lineage.NO_ID : histories.get(0);
     }
 
     /**
@@ -46,24 +73,45 @@ public record ReadToken(long index, List<Long> others) implements NoSerializatio
             throw new IllegalArgumentException(
                     "Token " + this + " is of fewer replicated actors than it is used for. Is it of something else?");
         }
-        return new ReadToken(number == 0 ? index : others.get(number - 1));
+        return new ReadToken(
+                number == 0 ? index : others.get(number - 1),
+                List.of(),
+                histories.isEmpty() ? histories : List.of(histories.get(number)));
     }
 
     /** The token that {@code text}, made by {@link #toString}, stands for. */
     public static ReadToken parse(String text) {
-        List<Long> all =
-                Arrays.stream(text.split(BETWEEN, -1)).map(Long::valueOf).toList();
-        return new ReadToken(all.get(0), all.subList(1, all.size()));
+        List<Long> indexes = new ArrayList<>();
+        List<Integer> histories = new ArrayList<>();
+        for (String number : text.split(BETWEEN, -1)) {
+            if (!indexes.isEmpty() && number.length() > 1 && number.startsWith(BEFORE_HISTORY)) {
+                histories.add(Integer.valueOf(number));
+            } else {
+                indexes.add(Long.valueOf(number));
+            }
+        }
+        return new ReadToken(indexes.get(0), indexes.subList(1, indexes.size()), histories);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof ReadToken token && index == token.index && others.equals(token.others);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(index, others);
     }
 
     @Override
     public String toString() {
-        return text(index, others);
+        return text(index, others, histories);
     }
 
-    private static String text(long index, List<Long> others) {
-        return Stream.concat(Stream.of(index), others.stream())
-                .map(String::valueOf)
+    private static String text(long index, List<Long> others, List<Integer> histories) {
+        return Stream.concat(
+                        Stream.concat(Stream.of(index), others.stream()).map(String::valueOf),
+                        histories.stream().map(id -> BEFORE_HISTORY + id))
                 .collect(Collectors.joining(BETWEEN));
     }
 }

@@ -39,6 +39,7 @@ import org.uitto.replicated.internal.ComparisonBudget;
 import org.uitto.replicated.internal.EventKeeping;
 import org.uitto.replicated.internal.Proxy;
 import org.uitto.replicated.internal.Proxy.ProxySetup;
+import org.uitto.replicated.internal.ProxyAddress;
 import org.uitto.replicated.internal.ProxyInput;
 import org.uitto.replicated.internal.ProxySettings;
 import org.uitto.replicated.internal.Replica;
@@ -510,7 +511,7 @@ final class SimulatedCluster {
                     // The way back belongs to no node: it must outlive the client, whose ref may be in a log of
                     // messages.
                     system.spawn(
-                            "way-" + node + "-" + client,
+                            "way-to-" + client + "~" + node + ProxyAddress.READS_LINEAGE,
                             way(node, client, () -> Optional.of(proxy)),
                             (ActorRef<ProxyInput> way) -> fromReplicas.put(node, way));
                     system.spawn(

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -16,6 +18,8 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.LoopbackCluster;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
@@ -26,6 +30,7 @@ import org.uitto.lease.LeaseReply.Held;
 import org.uitto.lease.LeaseReply.NotHeld;
 import org.uitto.lease.LeaseReply.Taken;
 import org.uitto.replicated.TransferOutcome;
+import org.uitto.replicated.internal.Lineages;
 
 /** Who gets a lease and when, by a clock that only the test moves and that all members read. */
 class LeaseRegistryTest {
@@ -35,6 +40,8 @@ class LeaseRegistryTest {
     private static final Claim Y = new Claim("y", 2, 1);
 
     private final AtomicLong clockNanos = new AtomicLong(5_000);
+    private final AtomicLong timeOfDayMillis = new AtomicLong(1_000);
+    private final List<LeaseRegistry> behaviors = new CopyOnWriteArrayList<>();
     private LoopbackCluster cluster;
     private ActorSystem<Void> system;
     private ActorRef<LeaseCommand> registry;
@@ -56,7 +63,11 @@ class LeaseRegistryTest {
     }
 
     private ActorRef<LeaseCommand> start(ActorSystem<Void> node) {
-        return Raft.get(node).start(ReplicatedActor.of("leases", () -> new LeaseRegistry(clockNanos::get)));
+        return Raft.get(node).start(ReplicatedActor.of("leases", () -> {
+            LeaseRegistry behavior = new LeaseRegistry(clockNanos::get, timeOfDayMillis::get);
+            behaviors.add(behavior);
+            return behavior;
+        }));
     }
 
     @AfterEach
@@ -83,6 +94,22 @@ class LeaseRegistryTest {
 
     private void pass(Duration time) {
         clockNanos.addAndGet(time.toNanos());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRestoredRegistryGrantsNothingForOneTimeout(boolean byTimeOfDay) throws Exception {
+        assertEquals(new NotHeld(), renew(X));
+        behaviors.forEach(behavior -> behavior.onLineage(Lineages.RESTORED));
+
+        assertEquals(Taken.class, acquire(Y).getClass());
+        if (byTimeOfDay) {
+            timeOfDayMillis.addAndGet(TIMEOUT.toMillis());
+        } else {
+            pass(TIMEOUT);
+        }
+
+        assertEquals(new Held(), acquire(Y));
     }
 
     @Test

@@ -78,11 +78,17 @@ public record GroupIdentity(long value) {
         try {
             return Remarks.ofBytes(body, 0, body.length)
                     .get(Remarks.GROUP_IDENTITY)
-                    .filter(content -> content.length == Long.BYTES)
-                    .map(content -> new GroupIdentity(ByteBuffer.wrap(content).getLong()));
+                    .flatMap(GroupIdentity::ofBytes);
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
+    }
+
+    /** Decodes the content of a remark; empty if it has another length. */
+    static Optional<GroupIdentity> ofBytes(byte[] content) {
+        return content.length == Long.BYTES
+                ? Optional.of(new GroupIdentity(ByteBuffer.wrap(content).getLong()))
+                : Optional.empty();
     }
 
     @Override

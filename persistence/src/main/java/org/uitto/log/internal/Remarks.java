@@ -41,6 +41,18 @@ public final class Remarks {
     /** In the log, from protocol version 3: the time to which the group's time is set back, in milliseconds since 1970 (8 bytes). */
     public static final int TIME_SET_BACK = 9;
 
+    /** In the log: a restore or a recovery began a history with this entry, see {@link LineageFormat}. */
+    public static final int HISTORY_START = 16;
+
+    /** In the log: the {@link #GROUP_IDENTITY} of the history from which the entry was inherited. */
+    public static final int FORMER_IDENTITY = 17;
+
+    /** In a snapshot: the lineage of the entries that it replaces. */
+    public static final int LINEAGE = 18;
+
+    /** In a snapshot: the proxy that opened each session. */
+    public static final int SESSION_OWNERS = 19;
+
     /** None at all. */
     public static final Remarks NONE = new Remarks(new TreeMap<>());
 

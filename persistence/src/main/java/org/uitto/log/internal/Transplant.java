@@ -1,12 +1,14 @@
 package org.uitto.log.internal;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.uitto.log.Configuration;
+import org.uitto.log.Lineage.History;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
@@ -18,8 +20,16 @@ import org.uitto.log.StorageId;
  * taken out: whose log it was, who took part, and by what its replicas were compared. What the state is made of stays as it is.
  */
 public final class Transplant {
-    /** More elections than any group has seen since somebody last looked at it. */
-    private static final long SKIPPED_TERMS = 1_000_000;
+    /** A margin for elections that the inherited log does not record, in case the clock is behind. */
+    private static final long SKIPPED_TERMS = 1_000;
+
+    private static final int[] INHERITED_REMARKS = {
+        Remarks.GROUP_IDENTITY,
+        Remarks.FORMER_IDENTITY,
+        Remarks.HISTORY_START,
+        Remarks.CLASS_SHAPES,
+        Remarks.TIME_SET_BACK
+    };
 
     private static final int FEWEST_SKIPPED = 10_000;
     private static final int MOST_SKIPPED = 1_000_000;
@@ -44,22 +54,26 @@ public final class Transplant {
                 changes = true;
                 entries.add(EntryKind.NO_OP, NOTHING);
             } else if (kind == EntryKind.NO_OP && length > 0) {
-                byte[] kept = shapes(array, offset, length);
-                changes |= kept.length != length;
+                byte[] kept = inherited(array, offset, length);
+                changes |= !Arrays.equals(kept, 0, kept.length, array, offset, offset + length);
                 entries.add(kind, kept);
             } else {
                 entries.add(kind, array, offset, length);
             }
         }
 
-        /** By which classes events were written is all that a replica needs to read them. */
-        private static byte[] shapes(byte[] array, int offset, int length) {
+        /** Keeps the class shapes, which a replica needs to read the events, the lineage and corrections of the time. */
+        private static byte[] inherited(byte[] array, int offset, int length) {
             try {
-                return Remarks.ofBytes(array, offset, length)
-                        .get(Remarks.CLASS_SHAPES)
-                        .map(shapes ->
-                                Remarks.NONE.with(Remarks.CLASS_SHAPES, shapes).toBytes())
-                        .orElse(NOTHING);
+                Remarks all = Remarks.ofBytes(array, offset, length);
+                Remarks kept = Remarks.NONE;
+                for (int tag : INHERITED_REMARKS) {
+                    Optional<byte[]> content = all.get(tag);
+                    if (content.isPresent()) {
+                        kept = kept.with(tag == Remarks.GROUP_IDENTITY ? Remarks.FORMER_IDENTITY : tag, content.get());
+                    }
+                }
+                return kept.toBytes();
             } catch (IllegalArgumentException e) {
                 return NOTHING; // Of a version that put something else there: it changes no state.
             }
@@ -82,9 +96,25 @@ public final class Transplant {
         return new Configuration(voters, new TreeSet<>(), target, members).with(first, storage);
     }
 
-    /** A term that the former group can't have reached, of which {@code latest} is the latest that is known: clients believe whoever leads in the highest. */
-    public static long termBehind(long latest) {
-        return latest + SKIPPED_TERMS;
+    /**
+     * Returns the first term of a history that follows a log whose latest known term is {@code latest}. It is the time of day unless the
+     * clock is behind, so that it also exceeds the terms of every earlier restore of the same backup, which no log here records.
+     */
+    public static long termBehind(long latest, long nowMillis) {
+        return Math.max(latest + SKIPPED_TERMS, nowMillis);
+    }
+
+    /**
+     * Returns the first entry of a history that follows a log that ends with {@code last}.
+     *
+     * @param skippedCount how many indexes the history leaves unused, including this entry's; at least 1
+     */
+    public static EntriesAppended starting(
+            LogPosition last, long term, GroupIdentity identity, int skippedCount, long nowMillis) {
+        LogPosition first = new LogPosition(term, last.index() + 1);
+        byte[] body =
+                LineageFormat.firstEntry(new History(LineageFormat.idOf(identity), first, skippedCount, nowMillis));
+        return new EntriesAppended(last, List.of(new EntryBatch(first, Payloads.single(EntryKind.NO_OP, body))));
     }
 
     /**

@@ -18,7 +18,7 @@ class TransplantTest {
         EntryBatch before = new EntryBatch(new LogPosition(2, 1), Payloads.single(EntryKind.EVENTS, EVENT));
         log.apply(new EntriesAppended(LogPosition.ZERO, List.of(before)));
 
-        long term = Transplant.termBehind(log.last().term());
+        long term = Transplant.termBehind(log.last().term(), 1_700_000_000_000L);
         EntriesAppended skipped = Transplant.skipping(log.last(), term, 25_001);
         log.apply(skipped);
 

@@ -76,9 +76,13 @@ final class NewBeginning {
             changes.add(new PrefixCompacted(decidedBy(configuration, snapshot), begin));
         }
         cleaned(log, begin).ifPresent(changes::add);
+        long nowMillis = platform.currentTimeMillis();
         long term = Transplant.termBehind(
-                Math.max(log.last().term(), present.saved().term()));
-        EntriesAppended skipped = Transplant.skipping(log.last(), term, Transplant.indexesToSkip(log.last()));
+                Math.max(log.last().term(), present.saved().term()), nowMillis);
+        int skippedCount = Transplant.indexesToSkip(log.last());
+        EntriesAppended start = Transplant.starting(log.last(), term, successor, skippedCount, nowMillis);
+        EntriesAppended skipped = Transplant.skipping(start.last(), term, skippedCount - 1);
+        changes.add(start);
         changes.add(skipped);
         changes.add(Transplant.deciding(skipped.last(), term, configuration));
         changes.add(new TermAndVoteSaved(new TermAndVote(term, Optional.of(self))));

@@ -1,18 +1,21 @@
 package org.uitto.replicated.internal;
 
+import java.util.Map;
 import java.util.Set;
+import org.uitto.log.Lineage;
 
 /**
  * What is to be once the whole log is committed.
  *
  * @param state the state then
  * @param commands those that are in the log and not committed yet
- * @param sessions those that begin in what is not committed yet
+ * @param sessions the owners of those that begin in what is not committed yet, by session
  * @param timeMillis the group's time then
+ * @param lineage the group's lineage then
  */
-record Ahead<State>(State state, Set<CommandKey> commands, Set<Long> sessions, long timeMillis) {
+record Ahead<State>(State state, Set<CommandKey> commands, Map<Long, Long> sessions, long timeMillis, Lineage lineage) {
     Ahead {
         commands = Set.copyOf(commands);
-        sessions = Set.copyOf(sessions);
+        sessions = Map.copyOf(sessions);
     }
 }

@@ -3,6 +3,7 @@ package org.uitto.replicated.internal;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,10 +15,12 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.UserFailures;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
+import org.uitto.log.Lineage;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.EntryKind;
+import org.uitto.log.internal.LineageFormat;
 import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.log.internal.Remarks;
 import org.uitto.log.store.SnapshotBytes;
@@ -51,6 +54,7 @@ final class Applied<Event, State> {
     private LogShapes shapes = LogShapes.NONE;
     private final EarlierShapes earlierShapes = new EarlierShapes();
     private Gaps gaps = new Gaps();
+    private Lineage lineage = Lineage.UNKNOWN;
     private long index;
     private boolean isBroken;
     private long replayEndsAtIndex;
@@ -126,6 +130,11 @@ final class Applied<Event, State> {
 
     Sessions sessions() {
         return sessions;
+    }
+
+    /** Returns the lineage of the applied entries. */
+    Lineage lineage() {
+        return lineage;
     }
 
     /** What the state lacks. */
@@ -210,6 +219,7 @@ final class Applied<Event, State> {
                     if (length > 0) {
                         ClockCorrection.timeIn(remarks(array, offset, length)).ifPresent(sessions::setTimeBack);
                     }
+                    lineage = lineageAfter(lineage, batch.term(), index, array, offset, length);
                     noOps.applied(array, offset, length);
                 }
                 case CONFIGURATION -> {}
@@ -274,6 +284,13 @@ final class Applied<Event, State> {
         return codec.shapes(remark, 0, remark.length);
     }
 
+    private static Lineage lineageAfter(Lineage before, long term, long atIndex, byte[] array, int offset, int length)
+            throws CodecException {
+        return length == 0
+                ? before
+                : LineageFormat.after(before, new LogPosition(term, atIndex), remarks(array, offset, length));
+    }
+
     private static Remarks remarks(byte[] array, int offset, int length) throws CodecException {
         try {
             return Remarks.ofBytes(array, offset, length);
@@ -290,13 +307,14 @@ final class Applied<Event, State> {
             lookout.shapesThen = lookout.shapesThen.at(batch.term());
             batch.payloads().forEach(lookout::see);
         }
-        return new Ahead<>(lookout.seen, lookout.commands, lookout.begun, lookout.timeMillis);
+        return new Ahead<>(lookout.seen, lookout.commands, lookout.begun, lookout.timeMillis, lookout.lineageThen);
     }
 
     /** Goes through what is not committed yet, and changes nothing. */
     private final class Lookout {
         private final Set<CommandKey> commands = new HashSet<>();
-        private final Set<Long> begun = new HashSet<>();
+        private final Map<Long, Long> begun = new HashMap<>();
+        private Lineage lineageThen = lineage;
         private State seen = state;
         private LogShapes shapesThen = shapes;
         private long timeMillis = sessions.timeMillis();
@@ -314,12 +332,14 @@ final class Applied<Event, State> {
                     seen = afterEvents(seen, shapesThen, index);
                 }
                 case SESSION_OPENED -> {
-                    begun.add(index);
-                    timeMillis = Math.max(
-                            timeMillis,
-                            SessionOpening.read(array, offset, length).timeMillis());
+                    SessionOpening opening = SessionOpening.read(array, offset, length);
+                    begun.put(index, opening.owner());
+                    timeMillis = Math.max(timeMillis, opening.timeMillis());
                 }
-                case NO_OP -> shapesThen = shapesThen.and(noted(array, offset, length));
+                case NO_OP -> {
+                    shapesThen = shapesThen.and(noted(array, offset, length));
+                    lineageThen = lineageAfter(lineageThen, shapesThen.term(), index, array, offset, length);
+                }
                 case CONFIGURATION -> {}
             }
         }
@@ -417,6 +437,9 @@ final class Applied<Event, State> {
         SnapshotLayout.Opened snapshot = layout.open(bytes);
         sessions = snapshot.sessions();
         Remarks remarks = snapshot.remarks();
+        remarks.get(Remarks.SESSION_OWNERS).ifPresent(sessions::restoreOwners);
+        // A snapshot from Uitto 0.2 has no lineage; the one that was applied here describes a prefix of it.
+        lineage = remarks.get(Remarks.LINEAGE).map(LineageFormat::ofBytes).orElse(lineage);
         Optional<byte[]> logShapes = remarks.get(Remarks.LOG_SHAPES);
         shapes = logShapes.isEmpty() ? LogShapes.unknown(position.term()) : LogShapes.ofBytes(logShapes.get(), codec);
         earlierShapes.restore(remarks.get(Remarks.EARLIER_LOG_SHAPES), shapes, codec);

@@ -7,6 +7,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
+import org.uitto.log.Lineage;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.Payloads;
 import org.uitto.replicated.internal.ProxyInput.Failed;
@@ -40,6 +41,7 @@ final class CommandDoor<Command, Event, State> {
     private Optional<NodeId> leader = Optional.empty();
     private @Nullable Leadership<Command, Event, State> leadership;
     private boolean isHandingOver;
+    private Lineage lineage = Lineage.UNKNOWN;
     private final List<CommandBatch> held = new ArrayList<>();
 
     /** @param awaitsOlder whether commands wait, because those of earlier leaders are still to be applied or the state is in doubt */
@@ -63,6 +65,14 @@ final class CommandDoor<Command, Event, State> {
     void takesPieces() {
         limits.takePieces();
         watch.takesPieces(leaderIs());
+    }
+
+    /** Sets the lineage that proxies receive together with the leader. */
+    void report(Lineage confirmed) {
+        if (confirmed.currentId() != lineage.currentId()) {
+            lineage = confirmed;
+            watch.tellLineage(leaderIs());
+        }
     }
 
     /** The latest term that is known. */
@@ -212,12 +222,16 @@ final class CommandDoor<Command, Event, State> {
     }
 
     void tellLeader(ActorRef<ProxyInput> proxy) {
-        proxy.tell(leaderIs());
+        watch.tell(proxy, leaderIs());
     }
 
     private LeaderIs leaderIs() {
         Optional<NodeId> leading = leadership == null ? leader : Optional.of(setup.self());
         return new LeaderIs(
-                term, leading.flatMap(setup.contactOf()), setup.contacts().get(), limits.arePiecesTaken());
+                term,
+                leading.flatMap(setup.contactOf()),
+                setup.contacts().get(),
+                limits.arePiecesTaken(),
+                Optional.of(lineage));
     }
 }

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.pieces.LargeMessages;
@@ -206,7 +207,7 @@ final class Commands {
         }
         List<PendingCommand> all = new ArrayList<>(waiting);
         for (PendingCommand command : commands) {
-            if (command.isInDoubt() && !isOfThisSession(command)) {
+            if (command.isInDoubt() && !isOfThisSession(command) && !command.hasLeftSession()) {
                 failForgotten(command);
             } else {
                 all.add(command);
@@ -243,6 +244,23 @@ final class Commands {
         List<PendingCommand> takenBack = new ArrayList<>();
         lost.forEach(batch -> takenBack.addAll(batch.takeRest()));
         return takenBack;
+    }
+
+    /**
+     * Prepares to send all unanswered commands to another history, whose log equals the former one up to {@code sharedIndex}. A session that
+     * began within that part still deduplicates them. A later one does not exist there, and neither does any of its commands.
+     */
+    void leaveHistory(long sharedIndex) {
+        List<PendingCommand> again = takeBackIf(batch -> true);
+        latestTerm = 0;
+        largest = packer.limit();
+        if (session.filter(id -> id > sharedIndex).isPresent()) {
+            Stream.concat(again.stream(), waiting.stream())
+                    .filter(this::isOfThisSession)
+                    .forEach(PendingCommand::leaveSession);
+            session = Optional.empty();
+        }
+        waitAgain(again);
     }
 
     /** A session has begun. Returns whether it is of use: there may be one already. */

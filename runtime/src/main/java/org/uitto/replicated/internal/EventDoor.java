@@ -22,6 +22,7 @@ final class EventDoor {
     private final Applied<?, ?> applied;
     private final EventKeeping keeping;
     private final LongSupplier clock;
+    private final ReplicaLineage lineage;
     private @Nullable ActorRef<EventFeed.Input> feed;
     private long firstIndex = 1;
     private long firstTerm;
@@ -34,12 +35,17 @@ final class EventDoor {
             ActorRef<RaftInput> raft,
             Applied<?, ?> applied,
             EventKeeping keeping,
-            LongSupplier clock) {
+            LongSupplier clock,
+            ReplicaLineage lineage) {
         this.context = context;
         this.raft = raft;
         this.applied = applied;
         this.keeping = keeping;
         this.clock = clock;
+        this.lineage = lineage;
+        keeping.others()
+                .ifPresent(
+                        others -> others.requireHistory(() -> lineage.origin().lineage()));
         if (keeping.isOn()) {
             feed();
         }
@@ -49,7 +55,9 @@ final class EventDoor {
         ActorRef<EventFeed.Input> open = feed;
         if (open == null) {
             open = context.spawn(
-                    EventFeed.create(new FeedSetup(raft, keeping, clock)), "events", DispatcherSelector.sameAsParent());
+                    EventFeed.create(new FeedSetup(raft, keeping, clock, lineage::origin)),
+                    "events",
+                    DispatcherSelector.sameAsParent());
             context.watch(open); // It fails no more than the replica itself, which would start over with it.
             feed = open;
             applied();

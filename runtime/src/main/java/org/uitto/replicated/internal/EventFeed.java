@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -41,7 +42,12 @@ final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     /** What an {@link EventFeed} is given. */
-    record FeedSetup(ActorRef<RaftInput> raft, EventKeeping keeping, LongSupplier clock) {}
+    record FeedSetup(ActorRef<RaftInput> raft, EventKeeping keeping, LongSupplier clock, Supplier<PageOrigin> origin) {
+        /** Creates the setup for a replica that does not know its lineage. */
+        FeedSetup(ActorRef<RaftInput> raft, EventKeeping keeping, LongSupplier clock) {
+            this(raft, keeping, clock, () -> PageOrigin.UNKNOWN);
+        }
+    }
 
     /** All that can reach it. */
     sealed interface Input extends NoSerializationVerificationNeeded {}
@@ -157,7 +163,9 @@ final class EventFeed extends AbstractBehavior<EventFeed.Input> {
 
     /** One event may be larger than a message. */
     private void tell(GetEvents question, EventPage page) {
-        messages.tell(question.replyTo(), page, page.events().length());
+        Object reply =
+                question.wantsOrigin() ? new SourcedPage(page, setup.origin().get()) : page;
+        messages.tell(question.replyTo().unsafeUpcast(), reply, page.events().length());
     }
 
     /** Has {@code reader} see a page from {@code index} on, or the first that the log still has; at most what is applied. */
@@ -221,7 +229,7 @@ final class EventFeed extends AbstractBehavior<EventFeed.Input> {
 
     /** Who waits since before the last tick has waited long enough. */
     private Behavior<Input> onTick() {
-        waitingForLong.forEach(question -> question.replyTo().tell(EventPage.empty(question.firstIndex())));
+        waitingForLong.forEach(question -> tell(question, EventPage.empty(question.firstIndex())));
         waitingForLong = waiting;
         waiting = new ArrayList<>();
         if (!waitingForLong.isEmpty()) {

@@ -1,7 +1,9 @@
 package org.uitto.replicated.internal;
 
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.uitto.history.EventPage;
+import org.uitto.log.Lineage;
 
 /** Where committed events of a group are read, page by page. */
 public interface EventPages {
@@ -15,4 +17,15 @@ public interface EventPages {
 
     /** Up to where entries are committed, as the leader says after this question. */
     CompletionStage<Long> committedIndex();
+
+    /** Returns the origin of the latest page that had a lineage. It changes to another history only if the previous one has no leader. */
+    default PageOrigin origin() {
+        return PageOrigin.UNKNOWN;
+    }
+
+    /** Prefers replicas whose lineage has history {@code id}, which the reader's offset names. Call it before the first page. */
+    default void expectHistory(int id) {}
+
+    /** Skips replicas that are in another history than {@code own}. Call it before the first page. */
+    default void requireHistory(Supplier<Lineage> own) {}
 }

@@ -7,10 +7,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.uitto.kryo.internal.ValueDiff;
+import org.uitto.log.Lineage;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Inside;
+import org.uitto.replicated.LineageAware;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
@@ -24,7 +26,8 @@ import org.uitto.replicated.internal.copy.DeclaredType;
  * thread-safe.
  */
 @SuppressWarnings("ReferenceEquality") // A state that needs no copy is the identical object.
-public final class GuardedBehavior<Command, Event, State> extends ReplicatedBehavior<Command, Event, State> {
+public final class GuardedBehavior<Command, Event, State> extends ReplicatedBehavior<Command, Event, State>
+        implements LineageAware {
     /** The declarations of a behavior class. */
     private record Declarations(DeclaredType event, DeclaredType state, boolean hasTimers, boolean hasSignalHandler) {}
 
@@ -94,6 +97,13 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
 
     boolean hasSignalHandler() {
         return declared.hasSignalHandler;
+    }
+
+    @Override
+    public void onLineage(Lineage lineage) {
+        if (behavior instanceof LineageAware aware) {
+            aware.onLineage(lineage);
+        }
     }
 
     @Override

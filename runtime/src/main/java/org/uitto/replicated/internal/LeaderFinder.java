@@ -69,6 +69,13 @@ final class LeaderFinder {
         }
     }
 
+    /** Forgets the leader, its term and its capabilities, which belong to a history that the proxy has left. */
+    void leaveHistory() {
+        latestTerm = 0;
+        takesPieces = false;
+        forget();
+    }
+
     /** Whoever was taken for the leader is not. */
     void forget() {
         leader = Optional.empty();

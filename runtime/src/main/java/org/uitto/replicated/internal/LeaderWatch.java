@@ -2,8 +2,10 @@ package org.uitto.replicated.internal;
 
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.log.Lineage;
 import org.uitto.replicated.internal.ProxyInput.LeaderIs;
 
 /**
@@ -22,6 +24,8 @@ final class LeaderWatch {
 
     /** All that have ever asked, until they have been told that the group takes pieces. */
     private final Set<ActorRef<ProxyInput>> known = new LinkedHashSet<>();
+
+    private final Set<ActorRef<ProxyInput>> awaitingLineage = new LinkedHashSet<>();
 
     private boolean takesPieces;
 
@@ -45,13 +49,33 @@ final class LeaderWatch {
     /** The group takes pieces from now on, as {@code news} say. */
     void takesPieces(LeaderIs news) {
         takesPieces = true;
-        known.forEach(proxy -> proxy.tell(news));
+        known.forEach(proxy -> tell(proxy, news));
         known.clear();
     }
 
     /** There is another leader. */
     void tell(LeaderIs news) {
-        proxies.forEach(proxy -> proxy.tell(news));
+        proxies.forEach(proxy -> tell(proxy, news));
         proxies.clear();
+    }
+
+    /** Sends {@code news} to {@code proxy}, and remembers the proxy if the news names a leader but no lineage yet. */
+    void tell(ActorRef<ProxyInput> proxy, LeaderIs news) {
+        LeaderIs readable = news.readableBy(proxy);
+        proxy.tell(readable);
+        if (readable.contact().isPresent() && readable.lineage().equals(Optional.of(Lineage.UNKNOWN))) {
+            add(proxy, awaitingLineage, MAX_PROXIES);
+        }
+    }
+
+    /** Sends {@code news}, which has a lineage, to the proxies that received a leader without one. */
+    void tellLineage(LeaderIs news) {
+        awaitingLineage.forEach(proxy -> {
+            proxy.tell(news);
+            if (news.contact().isEmpty()) {
+                add(proxy);
+            }
+        });
+        awaitingLineage.clear();
     }
 }

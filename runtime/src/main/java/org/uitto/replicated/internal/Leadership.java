@@ -124,7 +124,7 @@ final class Leadership<Command, Event, State> {
         this.guard = behavior instanceof GuardedBehavior<?, ?, ?> guarded ? guarded.guard() : null;
         this.setup = setup;
         this.answers = setup.answers();
-        this.repeats = new Repeats(ahead, setup.sessions(), answers, this::keysUnderWay);
+        this.repeats = new Repeats(ahead, setup.sessions(), answers, this::keysUnderWay, this::ownerOf);
         this.steps = new EffectSteps<>(setup.codec(), setup.limits(), setup.log());
         this.roundTrips = new TransitionCheck(setup.codec().system(), false, () -> timeMillis);
         this.rejections = new RejectionLog(setup::log);
@@ -138,11 +138,15 @@ final class Leadership<Command, Event, State> {
     void openSession(ActorRef<ProxyInput> proxy) {
         advanceTime();
         ReplicaSettings settings = setup.settings();
-        SessionOpening opening =
-                new SessionOpening(timeMillis, settings.sessionExpiry().toMillis(), settings.maxSessions());
+        SessionOpening opening = new SessionOpening(
+                timeMillis, settings.sessionExpiry().toMillis(), settings.maxSessions(), ownerOf(proxy));
         proposals.add(EntryKind.SESSION_OPENED, opening.toBytes());
         openers.add(proxy);
         repeats.forgetEnded(settings.maxSessions(), timeMillis);
+    }
+
+    private long ownerOf(ActorRef<?> proxy) {
+        return ProxyAddress.ownerOf(proxy, setup.codec().address());
     }
 
     /** The next of the sessions proposed in this term has begun. */

@@ -20,6 +20,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.pattern.Patterns;
 import org.uitto.history.EventPage;
 import org.uitto.log.GroupId;
+import org.uitto.log.Lineage;
 import org.uitto.pieces.PatientAsk;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.internal.ProxyInput.LeaderIs;
@@ -59,6 +60,7 @@ public final class NearestPages implements EventPages {
 
     private final PagesSetup setup;
     private final Platform platform;
+    private final ReaderHistory history = new ReaderHistory();
     private final AtomicInteger witnesses = new AtomicInteger();
     private volatile Optional<String> preferred = Optional.empty();
 
@@ -84,6 +86,21 @@ public final class NearestPages implements EventPages {
         return new Round(index, deadlineNanos()).next();
     }
 
+    @Override
+    public PageOrigin origin() {
+        return history.followed();
+    }
+
+    @Override
+    public void expectHistory(int id) {
+        history.expect(id);
+    }
+
+    @Override
+    public void requireHistory(Supplier<Lineage> own) {
+        history.require(own);
+    }
+
     /** Asks one replica after the other. */
     private final class Round {
         private final long index;
@@ -105,9 +122,15 @@ public final class NearestPages implements EventPages {
             String contact = left.next();
             Optional<Witness> witness = isAtEnd ? witness(contact, index) : Optional.empty();
             return ask(contact, index)
-                    .<CompletionStage<EventPage>>handle((page, failure) -> {
-                        if (failure != null) {
-                            isSilent = true;
+                    .<CompletionStage<EventPage>>handle((reply, failure) -> {
+                        if (failure != null || !history.accepts(contact, reply.origin())) {
+                            isSilent |= failure != null || !reply.origin().isCurrent();
+                            return next();
+                        }
+                        history.took(reply.origin());
+                        EventPage page = reply.page();
+                        if (page.lastIndex() < index && !reply.origin().isCurrent() && movesOn(false)) {
+                            return CompletableFuture.completedFuture(EventPage.empty(index));
                         } else if (page.lastIndex() < index
                                 && witness.isPresent()
                                 && witness.get().hasMore(index)) {
@@ -134,12 +157,24 @@ public final class NearestPages implements EventPages {
             preferred = Optional.empty();
             if (oldest.isPresent() && !isSilent) {
                 return CompletableFuture.completedFuture(oldest.get());
+            } else if (oldest.isEmpty() && movesOn(true)) {
+                return CompletableFuture.completedFuture(EventPage.empty(index));
             } else if (!isOver(deadline) && !candidates().isEmpty()) {
                 return later().thenCompose(done -> new Round(index, deadline).next());
             }
             return oldest.map(CompletableFuture::completedFuture)
                     .orElseGet(() -> CompletableFuture.failedFuture(silence()));
         }
+    }
+
+    /** Moves to another history if there is one. The caller returns an empty page, so that the reader checks its position first. */
+    private boolean movesOn(boolean isLastResort) {
+        Optional<String> contact = history.moveOn(isLastResort);
+        if (contact.isPresent()) {
+            preferred = contact;
+            isAtEnd = false;
+        }
+        return contact.isPresent();
     }
 
     /**
@@ -163,6 +198,7 @@ public final class NearestPages implements EventPages {
         }
         String contact = others.get(Math.floorMod(witnesses.getAndIncrement(), others.size()));
         CompletableFuture<EventPage> answer = ask(contact, index)
+                .thenApply(reply -> history.accepts(contact, reply.origin()) ? reply.page() : EventPage.empty(index))
                 .exceptionally(silence -> EventPage.empty(index))
                 .toCompletableFuture();
         return Optional.of(new Witness(contact, answer));
@@ -196,19 +232,23 @@ public final class NearestPages implements EventPages {
         return all;
     }
 
-    private CompletionStage<EventPage> ask(String contact, long index) {
+    private CompletionStage<SourcedPage> ask(String contact, long index) {
         Optional<ActorRef<ReplicaInput>> own = setup.own().get();
         if (own.isPresent() && setup.ownContact().equals(Optional.of(contact))) {
-            return AskPattern.<ReplicaInput, EventPage>ask(
+            return AskPattern.<ReplicaInput, Object>ask(
                             own.get(),
-                            answer -> new GetEvents(index, answer),
+                            answer -> new GetEvents(index, answer.narrow(), true),
                             PATIENCE,
                             setup.system().scheduler())
                     // Else each page would get a thread of its own where there are two cores or fewer.
-                    .thenApplyAsync(page -> page, setup.system().executionContext());
+                    .thenApplyAsync(SourcedPage::of, setup.system().executionContext());
         }
-        return PatientAsk.ask(
-                setup.system(), setup.replicas().apply(contact), answer -> new GetEvents(index, answer), PATIENCE);
+        return PatientAsk.<Object>ask(
+                        setup.system(),
+                        setup.replicas().apply(contact),
+                        answer -> new GetEvents(index, answer.narrow(), true),
+                        PATIENCE)
+                .thenApply(SourcedPage::of);
     }
 
     @Override

@@ -1,9 +1,16 @@
 package org.uitto.replicated.internal;
 
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.ReadToken;
+
 /** A command that has no answer yet, as its proxy keeps it. Not thread-safe. */
 final class PendingCommand {
     /** The number of a command that was not sent yet. */
     private static final long NO_NUMBER = 0;
+
+    /** The session of a command that may be sent in any session, although it was sent before. */
+    private static final long LEFT_SESSION = -1;
 
     private final Object command;
     private final Asker asker;
@@ -14,6 +21,7 @@ final class PendingCommand {
     private long term;
     private int sendings;
     private int doubts;
+    private @Nullable ReadToken token;
 
     /**
      * A command that was not sent yet.
@@ -25,6 +33,15 @@ final class PendingCommand {
         this.command = command;
         this.asker = asker;
         this.acceptedAtNanos = acceptedAtNanos;
+    }
+
+    /** Returns the token that this read must reflect, if it has one. */
+    Optional<ReadToken> token() {
+        return Optional.ofNullable(token);
+    }
+
+    void token(ReadToken newToken) {
+        token = newToken;
     }
 
     boolean hasNumber() {
@@ -74,6 +91,15 @@ final class PendingCommand {
     /** Whether a leader may have handled it, so that it may have taken effect or may yet. */
     boolean isInDoubt() {
         return doubts > 0;
+    }
+
+    /** Records that its session is not part of the history that the proxy follows now, so it has not taken effect there. */
+    void leaveSession() {
+        session = LEFT_SESSION;
+    }
+
+    boolean hasLeftSession() {
+        return session == LEFT_SESSION;
     }
 
     /** The session in which it was sent last. */

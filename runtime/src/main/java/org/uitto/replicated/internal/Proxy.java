@@ -3,6 +3,7 @@ package org.uitto.replicated.internal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -13,8 +14,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.uitto.kryo.AskHome;
+import org.uitto.log.Lineage;
 import org.uitto.pieces.LargeMessages;
-import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.ProxyInput.Answer;
 import org.uitto.replicated.internal.ProxyInput.Answers;
@@ -22,6 +23,7 @@ import org.uitto.replicated.internal.ProxyInput.AskAround;
 import org.uitto.replicated.internal.ProxyInput.Failed;
 import org.uitto.replicated.internal.ProxyInput.Flush;
 import org.uitto.replicated.internal.ProxyInput.GetToken;
+import org.uitto.replicated.internal.ProxyInput.GracePeriodOver;
 import org.uitto.replicated.internal.ProxyInput.LeaderIs;
 import org.uitto.replicated.internal.ProxyInput.ReadAnswers;
 import org.uitto.replicated.internal.ProxyInput.ReadIndexIs;
@@ -52,6 +54,9 @@ public final class Proxy extends AbstractBehavior<Object> {
             LongSupplier clock,
             UnaryOperator<ActorRef<ProxyInput>> returnAddress) {}
 
+    /** How long the followed history has to show a leader before the proxy moves to a later one. */
+    private static final Duration MAX_GRACE_PERIOD = Duration.ofSeconds(1);
+
     private final ProxySetup setup;
     private final ProxySettings settings;
     private final TimerScheduler<Object> timers;
@@ -64,8 +69,8 @@ public final class Proxy extends AbstractBehavior<Object> {
     /** Streams with answers that they have not been told. */
     private final List<Asker.Stream> answered = new ArrayList<>();
 
-    /** All that was acknowledged or read through this proxy is in the log up to here. */
-    private long latestIndex;
+    private final FollowedHistory history = new FollowedHistory();
+    private final ReadTokens tokens;
 
     private boolean flushScheduled;
     private boolean ticking;
@@ -88,6 +93,7 @@ public final class Proxy extends AbstractBehavior<Object> {
                 returnAddress,
                 commands.patience(),
                 replica -> messages.isComing(returnAddress, replica));
+        this.tokens = new ReadTokens(setup.group(), history);
         this.rejections = new RejectionLog(context::getLog);
     }
 
@@ -113,6 +119,7 @@ public final class Proxy extends AbstractBehavior<Object> {
                 .onMessage(FollowedCommand.class, this::onFollowedCommand)
                 .onMessageEquals(Tick.INSTANCE, this::onTick)
                 .onMessageEquals(AskAround.INSTANCE, this::onAskAround)
+                .onMessageEquals(GracePeriodOver.INSTANCE, this::onGracePeriodOver)
                 .build();
     }
 
@@ -177,9 +184,17 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onReadAnswers(ReadAnswers answers) {
-        latestIndex = Math.max(latestIndex, answers.appliedIndex());
+        Lineage source = answers.lineage();
+        if (!tokens.isFollowed(source, answers.appliedIndex())) {
+            return this; // The reads become overdue, and go to another replica.
+        }
         for (Answer answer : answers.answers()) {
-            reads.taken(answer).ifPresent(read -> onReadAnswer(read, answer));
+            if (reads.peek(answer.number())
+                    .filter(read -> tokens.covers(source, read))
+                    .isPresent()) {
+                tokens.seen(answers.appliedIndex(), source);
+                reads.taken(answer).ifPresent(read -> onReadAnswer(read, answer));
+            }
         }
         reads.forgetAnswered();
         scheduleFlush();
@@ -200,14 +215,13 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onReadIndex(ReadIndexIs answer) {
-        latestIndex = Math.max(latestIndex, answer.index());
         reads.onReadIndex(answer.ticket(), answer.index());
         scheduleFlush();
         return this;
     }
 
     private Behavior<Object> onGetToken(GetToken question) {
-        question.replyTo().tell(new ReadToken(latestIndex));
+        question.replyTo().tell(tokens.current());
         return this;
     }
 
@@ -269,14 +283,21 @@ public final class Proxy extends AbstractBehavior<Object> {
 
     private Behavior<Object> onAnswers(Answers answers) {
         List<PendingCommand> again = new ArrayList<>();
-        latestIndex = Math.max(latestIndex, answers.appliedIndex());
+        boolean isAwaited = false; // Otherwise it may come from a history that the proxy has left.
         codec.beginRun();
         try {
             for (Answer answer : answers.answers()) {
-                commands.taken(answer).ifPresent(command -> onAnswer(command, answer, again));
+                Optional<PendingCommand> command = commands.taken(answer);
+                if (command.isPresent()) {
+                    isAwaited = true;
+                    onAnswer(command.get(), answer, again);
+                }
             }
         } finally {
             codec.endRun();
+        }
+        if (isAwaited) {
+            tokens.seen(answers.appliedIndex(), Lineage.UNKNOWN);
         }
         commands.forgetAnswered();
         commands.waitAgain(again);
@@ -340,16 +361,51 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onLeaderIs(LeaderIs news) {
+        switch (history.judge(news)) {
+            case ACCEPT -> follow(news);
+            case IGNORE -> setup.locator().learn(List.of()); // The contacts are not silent.
+            case REFUSE -> getContext().getLog().warn("Ignoring a leader of {}. {}.", setup.group(), history.refusal());
+            case BEGIN_GRACE_PERIOD -> {
+                leaders.search();
+                Duration share = settings.giveUpAfter().dividedBy(4);
+                timers.startSingleTimer(
+                        GracePeriodOver.INSTANCE, share.compareTo(MAX_GRACE_PERIOD) < 0 ? share : MAX_GRACE_PERIOD);
+            }
+        }
+        return this;
+    }
+
+    private Behavior<Object> onGracePeriodOver() {
+        Lineage left = history.lineage();
+        history.endGracePeriod().ifPresent(news -> {
+            getContext()
+                    .getLog()
+                    .info(
+                            "{} was restored or recovered: moving from history {} to history {}",
+                            setup.group(),
+                            left.currentId(),
+                            history.lineage().currentId());
+            long sharedIndex = history.lineage().lastSharedIndex(left).orElse(0);
+            tokens.leaveHistory(sharedIndex);
+            leaders.leaveHistory();
+            commands.leaveHistory(sharedIndex);
+            reads.leaveHistory();
+            follow(news);
+        });
+        return this;
+    }
+
+    private void follow(LeaderIs news) {
         boolean isLeader = leaders.hears(news);
         if (leaders.takesPieces()) {
             commands.takesPieces();
         }
         if (isLeader) {
+            history.confirm(news, now());
             commands.isLed(news.term());
             tellStreams();
             scheduleFlush();
         }
-        return this;
     }
 
     private Behavior<Object> onSessionOpened(SessionOpened opened) {
@@ -374,10 +430,14 @@ public final class Proxy extends AbstractBehavior<Object> {
             keepTicking();
         }
         reads.tick(now).forEach(this::giveUpOnRead);
+        reads.takeWaitingIf(read -> tokens.refusalOf(read).isPresent())
+                .forEach(read -> read.asker()
+                        .failed(new ReplicationException.Rejected(
+                                tokens.refusalOf(read).orElseThrow())));
         tellStreams();
         scheduleFlush();
         boolean lacksLeader = needsLeader() && leaders.leader().isEmpty();
-        if (lacksLeader || commands.isSentInVain(now) || reads.isAskingInVain(now)) {
+        if (tokens.takeDoubt() || lacksLeader || commands.isSentInVain(now) || reads.isAskingInVain(now)) {
             leaders.searchIfDue(now);
         }
         keepTicking();
@@ -396,7 +456,7 @@ public final class Proxy extends AbstractBehavior<Object> {
                                                 + settings.giveUpAfter() + "; asked "
                                                 + setup.locator().contacts()
                                                 + " (uitto.proxy.give-up-after)"
-                                                + setup.locator().findings()));
+                                                + findings()));
     }
 
     private void giveUpOnRead(PendingCommand read) {
@@ -404,7 +464,11 @@ public final class Proxy extends AbstractBehavior<Object> {
                 .failed(new ReplicationException.NotLeader(
                         "No replica of " + setup.group() + " answered the read within " + settings.giveUpAfter()
                                 + "; asked " + setup.locator().contacts() + " (uitto.proxy.give-up-after)"
-                                + setup.locator().findings()));
+                                + findings()));
+    }
+
+    private String findings() {
+        return history.refusal().isEmpty() ? setup.locator().findings() : ". " + history.refusal();
     }
 
     private Behavior<Object> onAskAround() {

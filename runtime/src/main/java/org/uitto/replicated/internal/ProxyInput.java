@@ -6,6 +6,7 @@ import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.util.ByteString;
+import org.uitto.log.Lineage;
 import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicationException;
 
@@ -32,11 +33,23 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
      * @param contact where the leader of that term is found; empty if the replica knows of none
      * @param members where the members of the group are found, as the replica knows them
      * @param takesPieces whether the group takes commands that are larger than a message
+     * @param lineage of the replica's log, which may be {@link Lineage#UNKNOWN}; empty if the replica or the proxy is of Uitto 0.1 or 0.2
      */
-    record LeaderIs(long term, Optional<String> contact, List<String> members, boolean takesPieces)
+    record LeaderIs(
+            long term, Optional<String> contact, List<String> members, boolean takesPieces, Optional<Lineage> lineage)
             implements FromReplica {
         public LeaderIs {
             members = List.copyOf(members);
+        }
+
+        /** Creates one without a lineage. */
+        public LeaderIs(long term, Optional<String> contact, List<String> members, boolean takesPieces) {
+            this(term, contact, members, takesPieces, Optional.empty());
+        }
+
+        /** Returns this as {@code proxy} can read it. */
+        LeaderIs readableBy(ActorRef<?> proxy) {
+            return ProxyAddress.readsLineage(proxy) ? this : new LeaderIs(term, contact, members, takesPieces);
         }
 
         /** Of a group that takes no pieces. */
@@ -75,10 +88,16 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
      * What became of some reads, in any order.
      *
      * @param appliedIndex what they have seen is in the log up to here
+     * @param lineage of the entries that they have seen; unknown if the replica or the proxy is of Uitto 0.1 or 0.2
      */
-    record ReadAnswers(List<Answer> answers, long appliedIndex) implements FromReplica {
+    record ReadAnswers(List<Answer> answers, long appliedIndex, Lineage lineage) implements FromReplica {
         public ReadAnswers {
             answers = List.copyOf(answers);
+        }
+
+        /** Creates one without a lineage. */
+        public ReadAnswers(List<Answer> answers, long appliedIndex) {
+            this(answers, appliedIndex, Lineage.UNKNOWN);
         }
     }
 
@@ -91,6 +110,11 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
 
     /** Time to ask who leads and where the members are, whether or not anything is to be sent; from whoever keeps the proxy. */
     enum AskAround implements ProxyInput {
+        INSTANCE
+    }
+
+    /** Time to decide whether to move to a later history; from the proxy to itself. */
+    enum GracePeriodOver implements ProxyInput {
         INSTANCE
     }
 

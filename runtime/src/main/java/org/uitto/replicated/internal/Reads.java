@@ -91,6 +91,7 @@ final class Reads {
         if (consistency instanceof Consistency.Local) {
             queue(0, read);
         } else if (consistency instanceof Consistency.After after) {
+            read.token(after.token());
             queue(after.token().index(), read);
         } else if (consistency instanceof Consistency.Lease) {
             queue(ReadBatch.BY_LEASE, read);
@@ -228,6 +229,11 @@ final class Reads {
         sent.removeIf(reads -> reads.batch().isAnswered());
     }
 
+    /** Returns the read that was sent with {@code number} and has no answer yet. */
+    Optional<PendingCommand> peek(long number) {
+        return first(batch -> batch.peek(number));
+    }
+
     /** Whoever was asked as the leader does not lead. */
     void askNextLeader(PendingCommand read) {
         waitingCount++;
@@ -274,23 +280,44 @@ final class Reads {
 
     private List<PendingCommand> overdue(long nowNanos) {
         long limitNanos = settings.giveUpAfter().toNanos();
-        List<PendingCommand> late = new ArrayList<>();
+        List<PendingCommand> late =
+                takeWaitingIf(read -> patience.isOver(read.acceptedAtNanos(), limitNanos, nowNanos));
+        sent.forEach(reads -> late.addAll(reads.batch().takeLate(patience, limitNanos, nowNanos)));
+        forgetAnswered();
+        return late;
+    }
+
+    /** Removes and returns the chosen reads among those that wait to be sent. */
+    List<PendingCommand> takeWaitingIf(Predicate<PendingCommand> chosen) {
+        List<PendingCommand> taken = new ArrayList<>();
         List<Iterable<PendingCommand>> all = new ArrayList<>(ready.values());
         all.add(needsIndex);
         asking.ifPresent(question -> all.add(question.reads()));
         for (Iterable<PendingCommand> reads : all) {
             for (var each = reads.iterator(); each.hasNext(); ) {
                 PendingCommand read = each.next();
-                if (patience.isOver(read.acceptedAtNanos(), limitNanos, nowNanos)) {
+                if (chosen.test(read)) {
                     each.remove();
-                    late.add(read);
+                    taken.add(read);
                 }
             }
         }
-        waitingCount -= late.size();
+        waitingCount -= taken.size();
         ready.values().removeIf(ArrayDeque::isEmpty);
-        sent.forEach(reads -> late.addAll(reads.batch().takeLate(patience, limitNanos, nowNanos)));
-        forgetAnswered();
-        return late;
+        return taken;
+    }
+
+    /** Discards the read indexes of a history that the proxy has left. The reads that used them ask for another. */
+    void leaveHistory() {
+        sent.forEach(this::again);
+        sent.clear();
+        known = Optional.empty();
+        asking.ifPresent(question -> needsIndex.addAll(question.reads()));
+        asking = Optional.empty();
+        indexRequest.reset();
+        ready.subMap(1L, ReadBatch.BY_LEASE)
+                .values()
+                .forEach(reads -> reads.removeIf(read -> read.token().isEmpty() && needsIndex.add(read)));
+        ready.values().removeIf(ArrayDeque::isEmpty);
     }
 }

@@ -19,6 +19,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.uitto.failure.internal.UserFailures;
 import org.uitto.kryo.Omission;
+import org.uitto.log.Lineage;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.EntryBatch;
@@ -26,6 +27,7 @@ import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.Inside;
+import org.uitto.replicated.LineageAware;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.Leadership.LeadershipSetup;
@@ -145,6 +147,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     // Committed.
     private final Applied<Event, State> applied;
+    private final ReplicaLineage lineage;
     private final ReadDoor<Command, Event, State> reads;
     private final EventDoor events;
     private final SnapshotTaking snapshots;
@@ -198,7 +201,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 this::holdsCommands,
                 context,
                 scheduler);
-        this.events = new EventDoor(context, raft, applied, setup.keeping(), setup.clock());
+        this.lineage = new ReplicaLineage(applied, setup.version(), this::giveLineage);
+        this.events = new EventDoor(context, raft, applied, setup.keeping(), setup.clock(), lineage);
         this.snapshots = new SnapshotTaking(
                 setup.self(), setup.settings(), applied, context, events::kept, raft::tell, setup.clock());
         this.requests =
@@ -383,7 +387,23 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         return next;
     }
 
+    private void updateLineage() {
+        lineage.update(door.term(), door.leadership() != null || door.leader().isPresent());
+        door.report(lineage.confirmed());
+    }
+
+    private void giveLineage(Lineage latest) {
+        try {
+            if (behavior instanceof LineageAware aware) {
+                aware.onLineage(latest);
+            }
+        } catch (Throwable e) {
+            getContext().getLog().error("The onLineage method of the behavior failed", UserFailures.contain(e));
+        }
+    }
+
     private void onApplied() {
+        updateLineage();
         events.applied();
         reads.stateChanged();
     }
@@ -564,7 +584,9 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 setup.clock(),
                 getContext().getLog(),
                 limits);
+        lineage.giveToBehavior(ahead.lineage());
         door.leads(new Leadership<>(term, ahead, behavior, parts));
+        updateLineage();
         signals.leadershipGained(term, gained.olderUpToIndex());
         comparison.leadershipGained(term);
         repair.leads(true);
@@ -578,6 +600,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         applied.isLedBy(changed.leader());
         door.isLed(changed.term(), changed.leader());
         reads.stateChanged();
+        updateLineage();
         if (changed.leader().isPresent()) {
             answerHandOvers(TransferOutcome.Result.TRANSFERRED);
         }
@@ -596,6 +619,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     private void endLeadership() {
         Leadership<Command, Event, State> ended = door.close(reads::refuse);
+        updateLineage();
         if (ended != null) {
             signals.leadershipLost(ended.term());
             comparison.leadershipLost();

@@ -202,8 +202,14 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
      * older; by an empty page if there is nothing for a while.
      *
      * @param firstIndex from which entry of the log on
+     * @param wantsOrigin whether {@code replyTo} also accepts a {@link SourcedPage}
      */
-    record GetEvents(long firstIndex, ActorRef<EventPage> replyTo) implements ReplicaInput {}
+    record GetEvents(long firstIndex, ActorRef<EventPage> replyTo, boolean wantsOrigin) implements ReplicaInput {
+        /** Asks for a plain page, as Uitto 0.2 does. */
+        public GetEvents(long firstIndex, ActorRef<EventPage> replyTo) {
+            this(firstIndex, replyTo, false);
+        }
+    }
 
     /** The group takes messages in pieces from now on; never travels. */
     record PiecesAgreed() implements ReplicaInput {}

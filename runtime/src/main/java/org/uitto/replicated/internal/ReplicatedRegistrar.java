@@ -7,10 +7,9 @@ import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.util.ByteString;
 import org.uitto.history.EventPage;
@@ -18,6 +17,7 @@ import org.uitto.kryo.ActorRefSerializer;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
+import org.uitto.log.Lineage;
 import org.uitto.log.NodeId;
 import org.uitto.log.store.LogLayout;
 import org.uitto.log.store.NotedNumber;
@@ -76,6 +76,11 @@ public class ReplicatedRegistrar implements KryoRegistrar {
     private static final int COMPARISON = 162;
     private static final int GET_EVENTS = 163;
     private static final int EVENT_PAGE = 164;
+    private static final int SOURCED_PAGE = 169;
+
+    // Bits of the note on the term of a LeaderIs.
+    private static final int TAKES_PIECES = 1;
+    private static final int HAS_LINEAGE = 2;
 
     /** Called when the actor system starts. */
     public ReplicatedRegistrar() {}
@@ -129,7 +134,22 @@ public class ReplicatedRegistrar implements KryoRegistrar {
         registrations.register(
                 ReadAnswers.class,
                 READ_ANSWERS,
-                answersUpTo(limits, ReadAnswers::answers, ReadAnswers::appliedIndex, ReadAnswers::new));
+                new Layout<>(
+                        (output, read) -> {
+                            boolean hasLineage = read.lineage().isKnown();
+                            new NotedNumber(read.appliedIndex(), hasLineage ? 1 : 0).write(output);
+                            writeAnswers(output, limits, read.answers());
+                            if (hasLineage) {
+                                LineageSerializer.write(output, read.lineage());
+                            }
+                        },
+                        input -> {
+                            NotedNumber index = NotedNumber.read(input);
+                            return new ReadAnswers(
+                                    readAnswers(input, limits),
+                                    index.value(),
+                                    index.note() > 0 ? LineageSerializer.read(input, limits) : Lineage.UNKNOWN);
+                        }));
         registrations.register(WhoLeads.class, WHO_LEADS, onlyRef(refs, WhoLeads::replyTo, WhoLeads::new));
         registrations.register(
                 GetReplicaStatus.class,
@@ -147,15 +167,28 @@ public class ReplicatedRegistrar implements KryoRegistrar {
                         (output, status) -> StatusLayout.write(output, limits, status),
                         input -> StatusLayout.read(input, limits)));
         registrations.register(
-                Answers.class, ANSWERS, answersUpTo(limits, Answers::answers, Answers::appliedIndex, Answers::new));
+                Answers.class,
+                ANSWERS,
+                new Layout<>(
+                        (output, answers) -> {
+                            output.writeVarLong(answers.appliedIndex(), true);
+                            writeAnswers(output, limits, answers.answers());
+                        },
+                        input -> {
+                            long index = input.readVarLong(true);
+                            return new Answers(readAnswers(input, limits), index);
+                        }));
         registrations.register(
                 LeaderIs.class,
                 LEADER_IS,
                 new Layout<>(
                         (output, news) -> {
-                            new NotedNumber(news.term(), news.takesPieces() ? 1 : 0).write(output);
+                            int note = (news.takesPieces() ? TAKES_PIECES : 0)
+                                    | (news.lineage().isPresent() ? HAS_LINEAGE : 0);
+                            new NotedNumber(news.term(), note).write(output);
                             StatusLayout.writeOptional(output, news.contact());
                             MembershipLayout.writeTexts(output, limits, news.members());
+                            news.lineage().ifPresent(lineage -> LineageSerializer.write(output, lineage));
                         },
                         input -> {
                             NotedNumber term = NotedNumber.read(input);
@@ -163,7 +196,10 @@ public class ReplicatedRegistrar implements KryoRegistrar {
                                     term.value(),
                                     StatusLayout.readOptional(input),
                                     MembershipLayout.readTexts(input, limits),
-                                    term.note() > 0);
+                                    (term.note() & TAKES_PIECES) != 0,
+                                    (term.note() & HAS_LINEAGE) != 0
+                                            ? Optional.of(LineageSerializer.read(input, limits))
+                                            : Optional.empty());
                         }));
         registrations.register(
                 ChangeMembers.class,
@@ -189,10 +225,17 @@ public class ReplicatedRegistrar implements KryoRegistrar {
                 GET_EVENTS,
                 new Layout<>(
                         (output, question) -> {
-                            output.writeVarLong(question.firstIndex(), true);
+                            new NotedNumber(question.firstIndex(), question.wantsOrigin() ? 1 : 0).write(output);
                             refs.writeRef(output, question.replyTo());
                         },
-                        input -> new GetEvents(input.readVarLong(true), refs.readRef(input))));
+                        input -> {
+                            NotedNumber first = NotedNumber.read(input);
+                            return new GetEvents(first.value(), refs.readRef(input), first.note() > 0);
+                        }));
+        registrations.register(
+                SourcedPage.class,
+                SOURCED_PAGE,
+                new Layout<>(LineageSerializer::writePage, input -> LineageSerializer.readPage(input, limits)));
         registrations.register(
                 EventPage.class, EVENT_PAGE, new Layout<>((output, page) -> page.write(output), EventPage::read));
         registrations.register(
@@ -238,23 +281,6 @@ public class ReplicatedRegistrar implements KryoRegistrar {
         return new Layout<>(
                 (output, message) -> refs.writeRef(output, ref.apply(message)),
                 input -> made.apply(refs.readRef(input)));
-    }
-
-    /** The layout of answers, behind the index up to which they go. */
-    private static <T> Layout<T> answersUpTo(
-            KryoLimits limits,
-            Function<T, List<Answer>> answers,
-            ToLongFunction<T> appliedIndex,
-            BiFunction<List<Answer>, Long, T> made) {
-        return new Layout<>(
-                (output, message) -> {
-                    output.writeVarLong(appliedIndex.applyAsLong(message), true);
-                    writeAnswers(output, limits, answers.apply(message));
-                },
-                input -> {
-                    long index = input.readVarLong(true);
-                    return made.apply(readAnswers(input, limits), index);
-                });
     }
 
     /** A layout of two functions. */

@@ -42,6 +42,11 @@ final class ReplyWindow {
         return firstNumber;
     }
 
+    /** Returns one more than the highest number that has taken effect or was forgotten. */
+    long endNumber() {
+        return endNumber;
+    }
+
     /** Whether the command of this number has taken effect and its reply is kept. */
     boolean contains(long number) {
         return number >= firstNumber && number < endNumber && replies[at(number)] != null;

@@ -85,6 +85,12 @@ final class SentBatch {
         return at >= 0 && at < commands.length ? take((int) at) : Optional.empty();
     }
 
+    /** Returns the command with this number, if it is in this message and has no answer yet. */
+    Optional<PendingCommand> peek(long number) {
+        long at = number - firstNumber;
+        return at >= 0 && at < commands.length ? Optional.ofNullable(commands[(int) at]) : Optional.empty();
+    }
+
     private Optional<PendingCommand> take(int at) {
         PendingCommand command = commands[at];
         if (command == null) {

@@ -12,9 +12,15 @@ import org.uitto.replicated.internal.ValueCodec.CodecException;
  * @param timeMillis the group's time, see {@link Sessions#timeMillis()}
  * @param expiryMillis how long after its last command a session is forgotten
  * @param maxSessions how many sessions are kept; at least 1
+ * @param owner the proxy that asked for it, see {@link ProxyAddress#ownerOf}; stored last, where Uitto 0.1 and 0.2 do not read
  */
-record SessionOpening(long timeMillis, long expiryMillis, int maxSessions) {
+record SessionOpening(long timeMillis, long expiryMillis, int maxSessions, long owner) {
     private static final byte VERSION = 1;
+
+    /** Creates an opening without an owner, as Uitto 0.2 does. */
+    SessionOpening(long timeMillis, long expiryMillis, int maxSessions) {
+        this(timeMillis, expiryMillis, maxSessions, ProxyAddress.NO_OWNER);
+    }
 
     byte[] toBytes() {
         Output output = new Output(32, -1);
@@ -22,6 +28,9 @@ record SessionOpening(long timeMillis, long expiryMillis, int maxSessions) {
         output.writeVarLong(timeMillis, true);
         output.writeVarLong(expiryMillis, true);
         output.writeVarInt(maxSessions, true);
+        if (owner != ProxyAddress.NO_OWNER) {
+            output.writeLong(owner);
+        }
         return output.toBytes();
     }
 
@@ -34,7 +43,11 @@ record SessionOpening(long timeMillis, long expiryMillis, int maxSessions) {
                 throw new CodecException("The entry of a session has layout " + version
                         + "; this version of Uitto reads " + VERSION + ". Was it written by another version?");
             }
-            return new SessionOpening(input.readVarLong(true), input.readVarLong(true), input.readVarInt(true));
+            return new SessionOpening(
+                    input.readVarLong(true),
+                    input.readVarLong(true),
+                    input.readVarInt(true),
+                    input.end() ? ProxyAddress.NO_OWNER : input.readLong());
         } catch (KryoException | IndexOutOfBoundsException e) {
             throw new CodecException("The entry of a session is damaged: " + e.getMessage(), e);
         }

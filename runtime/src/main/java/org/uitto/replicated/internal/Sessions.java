@@ -3,6 +3,7 @@ package org.uitto.replicated.internal;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -29,6 +30,7 @@ final class Sessions {
         final ReplyWindow replies;
         final long expiryMillis;
         long lastTimeMillis;
+        long owner = ProxyAddress.NO_OWNER;
 
         Session(ReplyWindow replies, long expiryMillis, long lastTimeMillis) {
             this.replies = replies;
@@ -65,6 +67,18 @@ final class Sessions {
         return known != null && atMillis - known.lastTimeMillis < known.expiryMillis;
     }
 
+    /** Returns the proxy that opened {@code session}, or {@link ProxyAddress#NO_OWNER}. */
+    long ownerOf(long session) {
+        Session known = byId.get(session);
+        return known == null ? ProxyAddress.NO_OWNER : known.owner;
+    }
+
+    /** Returns whether {@code session} has a committed command numbered {@code number} or higher. */
+    boolean hasReached(long session, long number) {
+        Session known = byId.get(session);
+        return known != null && number < known.replies.endNumber();
+    }
+
     /** Whether the proxy has told that it has the answer to {@code number}. */
     boolean isAnswered(long session, long number) {
         Session known = byId.get(session);
@@ -88,7 +102,9 @@ final class Sessions {
             eldest.remove();
             latest = null;
         }
-        byId.put(index, new Session(new ReplyWindow(0), opening.expiryMillis(), timeMillis));
+        Session session = new Session(new ReplyWindow(0), opening.expiryMillis(), timeMillis);
+        session.owner = opening.owner();
+        byId.put(index, session);
         latestId = index;
         latest = null;
     }
@@ -164,6 +180,19 @@ final class Sessions {
             output.writeVarLong(session.lastTimeMillis, true);
             session.replies.write(output);
         }
+    }
+
+    /** Encodes the owners, in the order of {@link #write}. A snapshot holds them as a remark, which Uitto 0.1 and 0.2 ignore. */
+    byte[] ownersToBytes() {
+        ByteBuffer owners = ByteBuffer.allocate(byId.size() * Long.BYTES);
+        byId.values().forEach(session -> owners.putLong(session.owner));
+        return owners.array();
+    }
+
+    /** Takes over the result of {@link #ownersToBytes} from the snapshot that these sessions were read from. */
+    void restoreOwners(byte[] bytes) {
+        ByteBuffer owners = ByteBuffer.wrap(bytes);
+        byId.values().forEach(session -> session.owner = owners.getLong());
     }
 
     /** What {@link #write} has written; leaves {@code input} behind it. */

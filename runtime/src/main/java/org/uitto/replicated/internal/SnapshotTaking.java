@@ -12,6 +12,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
+import org.uitto.log.internal.LineageFormat;
 import org.uitto.log.internal.Remarks;
 import org.uitto.log.store.SnapshotDraft;
 import org.uitto.replicated.SnapshotOutcome;
@@ -235,7 +236,11 @@ final class SnapshotTaking {
     }
 
     private Remarks remarksOnLog() {
-        Remarks remarks = Remarks.NONE;
+        Remarks remarks =
+                Remarks.NONE.with(Remarks.SESSION_OWNERS, applied.sessions().ownersToBytes());
+        if (applied.lineage().isKnown()) {
+            remarks = remarks.with(Remarks.LINEAGE, LineageFormat.toBytes(applied.lineage()));
+        }
         if (applied.shapes().isWhole()) {
             remarks = remarks.with(Remarks.LOG_SHAPES, applied.shapes().toBytes())
                     .with(Remarks.EARLIER_LOG_SHAPES, applied.earlierShapes().toBytes());

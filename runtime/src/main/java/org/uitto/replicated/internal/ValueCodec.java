@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -56,6 +57,7 @@ final class ValueCodec {
     private final Input alone = new Input();
     private final ShapeReader shapeReader;
     private final Logger log;
+    private final Address address;
     private final Set<Omission> told = new HashSet<>();
     private final Consumer<Omission> tells = this::tell;
     private ClassShapes appended = ClassShapes.NONE;
@@ -68,6 +70,12 @@ final class ValueCodec {
         this.largeObjects = LargeObjects.of(system);
         this.shapeReader = kryo.shapeReader();
         this.log = system.log();
+        this.address = system.address();
+    }
+
+    /** Returns the address that local actor references have for other nodes. */
+    Address address() {
+        return address;
     }
 
     /** A value that can't be written or read. */

@@ -63,7 +63,18 @@ final class WaitingReads<Command, Event, State> {
         this.limits = limits;
         this.clock = clock;
         this.answers = new AnswerSheet(
-                settings.maxAnswerBytes(), gathered -> new ReadAnswers(gathered, applied.index()), overloaded, limits);
+                settings.maxAnswerBytes(),
+                gathered -> new ReadAnswers(gathered, applied.index()),
+                overloaded,
+                this::tell);
+    }
+
+    private void tell(ActorRef<ProxyInput> proxy, ProxyInput message, int lengthBytes) {
+        if (message instanceof ReadAnswers read && ProxyAddress.readsLineage(proxy)) {
+            limits.tell(proxy, new ReadAnswers(read.answers(), read.appliedIndex(), applied.lineage()), lengthBytes);
+        } else {
+            limits.tell(proxy, message, lengthBytes);
+        }
     }
 
     /**

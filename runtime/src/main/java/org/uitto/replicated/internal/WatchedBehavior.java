@@ -5,10 +5,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.uitto.log.Lineage;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Inside;
+import org.uitto.replicated.LineageAware;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
@@ -16,7 +18,7 @@ import org.uitto.role.internal.AgreedVersion;
 
 /** A replicated behavior with someone between it and whoever calls its handlers: for tests that look at each call. */
 public final class WatchedBehavior<Command, Event, State> extends ReplicatedBehavior<Command, Event, State>
-        implements HostingBehavior {
+        implements HostingBehavior, LineageAware {
     private final ReplicatedBehavior<Command, Event, State> behavior;
     private final Watch<Command, Event, State> watch;
 
@@ -55,6 +57,13 @@ public final class WatchedBehavior<Command, Event, State> extends ReplicatedBeha
     @Override
     public Optional<Failures> failures() {
         return behavior instanceof HostingBehavior host ? host.failures() : Optional.empty();
+    }
+
+    @Override
+    public void onLineage(Lineage lineage) {
+        if (behavior instanceof LineageAware aware) {
+            aware.onLineage(lineage);
+        }
     }
 
     @Override

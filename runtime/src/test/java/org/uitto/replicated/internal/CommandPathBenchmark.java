@@ -4,6 +4,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +23,7 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
+import org.uitto.log.Lineage;
 import org.uitto.log.LogPosition;
 import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.EntryKind;
@@ -131,7 +133,7 @@ public class CommandPathBenchmark {
     private Payloads handledAnew() {
         Leadership<Words.Say, Words.Said, Long> leadership = new Leadership<>(
                 1,
-                new Ahead<>(0L, Set.of(), Set.of(), TIME_MILLIS),
+                new Ahead<>(0L, Set.of(), Map.of(), TIME_MILLIS, Lineage.UNKNOWN),
                 tally,
                 new LeadershipSetup(
                         codec,

@@ -141,6 +141,7 @@
             <include>org/uitto/events/*.java</include>
             <include>org/uitto/health/*.java</include>
             <include>org/uitto/lease/*Lease.java</include>
+            <include>org/uitto/lease/FencingToken.java</include>
             <include>org/uitto/lease/Leases.java</include>
             <include>org/uitto/lease/package-info.java</include>
             <include>org/uitto/loop/EventLoopExecutor.java</include>

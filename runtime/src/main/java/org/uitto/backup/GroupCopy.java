@@ -26,7 +26,6 @@ import org.uitto.history.EventPage;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
-import org.uitto.log.Member;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.SnapshotInfo;
@@ -90,13 +89,14 @@ final class GroupCopy {
         long untilNanos = System.nanoTime() + timeout.toNanos();
         while (true) {
             List<Source> answers = answers();
-            Optional<Source> best = answers.stream()
+            List<Source> current = CurrentHistory.among(group, answers);
+            Optional<Source> best = current.stream()
                     .filter(answer -> answer.extent().sound() && answer.extent().commitIndex() >= committed)
                     .max(Comparator.comparing(
                                     (Source answer) -> !answer.extent().leads())
                             .thenComparing(answer -> answer.extent().commitIndex()));
             if (best.isPresent()) {
-                intact = answers.stream()
+                intact = current.stream()
                         .filter(answer -> answer.extent().sound())
                         .toList();
                 return best.get();
@@ -169,8 +169,7 @@ final class GroupCopy {
      */
     boolean reachesBackTo(Source source, LogPosition last, Configuration then) throws IOException {
         Extent extent = source.extent();
-        boolean isSameGroup = then.members().entrySet().stream()
-                .anyMatch(member -> isOnSameStorage(member.getKey(), member.getValue(), source.configuration()));
+        boolean isSameGroup = CurrentHistory.shareStorage(then, source.configuration());
         if (!isSameGroup || last.index() < extent.base().index() || last.index() > extent.commitIndex()) {
             return false;
         } else if (last.index() == extent.base().index()) {
@@ -181,10 +180,6 @@ final class GroupCopy {
         return found.firstIndex() == last.index()
                 && !batches.isEmpty()
                 && batches.get(0).first().equals(last);
-    }
-
-    private static boolean isOnSameStorage(NodeId node, Member then, Configuration now) {
-        return then.storage().isPresent() && then.storage().equals(now.storageOf(node));
     }
 
     /** Writes all of the group, or what follows {@code after}; false if the log or the snapshot went away meanwhile. */

@@ -22,6 +22,9 @@ sealed interface LeaseCommand extends KryoSerializable {
     /** Asks to keep the lease; answered with {@link LeaseReply.Held} or {@link LeaseReply.NotHeld}. */
     record Renew(String lease, Claim claim, ActorRef<LeaseReply> replyTo) implements LeaseCommand {}
 
+    /** Asks for a fencing token; answered with {@link LeaseReply.Fenced} or {@link LeaseReply.NotHeld}. */
+    record Fence(String lease, Claim claim, ActorRef<LeaseReply> replyTo) implements LeaseCommand {}
+
     /** Gives the lease back, if this or an earlier attempt has it; answered with {@link LeaseReply.NotHeld}. */
     record Release(String lease, Claim claim, ActorRef<LeaseReply> replyTo) implements LeaseCommand {}
 }

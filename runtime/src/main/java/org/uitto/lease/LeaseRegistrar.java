@@ -21,5 +21,8 @@ public final class LeaseRegistrar implements KryoRegistrar {
         registrations.register(LeaseEvent.Released.class, 188);
         registrations.register(LeaseRegistry.Tenancy.class, 189);
         registrations.register(LeaseRegistry.State.class, 190);
+        registrations.register(LeaseCommand.Fence.class, 191);
+        registrations.register(LeaseReply.Fenced.class, 192);
+        registrations.register(FencingToken.class, 193);
     }
 }

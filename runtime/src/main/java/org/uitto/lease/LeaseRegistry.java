@@ -9,10 +9,12 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.lease.LeaseCommand.Acquire;
+import org.uitto.lease.LeaseCommand.Fence;
 import org.uitto.lease.LeaseCommand.Release;
 import org.uitto.lease.LeaseCommand.Renew;
 import org.uitto.lease.LeaseEvent.Granted;
 import org.uitto.lease.LeaseEvent.Released;
+import org.uitto.lease.LeaseReply.Fenced;
 import org.uitto.lease.LeaseReply.Held;
 import org.uitto.lease.LeaseReply.NotHeld;
 import org.uitto.lease.LeaseReply.Taken;
@@ -68,11 +70,14 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
 
     private final LongSupplier clock;
     private final LongSupplier timeOfDay;
+    private int historyId;
     private long historyStartedAtMillis;
 
     // Leader only, volatile: by names of leases.
     private final Map<String, Long> renewedAtNanos = new HashMap<>();
     private long leadingSinceNanos;
+    private long term;
+    private long issuedTokenCount;
 
     /** @param clock monotonic nanoseconds */
     LeaseRegistry(LongSupplier clock) {
@@ -88,6 +93,7 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
 
     @Override
     public void onLineage(Lineage lineage) {
+        historyId = lineage.currentId();
         historyStartedAtMillis = lineage.current().startedAtMillis();
     }
 
@@ -101,6 +107,7 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
         return newSignalHandlerBuilder()
                 .onSignal(ReplicaSignal.LeadershipGained.class, (state, gained) -> {
                     renewedAtNanos.clear();
+                    term = gained.term();
                     leadingSinceNanos = clock.getAsLong();
                 })
                 .build();
@@ -113,6 +120,7 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
                 .onCommand(Acquire.class, this::acquire)
                 .onCommand(Renew.class, this::renew)
                 .onCommand(Release.class, this::release)
+                .onCommand(Fence.class, this::fence)
                 .build();
     }
 
@@ -157,6 +165,17 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
         return current != null && current.claim().equals(command.claim())
                 ? held(command.lease(), command.replyTo())
                 : Effect().reply(command.replyTo(), new NotHeld());
+    }
+
+    /** Tokens need no event: only the present owner gets one, and the reply waits until this leader is confirmed. */
+    private Effect<LeaseEvent, State> fence(State state, Fence command) {
+        Tenancy current = state.of(command.lease());
+        return Effect()
+                .reply(
+                        command.replyTo(),
+                        current != null && current.claim().equals(command.claim())
+                                ? new Fenced(new FencingToken(historyId, term, ++issuedTokenCount))
+                                : new NotHeld());
     }
 
     private Effect<LeaseEvent, State> held(String lease, ActorRef<LeaseReply> replyTo) {

@@ -10,6 +10,9 @@ sealed interface LeaseReply extends KryoSerializable {
     /** The lease does not belong to the claim that asked. */
     record NotHeld() implements LeaseReply {}
 
+    /** The lease belongs to the claim that asked, and this is its token. */
+    record Fenced(FencingToken token) implements LeaseReply {}
+
     /** The lease belongs to someone else. */
     record Taken(String owner) implements LeaseReply {}
 }

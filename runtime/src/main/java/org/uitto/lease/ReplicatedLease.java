@@ -11,7 +11,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.TimeoutSettings;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
@@ -34,6 +36,7 @@ public final class ReplicatedLease extends Lease {
     private final LongSupplier clock = System::nanoTime;
     private final SharedTenure tenure = new SharedTenure();
     private final Leases leases;
+    private final Scheduler scheduler;
     private final KeeperSetup setup;
     private @Nullable ActorRef<LeaseKeeper.Input> keeper;
 
@@ -43,6 +46,7 @@ public final class ReplicatedLease extends Lease {
         Config config = withOurDefaults(settings.leaseConfig(), all);
         this.settings = settings.withTimeoutSettings(TimeoutSettings.apply(config));
         LeaseTimes times = LeaseTimes.of(this.settings.timeoutSettings(), config, "uitto.lease.stop-margin");
+        this.scheduler = Adapter.toTyped(system).scheduler();
         this.leases = Leases.get(Adapter.toTyped(system));
         this.setup = new KeeperSetup(
                 settings.leaseName(),
@@ -100,6 +104,25 @@ public final class ReplicatedLease extends Lease {
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
         keeper().tell(new LeaseKeeper.Release(outcome));
         return outcome;
+    }
+
+    /**
+     * Asks the registry for a token to send with writes that this lease protects. One token serves until the lease is lost or released.
+     *
+     * @return empty if this owner does not hold the lease. Fails if the registry does not reply within {@code lease-operation-timeout}, or if
+     *     its leader runs Uitto 0.2 or older
+     */
+    public CompletionStage<Optional<FencingToken>> fencingToken() {
+        return tenure.held()
+                .map(held -> AskPattern.<LeaseCommand, LeaseReply>ask(
+                                setup.registry(),
+                                replyTo -> new LeaseCommand.Fence(setup.lease(), held.claim(), replyTo),
+                                settings.timeoutSettings().getOperationTimeout(),
+                                scheduler)
+                        .thenApply(reply -> reply instanceof LeaseReply.Fenced fenced
+                                ? Optional.of(fenced.token())
+                                : Optional.<FencingToken>empty()))
+                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
     }
 
     @Override

@@ -68,6 +68,29 @@ class PekkoLeaseTest {
         }
     }
 
+    private static Optional<FencingToken> token(Lease lease) throws Exception {
+        return ((ReplicatedLease) lease).fencingToken().toCompletableFuture().get(90, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void onlyTheOwnerGetsAFencingTokenAndTheNextOwnersIsGreater() throws Exception {
+        try (LoopbackMembers members = new LoopbackMembers(SETTINGS, "a")) {
+            Lease first = lease(members.system("a"), "x");
+            Lease second = lease(members.startClient("client"), "y");
+            acquireInTheEnd(first, reason -> {});
+            FencingToken earlier = token(first).orElseThrow();
+            assertEquals(Optional.empty(), token(second));
+
+            assertTrue(outcome(first.release()));
+            assertTrue(outcome(second.acquire()));
+
+            FencingToken later = token(second).orElseThrow();
+            assertTrue(later.compareTo(earlier) > 0, later + " after " + earlier);
+            assertTrue(later.term() > 0 && later.history() > 0, later::toString);
+            assertEquals(Optional.empty(), token(first));
+        }
+    }
+
     @Test
     void servesScalaToo() throws Exception {
         try (LoopbackMembers members = new LoopbackMembers(SETTINGS, "a")) {

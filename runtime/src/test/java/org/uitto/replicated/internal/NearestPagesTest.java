@@ -15,8 +15,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.uitto.history.EventPage;
 import org.uitto.log.GroupId;
+import org.uitto.log.Lineage;
 import org.uitto.replicated.internal.NearestPages.PagesSetup;
 import org.uitto.replicated.internal.ProxyInput.LeaderIs;
 import org.uitto.replicated.internal.ProxyInput.ReadIndexIs;
@@ -122,5 +124,77 @@ class NearestPagesTest {
 
         assertEquals(42, joined(pages.committedIndex()));
         assertEquals(List.of("follower", "leader", "third"), contacts);
+    }
+
+    /** A replica of {@code lineage} that has the events up to {@code lastIndex}. */
+    private void replica(String name, long lastIndex, Lineage lineage, boolean hasLeader) {
+        kit.spawn(
+                Behaviors.<ReplicaInput>receiveMessage(message -> {
+                    GetEvents question = (GetEvents) message;
+                    long first = question.firstIndex();
+                    EventPage page = first > lastIndex
+                            ? EventPage.empty(first)
+                            : new EventPage(first, lastIndex, 1, ByteString.fromString(name));
+                    question.replyTo()
+                            .unsafeUpcast()
+                            .tell(new SourcedPage(page, new PageOrigin(lineage, hasLeader, false)));
+                    return Behaviors.same();
+                }),
+                name);
+        contacts.add(name);
+    }
+
+    private String sourceOfPageFrom(long index) throws Exception {
+        return pages.from(index)
+                .toCompletableFuture()
+                .get(60, TimeUnit.SECONDS)
+                .events()
+                .utf8String();
+    }
+
+    @Test
+    void keepsToItsHistoryWhileThatHasALeader() throws Exception {
+        replica("own", 10, Lineages.ORIGINAL, true);
+        replica("restored", 500, Lineages.RESTORED, true);
+        replica("unrelated", 500, Lineages.UNRELATED, true);
+        assertEquals("own", sourceOfPageFrom(1));
+
+        for (int i = 0; i < 20; i++) {
+            assertEquals("", sourceOfPageFrom(11));
+        }
+        assertEquals(Lineages.ORIGINAL, pages.origin().lineage());
+    }
+
+    @Test
+    @Timeout(60)
+    void leavesALeftoverReplicaForTheLaterHistory() throws Exception {
+        replica("leftover", 900, Lineages.ORIGINAL, false);
+        replica("restored", 500, Lineages.RESTORED, true);
+        assertEquals("leftover", sourceOfPageFrom(1));
+
+        while (!pages.origin().lineage().equals(Lineages.RESTORED)) {
+            assertEquals("", sourceOfPageFrom(901));
+        }
+        assertEquals("restored", sourceOfPageFrom(101));
+    }
+
+    @Test
+    void startsAtAReplicaThatHasTheHistoryOfItsOffset() throws Exception {
+        replica("older", 900, Lineages.ORIGINAL, true);
+        replica("restored", 500, Lineages.RESTORED, true);
+
+        pages.expectHistory(Lineages.RESTORED.currentId());
+
+        assertEquals("restored", sourceOfPageFrom(200));
+    }
+
+    @Test
+    void aReplicaCopiesEventsOnlyFromItsOwnHistory() throws Exception {
+        replica("unrelated", 900, Lineages.UNRELATED, true);
+        replica("own", 500, Lineages.RESTORED, true);
+
+        pages.requireHistory(() -> Lineages.RESTORED);
+
+        assertEquals("own", sourceOfPageFrom(1));
     }
 }

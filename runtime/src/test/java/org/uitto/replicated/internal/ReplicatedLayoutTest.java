@@ -305,4 +305,17 @@ class ReplicatedLayoutTest {
                 KryoSerializationException.class,
                 () -> KryoCodec.get(KIT.system()).toBytes(local));
     }
+
+    @Test
+    void aLineageFollowsTheLayoutOfVersion2() throws KryoSerializationException {
+        String lineage = "24" + "0000006f" + "00".repeat(32);
+        LeaderIs leader = new LeaderIs(0, Optional.empty(), List.of(), false, Optional.of(Lineages.ORIGINAL));
+        SourcedPage page = new SourcedPage(EventPage.empty(1), new PageOrigin(Lineages.ORIGINAL, true, false));
+
+        check.golden(leader, 144, "808000" + "0000" + lineage);
+        check.golden(new ReadAnswers(List.of(), 9, Lineages.ORIGINAL), 161, "8900" + "00" + lineage);
+        check.golden(page, 169, "0101000000" + lineage + "0100");
+        check.truncations(leader);
+        check.truncations(page);
+    }
 }

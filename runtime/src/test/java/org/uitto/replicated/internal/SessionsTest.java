@@ -223,4 +223,20 @@ class SessionsTest {
             }
         }
     }
+
+    @Test
+    void ownersSurviveASnapshot() throws Exception {
+        Sessions opened = new Sessions();
+        opened.open(3, new SessionOpening(0, 1_000, 10));
+        byte[] entry = new SessionOpening(0, 1_000, 10, 77).toBytes();
+        opened.open(4, SessionOpening.read(entry, 0, entry.length));
+        Output snapshot = new Output(64, -1);
+        opened.write(snapshot);
+
+        Sessions restored = Sessions.read(new Input(snapshot.toBytes()));
+        restored.restoreOwners(opened.ownersToBytes());
+
+        assertEquals(ProxyAddress.NO_OWNER, restored.ownerOf(3));
+        assertEquals(77, restored.ownerOf(4));
+    }
 }

@@ -47,7 +47,8 @@ record EtcdSettings(
                     historyBytes,
                     Math.min(
                             all.bytes("store-bytes", 1, SNAPSHOT_BYTES - historyBytes - historyBytes / 8),
-                            Runtime.getRuntime().maxMemory() / HEAP_PER_BYTE));
+                            Runtime.getRuntime().maxMemory() / HEAP_PER_BYTE),
+                    all.number("min-revision", 1, RevisionFloor.MAX_CONFIGURED));
             long maxRequestBytes = all.bytes("max-request-bytes", 1, 1000 * MIB);
             Duration progressInterval = settings.getDuration(all.path("progress-interval"));
             all.within("progress-interval", progressInterval.toMillis(), 100, 24 * 60 * 60 * 1000);

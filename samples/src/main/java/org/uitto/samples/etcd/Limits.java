@@ -6,9 +6,14 @@ package org.uitto.samples.etcd;
  * @param historyRevisions how many older revisions stay without anybody compacting them; at least 1
  * @param historyBytes how many bytes of changes stay for them
  * @param storeBytes beyond which nothing more can be put
+ * @param minRevision the lowest revision that the store serves
  */
-record Limits(long historyRevisions, long historyBytes, long storeBytes) {
+record Limits(long historyRevisions, long historyBytes, long storeBytes, long minRevision) {
     private static final long FEW_REVISIONS = 1_000;
+
+    Limits(long historyRevisions, long historyBytes, long storeBytes) {
+        this(historyRevisions, historyBytes, storeBytes, 1);
+    }
 
     /** Whether nothing more can be put. */
     boolean isFull(Store store) {

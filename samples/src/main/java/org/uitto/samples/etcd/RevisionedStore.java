@@ -6,16 +6,22 @@ import com.ibm.etcd.api.RequestOp;
 import com.ibm.etcd.api.TxnRequest;
 import com.ibm.etcd.api.TxnResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.log.Lineage;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Immutable;
+import org.uitto.replicated.LineageAware;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
@@ -28,7 +34,10 @@ import org.uitto.replicated.Timers;
  * <p>It changes what it is told to, and answers in a few words. Who wants to read does so from the state itself, which is an immutable
  * value that each node's replica hands on as it moves: see {@link LocalStore}. What time passes comes in as an event, see {@link Tick}.
  */
-final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, RevisionedStore.Event, Store> {
+final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, RevisionedStore.Event, Store>
+        implements LineageAware {
+    private static final Logger LOG = LoggerFactory.getLogger(RevisionedStore.class);
+
     /** The name of the actor on every node. */
     static final String NAME = "etcd";
 
@@ -45,7 +54,12 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     private static final int ENDED_AT_A_TIME = 1000;
 
     /** What the store is told. */
-    sealed interface Command extends KryoSerializable {}
+    sealed interface Command extends KryoSerializable {
+        /** Returns the recipient of the reply; null for the command of a timer. */
+        default @Nullable ActorRef<Answer> replyTo() {
+            return null;
+        }
+    }
 
     /** Does all of one branch of {@code request}, or nothing. */
     record Write(TxnRequest request, ActorRef<Answer> replyTo) implements Command {}
@@ -96,6 +110,9 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     /** Time has passed. */
     record TimePassed(long millis) implements Event {}
 
+    /** The store continues at {@code revision}, and all earlier revisions are compacted. See {@link RevisionFloor}. */
+    record Bumped(long revision) implements Event {}
+
     /** What the store answers. */
     sealed interface Answer extends KryoSerializable {}
 
@@ -120,10 +137,19 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     private final Limits limits;
     private final Consumer<Store> follower;
 
+    /** The lowest revision that may be served. Used by the command handler and the timers only. */
+    private long floor;
+
     /** @param follower is given the committed state of this node's replica whenever it has moved */
     RevisionedStore(Limits limits, Consumer<Store> follower) {
         this.limits = limits;
         this.follower = follower;
+        this.floor = limits.minRevision();
+    }
+
+    @Override
+    public void onLineage(Lineage lineage) {
+        floor = RevisionFloor.of(limits.minRevision(), lineage);
     }
 
     @Override
@@ -140,12 +166,15 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
 
     @Override
     protected Timers<Command> timers(Store state) {
+        if (state.revision() < floor) {
+            return Timers.<Command>none().at("bump", Instant.EPOCH, new Tick());
+        }
         return state.leases().isEmpty() ? Timers.none() : Timers.<Command>none().every("time", TICK, new Tick());
     }
 
     @Override
     protected CommandHandler<Command, Event, Store> commandHandler() {
-        return newCommandHandlerBuilder()
+        CommandHandler<Command, Event, Store> usual = newCommandHandlerBuilder()
                 .forAnyState()
                 .onCommand(Write.class, this::write)
                 .onCommand(Put.class, this::put)
@@ -158,6 +187,25 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
                         (state, locate) -> Effect().reply(locate.replyTo(), new Located(state.position())))
                 .onCommand(Tick.class, (state, tick) -> Effect().persist(passTime(state)))
                 .build();
+        return (state, command) -> state.revision() < floor ? bump(state, command) : usual.apply(state, command);
+    }
+
+    /** Handles a command that arrives before the store has reached its floor. Normally that is the timer's. */
+    private Effect<Event, Store> bump(Store state, Command command) {
+        if (command instanceof Locate locate) { // A read cannot persist: the caller waits for the bump.
+            return Effect()
+                    .reply(locate.replyTo(), new Located(state.bumped(floor).position()));
+        }
+        long before = state.revision();
+        var bumped = Effect()
+                .persist(new Bumped(floor))
+                .thenRun(after -> LOG.warn(
+                        "Revisions continue at {} after {}, because of a restore, a recovery or uitto-etcd.min-revision."
+                                + " Earlier revisions are compacted, so watches from them are canceled.",
+                        after.revision(),
+                        before));
+        ActorRef<Answer> replyTo = command.replyTo();
+        return replyTo == null ? bumped : bumped.thenReply(replyTo, after -> new Refused(EtcdError.NO_LEADER));
     }
 
     private Effect<Event, Store> write(Store state, Write write) {
@@ -263,6 +311,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
                     writing.revoke(revoked.lease());
                     return writing.end();
                 })
+                .onEvent(Bumped.class, (state, bumped) -> state.bumped(bumped.revision()))
                 .onEvent(TimePassed.class, (state, passed) -> state.later(passed.millis()))
                 .build();
     }

@@ -32,7 +32,7 @@ final class Store implements KryoSerializable {
         this.leases = leases;
     }
 
-    /** How many events have made this state: of two replicas' states the one with more is the later. */
+    /** A number that grows with each event: of two replicas' states, the one with the larger number is the later. */
     long position() {
         return position;
     }
@@ -115,6 +115,16 @@ final class Store implements KryoSerializable {
 
     Store compacted(long revision) {
         return new Store(position + 1, timeMillis, revision, history.since(revision), leases);
+    }
+
+    /**
+     * Returns the same keys and leases at a later revision, with everything before it compacted. The position jumps too, so that this
+     * state counts as later than any state of a lost history that a node still holds.
+     */
+    Store bumped(long revision) {
+        Revision last = latest();
+        Revision only = new Revision(revision, last.keys(), List.of(), last.storedBytes(), last.writtenBytes());
+        return new Store(Math.max(position + 1, revision), timeMillis, revision, History.of(only), leases);
     }
 
     /** The change of {@code key} before that of revision {@code number}; null if there was none, or it was compacted. */

@@ -15,9 +15,11 @@ import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.log.Lineage;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.LineageAware;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
@@ -28,7 +30,8 @@ import org.uitto.replicated.Timers;
  * come, as with {@code BLPOP}, are known to the leader only; what one of them gets is an event like any other.
  */
 @SuppressWarnings("ReferenceEquality") // What has changed is another object.
-final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Happened, Keyspace> {
+final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Happened, Keyspace>
+        implements LineageAware {
     /** The name of the actor on every node; of the first, if there are several. */
     static final String NAME = "redis";
 
@@ -95,6 +98,10 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Hap
 
     private Set<Long> promised = Set.of();
     private boolean isRecovered;
+
+    /** Mixed into the key versions that WATCH compares, which repeat after a restore or a recovery. 0 before the first of these. */
+    private long versionSalt;
+
     private final String node;
     private final Predicate<Keyspace> isFull;
     private final LongUnaryOperator clock;
@@ -110,6 +117,11 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Hap
         this.isFull = isFull;
         this.clock = clock;
         this.listener = listener;
+    }
+
+    @Override
+    public void onLineage(Lineage lineage) {
+        versionSalt = lineage.current().startedAtMillis() == 0 ? 0 : (long) lineage.currentId() << Integer.SIZE;
     }
 
     @Override
@@ -282,7 +294,7 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Hap
 
         private long versionOf(Bytes key) {
             Keyspace.Entry entry = turn.entry(key);
-            return entry == null ? 0 : entry.version();
+            return entry == null ? 0 : entry.version() ^ versionSalt;
         }
 
         private Reply versions(List<Bytes> keys) {

@@ -104,10 +104,11 @@ public abstract class ServiceCommand implements Callable<Integer> {
         warnIfOpen(settings, new ListeningHost(atHost));
         try (ServingNode node = start(settings, atHost, port == null ? address.port() : port)) {
             PrintWriter out = spec.commandLine().getOut();
+            // A configured node prints its journal folder, which restore tells the operator to expect.
+            Path journal =
+                    Path.of(settings.getString("uitto.journal.directory")).toAbsolutePath();
             out.println(name + ": ready at " + node.uri() + ", data in "
-                    + Path.of(settings.getString("uitto.journal.directory"))
-                            .toAbsolutePath()
-                            .getParent());
+                    + (isConfigured() ? journal : journal.getParent()));
             out.flush();
             node.system().getWhenTerminated().toCompletableFuture().get();
             if (SampleSystem.wasStopped(node.system())) {
@@ -137,8 +138,12 @@ public abstract class ServiceCommand implements Callable<Integer> {
         }
     }
 
+    private boolean isConfigured() {
+        return place.config != null || (place.data == null && EnvironmentSettings.areGiven());
+    }
+
     private Config settings() {
-        Config settings = place.config != null || (place.data == null && EnvironmentSettings.areGiven())
+        Config settings = isConfigured()
                 ? EnvironmentSettings.ofNode(spec, place.config)
                 : single(place.data == null ? Path.of("data", name) : place.data);
         Map<String, String> tls = Map.of("cert-file", certificate, "key-file", key, "trusted-ca-file", authority);

@@ -65,6 +65,11 @@ public final class ClusterClock implements Extension {
         return own - Math.max(peers[(peers.length - 1) / 2], Math.min(peers[peers.length / 2], own));
     }
 
+    /** Returns the number of peers whose clocks are known. */
+    int measuredPeers() {
+        return peerOffsets.length;
+    }
+
     long ownMillis() {
         return wallMillis.getAsLong();
     }

@@ -14,6 +14,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
+import org.uitto.role.internal.ForeignNodes;
 
 /** What the answers of a group's nodes mean for its recovery. Asks nobody, changes nothing. */
 final class Findings {
@@ -43,6 +44,9 @@ final class Findings {
     private final Set<NodeId> lost;
     private final Optional<Configuration> members;
 
+    /** A node that reports two groups of this name. The replies may then be from both, and cannot be compared. */
+    private final Optional<Answer> conflicting;
+
     /** @param lost the nodes that the operator has named as lost */
     Findings(GroupId group, Collection<Answer> answers, Collection<NodeId> lost) {
         this.group = group;
@@ -51,6 +55,12 @@ final class Findings {
                 .filter(answer -> members.get().isMember(answer.node()))
                 .toList();
         this.lost = new TreeSet<>(lost);
+        this.conflicting = answers.stream()
+                .filter(answer -> answer.status()
+                        .trouble()
+                        .filter(ForeignNodes::isConflict)
+                        .isPresent())
+                .findFirst();
     }
 
     /** Who takes part, as the longest log says; that of a node whose part has ended may be of a group that was given up. */
@@ -79,7 +89,9 @@ final class Findings {
 
     /** Whether so many members have data that count that nothing is lost. */
     boolean isMajority() {
-        return members.filter(known -> known.isQuorum(nodes(Answer::counts))).isPresent();
+        return conflicting.isEmpty()
+                && members.filter(known -> known.isQuorum(nodes(Answer::counts)))
+                        .isPresent();
     }
 
     /** The members with data that count, the one to begin with first: whatever anyone of them has that was committed, that one has. */
@@ -116,6 +128,9 @@ final class Findings {
     Optional<String> obstacle() {
         if (members.isEmpty()) {
             return Optional.of("No node of " + group + " answers. Start those that are left first.");
+        } else if (conflicting.isPresent()) {
+            return conflicting.map(answer -> "Node " + answer.node() + " reports that "
+                    + answer.status().trouble().orElseThrow());
         }
         Set<NodeId> there = nodes(Answer::counts);
         Set<NodeId> reading = nodes(answer -> answer.role() == Role.RECOVERING);

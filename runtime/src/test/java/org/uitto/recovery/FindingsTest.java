@@ -1,6 +1,7 @@
 package org.uitto.recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -147,6 +148,19 @@ class FindingsTest {
                 List.of(),
                 findings(nodes(), begun, answer("b", Role.NEWCOMER, 0, alone, ""))
                         .leftUndone());
+    }
+
+    @Test
+    void aNodeOfAnotherGroupDoesNotCompleteAMajority() {
+        String conflict = "another group of this name is running on node a";
+        Findings findings = findings(
+                nodes("d", "e"),
+                answer("a", Role.CANDIDATE, 7),
+                answer("b", Role.CANDIDATE, 7),
+                answer("c", Role.CANDIDATE, 90, FIVE, conflict));
+
+        assertEquals(Optional.of("Node c reports that " + conflict), findings.obstacle());
+        assertFalse(findings.isMajority());
     }
 
     @Test

@@ -65,6 +65,7 @@ class SetBackDiskTest extends ScriptedGroup {
         }
         cluster.beginAnew();
         ALL.forEach(this::start);
+        cluster.startClient(new NodeId("later-client"), proxy::set); // The first one refuses an unrelated group.
         await("a leader of the new group", this::hasLeader);
         put(10);
         NodeId victim = follower();

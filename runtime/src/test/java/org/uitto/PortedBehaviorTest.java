@@ -50,8 +50,8 @@ class PortedBehaviorTest {
     private static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Wallet");
     private static final Config REGISTRATIONS = ConfigFactory.parseString("""
             uitto.kryo.registrations {
-              "org.uitto.PortedBehaviorTest$Command" { Pay = 1100, Get = 1101, Subscribe = 1102, Forward = 1103, Wrapped = 1107 }
-              "org.uitto.PortedBehaviorTest$Event" { Paid = 1104, Subscribed = 1105 }
+              "org.uitto.PortedBehaviorTest$Command" { Pay = 1100, Get = 1101, Subscribe = 1102, Forward = 1103, Wrapped = 1107, Take = 1108, Attach = 1109 }
+              "org.uitto.PortedBehaviorTest$Event" { Paid = 1104, Subscribed = 1105, Attached = 1110 }
               "org.uitto.PortedBehaviorTest$Balance" = 1106
             }
             """);
@@ -75,7 +75,15 @@ class PortedBehaviorTest {
 
     record Forward(ActorRef<Integer> replyTo) implements Command {}
 
+    record Take(ActorRef<Object> replyTo) implements Command {}
+
+    record Attach(ActorRef<Integer> replyTo) implements Command {}
+
+    record Unregistered() {}
+
     sealed interface Event extends KryoSerializable {}
+
+    record Attached(Object attachment) implements Event {}
 
     record Paid(int amount) implements Event {}
 
@@ -122,6 +130,15 @@ class PortedBehaviorTest {
                     .onCommand(
                             Wrapped.class,
                             (balance, wrapped) -> commandHandler().apply(balance, (Command) wrapped.command))
+                    .onCommand(Take.class, (balance, take) -> {
+                        take.replyTo.tell(balance.subscribers);
+                        return Effect().persist(new Subscribed(take.replyTo.narrow()));
+                    })
+                    .onCommand(
+                            Attach.class,
+                            (balance, attach) -> Effect()
+                                    .persist(new Attached(new Unregistered()))
+                                    .thenReply(attach.replyTo, after -> after.total))
                     .onCommand(Forward.class, (balance, forward) -> Effect().none())
                     .build();
         }
@@ -133,7 +150,7 @@ class PortedBehaviorTest {
                     balance.subscribers.add(subscribed.subscriber);
                     return balance;
                 }
-                balance.total += ((Paid) event).amount;
+                balance.total += event instanceof Paid paid ? paid.amount : 0;
                 if (balance.total < 0) {
                     throw new IllegalStateException("overdrawn");
                 }
@@ -264,6 +281,45 @@ class PortedBehaviorTest {
         assertEquals(3, wallet.handle(after, new Get(Rehearsal.asker())).reply());
         assertEquals(
                 3, wallet.handle(after, new Wrapped(new Get(Rehearsal.asker()))).reply());
+    }
+
+    @Test
+    void aReplyByTellShowsTheStateBeforeTheEvents() {
+        Rehearsal<Command, Event, Balance> wallet = Rehearsal.of(new Wallet());
+
+        var outcome = wallet.handle(wallet.emptyState(), new Take(Rehearsal.asker()));
+
+        assertEquals(List.of(), outcome.reply());
+        assertEquals(1, outcome.state().subscribers.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theTestKitFailsOnOneValueThatCannotBeSerialized(boolean isEntity) {
+        TestKitFailure failure = assertThrows(TestKitFailure.class, () -> {
+            if (isEntity) {
+                ReplicatedTestKit.in(
+                                "wallets",
+                                system ->
+                                        Entity.of(KEY, context -> new Wallet()).together(system))
+                        .config(REGISTRATIONS)
+                        .allowingMutableState()
+                        .commands((random, replyTo) -> new ShardingEnvelope<Command>(
+                                "w", random.chance(0.2) ? new Attach(replyTo.narrow()) : new Get(replyTo.narrow())))
+                        .seeds(1, 2)
+                        .check(Models.none());
+            } else {
+                ReplicatedTestKit.of("wallet", Wallet::new)
+                        .config(REGISTRATIONS)
+                        .allowingMutableState()
+                        .commands((random, replyTo) ->
+                                random.chance(0.2) ? new Attach(replyTo.narrow()) : new Get(replyTo.narrow()))
+                        .seeds(1, 2)
+                        .check(Models.none());
+            }
+        });
+
+        assertTrue(failure.what().contains("PortedBehaviorTest$Unregistered"), failure.what());
     }
 
     @Test

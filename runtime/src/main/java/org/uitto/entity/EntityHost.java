@@ -117,7 +117,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         this.codec = KryoCodec.get(system);
         this.roundTrips = new TransitionCheck(system, true, () -> clock.getAsLong());
         this.hostedClasses = hostedClasses;
-        this.guard = StateGuard.exact(system);
+        this.guard = StateGuard.ofEntities(codec);
         this.awake = new AwakeEntities<>(key, behaviors, codec, guard, awakeCount);
         this.failures = new EntityFailures<>(
                 key,

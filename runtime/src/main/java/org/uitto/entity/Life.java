@@ -31,6 +31,7 @@ final class Life<Command> {
         this.timers = behavior.timers().orElse(null);
         this.hearsSignals = !behavior.signals().isEmpty();
         this.deletable = own instanceof Deletable ? (Deletable<Object>) own : null;
+        behavior.endAt(this::isOver);
     }
 
     boolean isOf(String entityId) {

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -23,6 +24,11 @@ import org.uitto.testkit.SequentialSemantics.Reply;
 /** The clients of one run: each on a machine of its own, with a proxy of the replicated actor; and what they saw. */
 final class Clientele<Command> {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    /** Matches the reasons of {@code ValueCodec} and {@code RoundTripCheck}, which reach a client only as text. */
+    private static final Pattern SERIALIZATION_FAILURE = Pattern.compile("A value of class \\S+ can't be serialized"
+            + "|A value of serializer .* can't be read"
+            + "|The (event|state|reply) \\S+ (would not be|cannot be stored and|cannot be used after it is) read back");
 
     private final World world;
     private final ActorSystem<?> system;
@@ -118,6 +124,11 @@ final class Clientele<Command> {
                     : "no answer within " + PATIENCE.toSeconds() + " s";
             failures.add(why);
             story.note(world.nowNanos(), Story.Kind.FAULT, client, "gets no reply to " + text + " (" + why + ")");
+            if (failure instanceof ReplicationException
+                    && SERIALIZATION_FAILURE.matcher(why).find()) {
+                world.fail(new Finding(
+                        Finding.Kind.NOT_SERIALIZABLE, "The command " + text + " fails: " + failure.getMessage()));
+            }
             if (failure instanceof ReplicationException reason && reason.isWithoutEffect()) {
                 known.fail();
                 return Operation.Outcome.FAIL;

@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.ValueDiff;
 import org.uitto.log.Lineage;
 import org.uitto.replicated.CommandHandler;
@@ -62,6 +64,8 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
     private final Declarations declared;
     private final boolean sendsAtOnce;
     private final EventHandler<State, Event> ownEventHandler;
+    private Predicate<State> isLast = state -> false;
+    private @Nullable State empty;
 
     GuardedBehavior(ReplicatedBehavior<Command, Event, State> behavior, StateGuard guard, boolean sendsAtOnce) {
         this.behavior = behavior;
@@ -108,7 +112,9 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
 
     @Override
     protected State emptyState() {
-        return Inside.emptyState(behavior);
+        State state = Inside.emptyState(behavior);
+        empty = state;
+        return state;
     }
 
     @Override
@@ -118,9 +124,16 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
     }
 
     private Effect<Event, State> handle(CommandHandler<Command, Event, State> handler, State state, Command command) {
+        if (isConstant(state)) {
+            Optional<Effect<Event, State>> effect = ChangeDetector.unlessChanged(
+                    state, declared.state, () -> HeldReplies.handle(handler, state, command, sendsAtOnce));
+            if (effect.isPresent()) {
+                return withGuardedSteps(effect.get(), () -> {});
+            }
+        }
         State given = guard.forCall(state, declared.state, command);
         if (given == state) {
-            return withGuardedSteps(HeldReplies.handle(handler, state, command, sendsAtOnce));
+            return withGuardedSteps(HeldReplies.handle(handler, state, command, sendsAtOnce), () -> {});
         }
         ChangeDetector detector = new ChangeDetector(given, declared.state);
         Effect<Event, State> effect = HeldReplies.handle(handler, given, command, sendsAtOnce);
@@ -129,10 +142,11 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
             guard.changed(true, command, state, given, change.get());
             requireEventsRepeat(change.get(), state, given, command, Inside.events(effect));
         }
-        if (guard.hasSharedObjects()) {
+        if (guard.hasSharedObjects()
+                || guard.mayShareAndChange(command, Inside.events(effect).size())) {
             requireNoChangeOfSharedObjects(state, Inside.events(effect));
         }
-        return withGuardedSteps(effect);
+        return withGuardedSteps(effect, new CapturedState(given, Inside.events(effect)));
     }
 
     /** A change by a command handler is harmless only if the events lead to the same state without it. */
@@ -155,8 +169,10 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
     private void requireNoChangeOfSharedObjects(State state, List<Event> events) {
         State current = state;
         for (Event event : events) {
-            if (current == null) {
-                return;
+            current = isLast.test(current) ? Inside.emptyState(behavior) : current;
+            if (current == null || isConstant(current)) {
+                current = apply(current, event);
+                continue;
             }
             State copy = guard.copy(current, declared.state);
             ChangeDetector detector = new ChangeDetector(copy, declared.state);
@@ -176,30 +192,77 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
         return behavior.getClass().getName();
     }
 
-    private Effect<Event, State> withGuardedSteps(Effect<Event, State> effect) {
+    /** @param first is run before each callback of the effect */
+    private Effect<Event, State> withGuardedSteps(Effect<Event, State> effect, Runnable first) {
         List<Step<State>> own = Inside.steps(effect);
         if (own.size() == 1) {
-            return Inside.effect(Inside.events(effect), List.of(guarded(own.get(0))));
+            return Inside.effect(Inside.events(effect), List.of(guarded(own.get(0), first)));
         }
         List<Step<State>> steps = new ArrayList<>(own.size());
-        own.forEach(step -> steps.add(guarded(step)));
+        own.forEach(step -> steps.add(guarded(step, first)));
         return Inside.effect(Inside.events(effect), steps);
     }
 
-    private Step<State> guarded(Step<State> step) {
-        boolean isImmutable = declared.state.isImmutable();
+    private Step<State> guarded(Step<State> step, Runnable first) {
+        boolean needsNoCopy = declared.state.isImmutable() || HeldReplies.isTold(step);
         if (step instanceof Step.Reply<State> reply) {
             return new Step.Reply<>(
                     HeldReplies.unwrap(reply.replyTo()),
-                    isImmutable ? reply.message() : state -> reply.message().apply(forCallback(state)));
-        } else if (step instanceof Step.Run<State> run && !isImmutable) {
-            return new Step.Run<>(state -> run.callback().accept(forCallback(state)));
+                    needsNoCopy
+                            ? reply.message()
+                            : state -> {
+                                first.run();
+                                return reply.message().apply(forCallback(state));
+                            });
+        } else if (step instanceof Step.Run<State> run && !needsNoCopy) {
+            return new Step.Run<>(state -> {
+                first.run();
+                run.callback().accept(forCallback(state));
+            });
         }
         return step;
     }
 
+    /**
+     * Applies the events of a command to the copy that its handler got. Callbacks may have captured that copy, and in Pekko they would
+     * see it as the event handler has changed it.
+     */
+    private final class CapturedState implements Runnable {
+        private final State captured;
+        private List<Event> events;
+
+        CapturedState(State captured, List<Event> events) {
+            this.captured = captured;
+            this.events = events;
+        }
+
+        @Override
+        public void run() {
+            List<Event> due = guard.isChangedInPlace() ? events : List.of();
+            events = List.of();
+            State current = captured;
+            for (int i = 0; i < due.size() && (i == 0 || !isLast.test(current)); i++) {
+                current = ownEventHandler.apply(current, guard.copyOfEvent(due.get(i), declared.event));
+            }
+        }
+    }
+
+    /** Declares the states after which the next event is applied to the empty state, as for a deleted entity. */
+    void endAt(Predicate<State> isLastState) {
+        isLast = isLastState;
+    }
+
     private State forCallback(State state) {
-        return guard.forCall(state, declared.state, null);
+        return isConstant(state) ? state : guard.forCall(state, declared.state, null);
+    }
+
+    /** Handlers may recognize a constant empty state with {@code ==}, which a copy would defeat. */
+    private boolean isConstant(State state) {
+        if (state == null || state != empty || declared.state.isImmutable()) {
+            return false;
+        }
+        empty = Inside.emptyState(behavior) == state ? state : null;
+        return empty != null;
     }
 
     @Override
@@ -208,6 +271,15 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
     }
 
     private State apply(State state, Event event) {
+        if (isConstant(state)) {
+            Optional<State> after = ChangeDetector.unlessChanged(
+                    state,
+                    declared.state,
+                    () -> ownEventHandler.apply(state, guard.copyOfEvent(event, declared.event)));
+            if (after.isPresent()) {
+                return after.get();
+            }
+        }
         Event ownEvent = guard.copyOfEvent(event, declared.event);
         State given = guard.forCall(state, declared.state, event);
         return given == state
@@ -231,7 +303,7 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
             boolean isPrivate = false;
             for (Event event : events) {
                 current = isPrivate ? guarded.ownEventHandler.apply(current, event) : apply(current, event);
-                isPrivate = guarded.guard.copiesLargeState();
+                isPrivate = guarded.guard.copiesLargeState() && current != guarded.empty;
             }
             return current;
         }

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -48,6 +50,19 @@ final class HeldReplies {
     };
 
     private record Told(ActorRef<Object> target, Object message) {}
+
+    /** The function of the step that sends a message which a handler has told. */
+    private record Delivery<State>(Told told) implements Function<State, Object>, Consumer<State> {
+        @Override
+        public Object apply(State state) {
+            return told.message;
+        }
+
+        @Override
+        public void accept(State state) {
+            told.target.tell(told.message);
+        }
+    }
 
     private static final class Outbox {
         final List<Told> told = new ArrayList<>();
@@ -128,6 +143,12 @@ final class HeldReplies {
         return ref instanceof HeldRef held ? held.original : ref;
     }
 
+    /** Returns whether the step sends a message that the handler has told, and so calls no application code. */
+    static boolean isTold(Step<?> step) {
+        return (step instanceof Step.Reply<?> reply && reply.message() instanceof Delivery)
+                || (step instanceof Step.Run<?> run && run.callback() instanceof Delivery);
+    }
+
     /** The only message for a target is its reply. Several are all sent directly, because a reply by way of the proxy could be overtaken. */
     private static <State> List<Step<State>> stepsFor(List<Told> told, List<Step<State>> own) {
         IdentityHashMap<ActorRef<Object>, Integer> counts = new IdentityHashMap<>();
@@ -141,8 +162,8 @@ final class HeldReplies {
         for (Told each : told) {
             steps.add(
                     counts.getOrDefault(each.target, 0) == 1
-                            ? new Step.Reply<>(each.target, state -> each.message)
-                            : new Step.Run<>(state -> each.target.tell(each.message)));
+                            ? new Step.Reply<State>(each.target, new Delivery<>(each))
+                            : new Step.Run<State>(new Delivery<>(each)));
         }
         steps.addAll(own);
         return steps;

@@ -3,6 +3,7 @@ package org.uitto.replicated.internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.CommandHandler;
@@ -55,6 +56,11 @@ public final class HostedBehavior<Command, Event, State> {
         this.emptyState = Inside.emptyState(behavior);
         this.eventHandler = Inside.eventHandler(behavior);
         this.signalHandler = behavior.hasSignalHandler() ? Inside.signalHandler(behavior) : null;
+    }
+
+    /** Declares the states that are the last of this part: an event after one is applied to the empty state. */
+    public void endAt(Predicate<State> isLast) {
+        behavior.endAt(isLast);
     }
 
     /** The state before the first event. */

@@ -11,6 +11,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.replicated.Immutable;
 import org.uitto.replicated.internal.copy.ChangeDetector;
 import org.uitto.replicated.internal.copy.ChangeDetector.Change;
 import org.uitto.replicated.internal.copy.DeclaredType;
@@ -44,6 +47,9 @@ public final class StateGuard {
     /** The total size of the copies that uncommitted commands may hold. */
     private static final long MAX_UNCOMMITTED_SIZE = 5_000_000;
 
+    /** The total size of the copies of states that no handler changes, after which the log says how to avoid them. */
+    private static final long ADVICE_SIZE = 5_000_000;
+
     /** Is notified when a handler changes the state that it was given. */
     public interface Listener {
         /**
@@ -62,7 +68,9 @@ public final class StateGuard {
 
     private final long limit;
     private final @Nullable ValuesAtRest serialization;
+    private final @Nullable KryoCodec kryo;
     private final Map<Class<?>, Integer> callCounts = new HashMap<>();
+    private final Map<Class<?>, Integer> batchCounts = new HashMap<>();
     private final Set<Place> sharedPlaces = new HashSet<>();
     private @Nullable Listener listener;
     private @Nullable Object lastImmutable;
@@ -72,20 +80,27 @@ public final class StateGuard {
     private boolean wasFirstCall;
     private long lastSize;
     private long callsUntilSample;
+    private long unneededSize;
 
-    private StateGuard(long limit, @Nullable ActorSystem<?> system) {
+    private StateGuard(long limit, @Nullable ActorSystem<?> system, @Nullable KryoCodec kryo) {
         this.limit = limit;
+        this.kryo = kryo;
         this.serialization = system == null ? null : new ValuesAtRest(system);
     }
 
     /** Returns the guard of a single replicated actor. */
     public static StateGuard sampling(ActorSystem<?> system) {
-        return new StateGuard(system.settings().config().getInt(LIMIT_SETTING), system);
+        return new StateGuard(system.settings().config().getInt(LIMIT_SETTING), system, null);
     }
 
     /** Returns a guard that copies at any size. Without a system, parts that only a serializer can copy are shared. */
     public static StateGuard exact(@Nullable ActorSystem<?> system) {
-        return new StateGuard(Long.MAX_VALUE, system);
+        return new StateGuard(Long.MAX_VALUE, system, null);
+    }
+
+    /** Returns the guard of entities, whose values are written by Kryo whatever their bindings. It copies at any size. */
+    public static StateGuard ofEntities(KryoCodec kryo) {
+        return new StateGuard(Long.MAX_VALUE, null, kryo);
     }
 
     /** Reports each change of a state to {@code observer} from now on. */
@@ -129,10 +144,27 @@ public final class StateGuard {
         lastSize = copy.size();
         isLarge = lastSize > (isScanCostly ? Math.min(limit, SCAN_LIMIT) : limit);
         callsUntilSample = lastSize; // A copy costs about 2 % of one command for each value.
+        if (!isImmutable && !isChangedInPlace && !isLarge && lastSize > SCAN_LIMIT) {
+            noteUnneededCopy(state);
+        }
         if (!copy.sharedPlaces().isEmpty()) {
             sharedPlaces.addAll(copy.sharedPlaces());
         }
         return (State) (lastSize > maxSize ? copy.value() : completed(state, copy));
+    }
+
+    private void noteUnneededCopy(Object state) {
+        boolean hasAdvised = unneededSize > ADVICE_SIZE;
+        unneededSize += lastSize;
+        if (!hasAdvised && unneededSize > ADVICE_SIZE) {
+            LOG.warn(
+                    "The state {} has mutable parts, so its {} values are copied for every call of a handler, although none has"
+                            + " changed it so far. If none ever does, annotate the class with @{} to save the copies; see"
+                            + " docs/STATES.md.",
+                    state.getClass().getName(),
+                    lastSize,
+                    Immutable.class.getName());
+        }
     }
 
     /** Returns a private copy of an event, which a handler may change or put into the state, or the event itself if it is immutable. */
@@ -144,12 +176,17 @@ public final class StateGuard {
     }
 
     private Object completed(Object original, DeepCopy copy) {
-        if (copy.isComplete() || serialization == null) {
+        if (copy.isComplete()) {
             return copy.value();
         }
         try {
-            return serialization.read(serialization.write(original)).value();
-        } catch (IllegalArgumentException e) {
+            if (kryo != null) {
+                return kryo.wake(kryo.rest(original));
+            }
+            return serialization == null
+                    ? copy.value()
+                    : serialization.read(serialization.write(original)).value();
+        } catch (IllegalArgumentException | KryoSerializationException e) {
             return copy.value(); // The log and snapshots report a value that cannot be serialized.
         }
     }
@@ -198,6 +235,15 @@ public final class StateGuard {
         return !sharedPlaces.isEmpty();
     }
 
+    /** Returns whether to find out if one event of a command stores an object twice and a later one changes it. */
+    boolean mayShareAndChange(Object command, int eventCount) {
+        if (eventCount < 2 || batchCounts.getOrDefault(command.getClass(), 0) >= FIRST_CALLS) {
+            return false;
+        }
+        batchCounts.merge(command.getClass(), 1, Integer::sum);
+        return true;
+    }
+
     /** Returns a change to an object in one of those places. */
     Optional<Change> changeOfSharedObject(ChangeDetector detector) {
         return detector.firstChangeAt(sharedPlaces::contains);
@@ -206,6 +252,11 @@ public final class StateGuard {
     /** Returns the names of those places. */
     List<String> sharedPlaces() {
         return sharedPlaces.stream().map(Place::toString).sorted().toList();
+    }
+
+    /** Returns whether a handler was seen to change a state. */
+    boolean isChangedInPlace() {
+        return isChangedInPlace;
     }
 
     /** Returns whether every call copies a large state. */

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -91,10 +93,11 @@ class GuardedBehaviorTest {
 
     private static final class Scripted<S> extends ReplicatedBehavior<Command<S>, Change<S>, S> {
         Consumer<S> inCallbacks = state -> {};
+        Optional<S> empty = Optional.empty();
 
         @Override
         protected S emptyState() {
-            throw new UnsupportedOperationException("Each test passes its state");
+            return empty.orElseThrow();
         }
 
         @Override
@@ -131,6 +134,11 @@ class GuardedBehaviorTest {
         final Scripted<S> own = new Scripted<>();
         final StateGuard guard = StateGuard.sampling(KIT.system());
         final ReplicatedBehavior<Command<S>, Change<S>, S> guarded = GuardedBehavior.of(own, guard);
+
+        S beginWith(S constant) {
+            own.empty = Optional.of(constant);
+            return Inside.emptyState(guarded);
+        }
 
         S apply(S state, Change<S> event) {
             return Inside.eventHandler(guarded).apply(state, event);
@@ -169,6 +177,8 @@ class GuardedBehaviorTest {
                         "Holder.value (TreeSet)",
                         () -> new TreeSet<Integer>(Comparator.reverseOrder()),
                         set -> set.add(1)),
+                held("Holder.value (AtomicLong)", AtomicLong::new, AtomicLong::incrementAndGet),
+                held("Holder.value (BitSet)", BitSet::new, bits -> bits.set(1)),
                 held("Holder.value (long[])", () -> new long[][] {{1}, {2}}, rows -> rows[1][0]++),
                 held("Holder.value (ArrayList)", () -> Arrays.asList(2, 1), Collections::sort),
                 held(
@@ -304,6 +314,46 @@ class GuardedBehaviorTest {
         for (String part : List.of("Bean.count", "Indexed.all", "Indexed.byName", "refer to it by key")) {
             assertTrue(message.contains(part), message);
         }
+    }
+
+    @Test
+    void oneCommandMayNotStoreAnObjectTwiceAndChangeIt() {
+        Change<Indexed> open = state -> {
+            state.all.add(new Bean());
+            state.byName.put("n", state.all.get(0));
+        };
+        Indexed empty = new Indexed(new ArrayList<>(), new HashMap<>());
+
+        assertThrows(
+                IllegalStateException.class,
+                () -> new Subject<Indexed>().handle(empty, any -> {}, List.of(open, each -> each.all.get(0).count++)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("kinds")
+    <S> void aConstantEmptyStateNeverChanges(Kind<S> kind) {
+        Subject<S> subject = new Subject<>();
+        S constant = subject.beginWith(kind.create.get());
+
+        S after = subject.apply(constant, kind.change);
+        assertThrows(IllegalStateException.class, () -> subject.handle(constant, kind.change, List.of()));
+
+        kind.assertUnchanged(constant);
+        assertTrue(ValueDiff.firstDifference(constant, after).isPresent());
+    }
+
+    @Test
+    void handlersRecognizeAConstantEmptyState() {
+        Subject<Holder<List<String>>> subject = new Subject<>();
+        Holder<List<String>> constant = subject.beginWith(new Holder<>(new ArrayList<>()));
+        List<Boolean> recognized = new ArrayList<>();
+        subject.own.inCallbacks = state -> recognized.add(state == constant);
+
+        subject.handle(constant, subject.own.inCallbacks, List.of());
+        subject.apply(constant, subject.own.inCallbacks::accept);
+        Inside.timers(subject.guarded, constant);
+
+        assertEquals(List.of(true, true, true), recognized);
     }
 
     private static List<Integer> large() {

@@ -1,7 +1,6 @@
 package org.uitto.replicated.internal.copy;
 
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,7 +11,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.ClassFields;
 import org.uitto.replicated.internal.copy.TypeLayout.Kind;
 
 /** Records the mutable parts of a value, to find out later which of them was changed. Transient fields are ignored. */
@@ -49,6 +50,36 @@ public final class ChangeDetector {
         }
     }
 
+    /**
+     * Calls code that uses {@code shared} itself instead of a copy, and reverts any change that it makes. Other threads may do the same
+     * with this object.
+     *
+     * @return the result; empty if it is null, if the code has changed the object, or if a change could not be reverted
+     */
+    public static <T> Optional<T> unlessChanged(Object shared, DeclaredType declared, Supplier<T> code) {
+        synchronized (shared) {
+            ChangeDetector detector = new ChangeDetector(shared, declared);
+            if (!detector.recorded.isEmpty()) {
+                return detector.callAndRevert(code);
+            }
+        }
+        return Optional.ofNullable(code.get());
+    }
+
+    private <T> Optional<T> callAndRevert(Supplier<T> code) {
+        if (!recorded.stream().allMatch(each -> each.layout.canRestore(each.value))) {
+            return Optional.empty();
+        }
+        try {
+            T result = code.get();
+            return firstChange().isEmpty() ? Optional.ofNullable(result) : Optional.empty();
+        } finally {
+            recorded.stream()
+                    .filter(each -> firstChangedPart(each) >= 0)
+                    .forEach(each -> each.layout.restore(each.value, each.contents));
+        }
+    }
+
     private void visit(Pending next, Deque<Pending> pending) {
         TypeLayout layout = TypeLayout.of(next.value);
         boolean isLeaf = layout.kind != Kind.OBJECT && next.declared.hasImmutableElements();
@@ -56,14 +87,14 @@ public final class ChangeDetector {
             return;
         }
         @Nullable Object[] parts = contentsOf(next.value, layout);
-        if (layout.isMutable && !layout.hasLazyFields) {
+        if (layout.isMutable) {
             recorded.add(new Recorded(next.value, layout, next.holder, parts));
         }
-        for (int i = 0; i < parts.length && !isLeaf && layout.kind != Kind.PRIMITIVE_ARRAY; i++) {
+        for (int i = 0; i < parts.length && !isLeaf && layout.kind != Kind.FLAT; i++) {
             Object part = parts[i];
             DeclaredType type = layout.typeAt(i, next.value, next.declared);
             Field field = layout.fieldAt(i);
-            if (part != null && !type.isImmutable() && !isTransient(field)) {
+            if (part != null && !type.isImmutable() && !layout.isCacheAt(i)) {
                 pending.add(new Pending(part, type, field == null ? next.holder : field, next.depth + 1));
             }
         }
@@ -78,19 +109,15 @@ public final class ChangeDetector {
         return !visited.add(next.value);
     }
 
-    /** An opaque object without elements, such as a {@code Date} or an {@code AtomicLong}, shows its value in its hash code or text. */
+    /** An opaque object without elements, such as a {@code Calendar}, shows its value in its hash code or text. */
     private static @Nullable Object[] contentsOf(Object value, TypeLayout layout) {
-        if (layout.kind == Kind.PRIMITIVE_ARRAY) {
+        if (layout.kind == Kind.FLAT) {
             return new Object[] {layout.shallowCopy(value)};
         }
         @Nullable Object[] parts = layout.partsOf(value);
         return layout.kind == Kind.OPAQUE && parts.length == 0
                 ? new Object[] {value.hashCode(), value.toString()}
                 : parts;
-    }
-
-    private static boolean isTransient(@Nullable Field field) {
-        return field != null && Modifier.isTransient(field.getModifiers());
     }
 
     /** Returns the first change since construction. */
@@ -115,8 +142,13 @@ public final class ChangeDetector {
 
     private static int firstChangedPart(Recorded recorded) {
         @Nullable Object[] before = recorded.contents;
-        if (recorded.layout.kind == Kind.PRIMITIVE_ARRAY) {
-            return Objects.deepEquals(before[0], recorded.value) ? -1 : 0;
+        if (recorded.layout.kind == Kind.FLAT) {
+            boolean hasEquals =
+                    recorded.value.getClass().isArray() || ClassFields.overrides(recorded.value.getClass(), "equals");
+            boolean isSame = hasEquals
+                    ? Objects.deepEquals(before[0], recorded.value)
+                    : String.valueOf(before[0]).equals(recorded.value.toString());
+            return isSame ? -1 : 0;
         }
         @Nullable Object[] now = contentsOf(recorded.value, recorded.layout);
         if (now.length != before.length) {
@@ -124,7 +156,7 @@ public final class ChangeDetector {
         }
         for (int i = 0; i < now.length; i++) {
             Object part = now[i];
-            if (part != before[i] && !isTransient(recorded.layout.fieldAt(i)) && !isEqual(part, before[i], recorded)) {
+            if (part != before[i] && !recorded.layout.isCacheAt(i) && !isEqual(part, before[i], recorded)) {
                 return i;
             }
         }
@@ -134,7 +166,9 @@ public final class ChangeDetector {
     /** Boxed primitives, and the entries that a library collection creates while it is iterated, are new objects each time. */
     private static boolean isEqual(@Nullable Object part, @Nullable Object before, Recorded in) {
         return part != null
-                && (TypeLayout.of(part).kind == Kind.VALUE || in.layout.kind == Kind.OPAQUE)
+                && (TypeLayout.of(part).kind == Kind.VALUE
+                        || in.layout.kind == Kind.OPAQUE
+                        || in.layout.kind == Kind.LIBRARY)
                 && part.equals(before);
     }
 }

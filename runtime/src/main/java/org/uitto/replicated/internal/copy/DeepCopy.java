@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.copy.TypeLayout.Kind;
 
@@ -15,7 +16,7 @@ import org.uitto.replicated.internal.copy.TypeLayout.Kind;
  * A copy of the mutable parts of a value. Immutable parts are shared, so the copy of an immutable value is that value.
  *
  * <p>An object that the value refers to twice is copied twice, as serialization would: a replica that has restored a snapshot must
- * behave like one that has not.
+ * behave like one that has not. Only a transient field, which such a replica would rebuild, still refers to the same object as another.
  */
 @SuppressWarnings("ReferenceEquality") // A part that was not copied is the identical object.
 public final class DeepCopy {
@@ -25,13 +26,16 @@ public final class DeepCopy {
     /** Copying this many elements of a primitive array costs about as much as copying one object. */
     private static final int ARRAY_ELEMENTS_PER_VALUE = 64;
 
+    private record Copied(@Nullable Field holder, Object copy, boolean isInCache) {}
+
     private final long maxSize;
     private final Object value;
     private long size;
     private boolean isComplete = true;
     private boolean hasScannedPersistent;
     private boolean isTooDeep;
-    private @Nullable IdentityHashMap<Object, Place> copied;
+    private @Nullable IdentityHashMap<Object, Copied> copied;
+    private int cacheDepth;
     private Set<Place> sharedPlaces = Set.of();
 
     /**
@@ -78,16 +82,35 @@ public final class DeepCopy {
             isTooDeep = true;
             return incomplete(original);
         }
-        if (layout.isMutable && depth > 0) {
-            noteIfShared(original, holder);
+        if (!layout.isMutable || depth == 0 || size > maxSize) {
+            return copyOnce(original, layout, declared, holder, depth);
         }
-        if (layout.kind == Kind.PRIMITIVE_ARRAY) {
-            size += Array.getLength(original) / ARRAY_ELEMENTS_PER_VALUE;
+        copied = copied == null ? new IdentityHashMap<>(4) : copied;
+        Copied earlier = copied.get(original);
+        boolean isInCache = cacheDepth > 0;
+        boolean staysShared = earlier != null && (isInCache || earlier.isInCache);
+        Object copy =
+                earlier != null && staysShared ? earlier.copy : copyOnce(original, layout, declared, holder, depth);
+        if (earlier != null && !staysShared) {
+            sharedPlaces = sharedPlaces.isEmpty() ? new HashSet<>() : sharedPlaces;
+            sharedPlaces.add(new Place(earlier.holder, original.getClass()));
+            sharedPlaces.add(new Place(holder, original.getClass()));
+        }
+        if (earlier == null || !isInCache) {
+            copied.put(original, new Copied(holder, copy, isInCache));
+        }
+        return copy;
+    }
+
+    private Object copyOnce(
+            Object original, TypeLayout layout, DeclaredType declared, @Nullable Field holder, int depth) {
+        if (layout.kind == Kind.FLAT) {
+            size += original.getClass().isArray() ? Array.getLength(original) / ARRAY_ELEMENTS_PER_VALUE : 0;
             return size > maxSize ? incomplete(original) : layout.shallowCopy(original);
         } else if (layout.kind == Kind.OPAQUE) {
             size += layout.partsOf(original).length;
             return incomplete(original);
-        } else if (layout.kind != Kind.OBJECT && declared.hasImmutableElements()) {
+        } else if (layout.kind != Kind.OBJECT && layout.kind != Kind.LIBRARY && declared.hasImmutableElements()) {
             if (layout.kind != Kind.COLLECTION) {
                 return original;
             }
@@ -108,44 +131,41 @@ public final class DeepCopy {
             DeclaredType type = layout.typeAt(i, original, declared);
             Field field = layout.fieldAt(i);
             if (part != null && !type.isImmutable() && !isService(field, part)) {
+                int step = layout.isCacheAt(i) ? 1 : 0;
+                cacheDepth += step;
                 parts[i] = copy(part, type, field == null ? holder : field, depth + 1);
+                cacheDepth -= step;
                 hasCopiedPart |= parts[i] != part;
             }
         }
-        if (layout.kind == Kind.PERSISTENT) {
-            return hasCopiedPart ? incomplete(original) : original;
+        if (layout.kind == Kind.PERSISTENT && hasCopiedPart && (!layout.hasFactory() || size > maxSize)) {
+            return incomplete(original);
         } else if (layout.kind == Kind.COLLECTION && !hasCopiedPart) {
             return layout.shallowCopy(original);
         }
         return hasCopiedPart || layout.isMutable ? layout.withParts(original, parts) : original;
     }
 
-    /** A transient collection is a cache of the value; anything else in a transient field is a logger, a clock or the like. */
+    /**
+     * A transient field holds a cache of the value if it holds a container, or an object of the package of its class. Anything else
+     * there is a logger, a clock or the like.
+     */
     private static boolean isService(@Nullable Field field, Object part) {
         if (field == null || !Modifier.isTransient(field.getModifiers())) {
             return false;
         }
         Kind kind = TypeLayout.of(part).kind;
-        return kind == Kind.OBJECT || kind == Kind.OPAQUE;
+        boolean isCache = part instanceof Collection
+                || part instanceof Map
+                || part instanceof AtomicReference
+                || part.getClass()
+                        .getPackageName()
+                        .equals(field.getDeclaringClass().getPackageName());
+        return (kind == Kind.OBJECT || kind == Kind.OPAQUE) && !isCache;
     }
 
     private Object incomplete(Object original) {
         isComplete = false;
         return original;
-    }
-
-    private void noteIfShared(Object original, @Nullable Field holder) {
-        if (size > maxSize) {
-            return;
-        } else if (copied == null) {
-            copied = new IdentityHashMap<>(4);
-        }
-        Place place = new Place(holder, original.getClass());
-        Place earlier = copied.put(original, place);
-        if (earlier != null) {
-            sharedPlaces = sharedPlaces.isEmpty() ? new HashSet<>() : sharedPlaces;
-            sharedPlaces.add(earlier);
-            sharedPlaces.add(place);
-        }
     }
 }

@@ -4,6 +4,10 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Date;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -13,9 +17,19 @@ import java.util.LinkedHashSet;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.Stack;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.Vector;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +58,7 @@ final class KnownTypes {
             "java.net.InetAddress",
             "java.net.InetSocketAddress",
             "java.net.URI",
+            "java.net.URL",
             "java.nio.charset.Charset",
             "java.nio.file.Path",
             "java.time.ZoneId",
@@ -62,6 +77,9 @@ final class KnownTypes {
             "org.apache.pekko.actor.Address",
             "org.apache.pekko.actor.typed.RecipientRef",
             "org.apache.pekko.util.ByteString",
+            "org.joda.time.Chronology",
+            "org.joda.time.DateTimeZone",
+            "org.joda.time.Period",
             "scala.Enumeration$Value",
             "scala.concurrent.duration.Duration",
             "scala.math.BigDecimal",
@@ -70,6 +88,8 @@ final class KnownTypes {
     private static final Set<String> PERSISTENT_COLLECTIONS = Set.of(
             "com.google.common.collect.ImmutableCollection",
             "com.google.common.collect.ImmutableMap",
+            "com.google.common.collect.ImmutableMultimap",
+            "com.google.common.collect.ImmutableTable",
             "io.vavr.collection.Traversable",
             "org.pcollections.PCollection",
             "org.pcollections.PMap",
@@ -82,26 +102,49 @@ final class KnownTypes {
             "java.util.Collections$Unmodifiable",
             "java.util.Optional");
 
-    @SuppressWarnings({"JdkObsolete", "NonApiType"}) // A copy has the class of its original.
-    private static final Map<Class<?>, UnaryOperator<Object>> SHALLOW_COPIES = Map.of(
-            ArrayList.class, list -> ((ArrayList<?>) list).clone(),
-            LinkedList.class, list -> ((LinkedList<?>) list).clone(),
-            ArrayDeque.class, queue -> ((ArrayDeque<?>) queue).clone(),
-            HashSet.class, set -> ((HashSet<?>) set).clone(),
-            LinkedHashSet.class, set -> ((LinkedHashSet<?>) set).clone(),
-            TreeSet.class, set -> ((TreeSet<?>) set).clone(),
-            HashMap.class, map -> ((HashMap<?, ?>) map).clone(),
-            LinkedHashMap.class, map -> ((LinkedHashMap<?, ?>) map).clone(),
-            TreeMap.class, map -> ((TreeMap<?, ?>) map).clone(),
-            EnumMap.class, map -> ((EnumMap<?, ?>) map).clone());
+    /** The class of the results of {@code Arrays.asList}. */
+    static final Class<?> ARRAY_VIEW = Arrays.asList().getClass();
+
+    @SuppressWarnings({"JdkObsolete", "NonApiType", "rawtypes"}) // A copy has the class of its original.
+    private static final Map<Class<?>, UnaryOperator<Object>> SHALLOW_COPIES = Map.ofEntries(
+            copier(ArrayList.class, ArrayList::clone),
+            copier(LinkedList.class, LinkedList::clone),
+            copier(ArrayDeque.class, ArrayDeque::clone),
+            copier(HashSet.class, HashSet::clone),
+            copier(LinkedHashSet.class, LinkedHashSet::clone),
+            copier(TreeSet.class, TreeSet::clone),
+            copier(HashMap.class, HashMap::clone),
+            copier(LinkedHashMap.class, LinkedHashMap::clone),
+            copier(TreeMap.class, TreeMap::clone),
+            copier(EnumMap.class, EnumMap::clone),
+            copier(Vector.class, Vector::clone),
+            copier(Stack.class, Stack::clone),
+            copier(CopyOnWriteArrayList.class, CopyOnWriteArrayList::clone),
+            copier(ConcurrentSkipListMap.class, ConcurrentSkipListMap::clone),
+            copier(ConcurrentHashMap.class, map -> new ConcurrentHashMap<Object, Object>((Map<?, ?>) map)),
+            copier(PriorityQueue.class, queue -> new PriorityQueue<Object>((PriorityQueue<?>) queue)),
+            copier(ARRAY_VIEW, list -> Arrays.asList(((List<?>) list).toArray())));
+
+    /** Mutable classes that refer to no other mutable object. */
+    private static final Map<Class<?>, UnaryOperator<Object>> FLAT_COPIES = Map.ofEntries(
+            copier(BitSet.class, BitSet::clone),
+            copier(StringBuilder.class, StringBuilder::new),
+            copier(AtomicBoolean.class, flag -> new AtomicBoolean(flag.get())),
+            copier(AtomicInteger.class, number -> new AtomicInteger(number.get())),
+            copier(AtomicLong.class, number -> new AtomicLong(number.get())));
 
     private KnownTypes() {}
+
+    private static <T> Map.Entry<Class<?>, UnaryOperator<Object>> copier(Class<T> type, Function<T, Object> copy) {
+        return Map.entry(type, value -> copy.apply(type.cast(value)));
+    }
 
     /** Returns whether instances of the type are shared without inspection. */
     static boolean isValue(Class<?> type) {
         return type.isPrimitive()
                 || type.isHidden() // A lambda.
                 || (type.getPackageName().equals("java.time") && Modifier.isFinal(type.getModifiers()))
+                || (ClassFields.isJdk(type) && Comparator.class.isAssignableFrom(type))
                 || hasSupertypeIn(VALUES, type);
     }
 
@@ -126,6 +169,25 @@ final class KnownTypes {
     /** Returns the function that copies a mutable JDK collection of this class without its elements, or null. */
     static @Nullable UnaryOperator<Object> shallowCopyOf(Class<?> type) {
         return EnumSet.class.isAssignableFrom(type) ? set -> ((EnumSet<?>) set).clone() : SHALLOW_COPIES.get(type);
+    }
+
+    /** Returns the function that copies a mutable JDK value of this class, such as a {@code Date}, or null. */
+    @SuppressWarnings("JavaUtilDate")
+    static @Nullable UnaryOperator<Object> flatCopyOf(Class<?> type) {
+        boolean isDate = Date.class.isAssignableFrom(type) && ClassFields.isJdk(type);
+        return isDate ? date -> ((Date) date).clone() : FLAT_COPIES.get(type);
+    }
+
+    /** Returns whether the class is a collection whose fields are internal. They may be transient, or cache views of the original. */
+    static boolean hasInternalFields(Class<?> type) {
+        boolean isCollection = Collection.class.isAssignableFrom(type)
+                || Map.class.isAssignableFrom(type)
+                || type.getPackageName().equals("com.google.common.collect");
+        return type.getName().startsWith("scala.collection.")
+                || (isCollection
+                        && ClassFields.of(type).stream()
+                                .anyMatch(field -> !Modifier.isFinal(field.getModifiers())
+                                        || Modifier.isTransient(field.getModifiers())));
     }
 
     private static boolean hasSupertypeIn(Set<String> names, Class<?> type) {

@@ -6,6 +6,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
+import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.objenesis.ObjenesisStd;
 import org.objenesis.instantiator.ObjectInstantiator;
 import org.uitto.kryo.internal.ClassFields;
+import org.uitto.kryo.internal.LibraryType;
 
 /** Takes instances of one class apart, and builds instances from other parts. Thread-safe. */
 public final class TypeLayout {
@@ -33,14 +35,17 @@ public final class TypeLayout {
         VALUE,
         /** A record or another class of the application; its parts are its fields. */
         OBJECT,
-        PRIMITIVE_ARRAY,
+        /** An array of primitives, or a mutable value of the JDK without parts, such as a {@code Date}. */
+        FLAT,
         OBJECT_ARRAY,
         /** A mutable collection or map of the JDK. The parts of a map are its keys and values, alternating. */
         COLLECTION,
         /** An unmodifiable collection or map of the JDK, or an {@code Optional}. */
         UNMODIFIABLE,
-        /** An immutable collection of a library; only its serializer can build one. */
+        /** An immutable collection of a library. */
         PERSISTENT,
+        /** A mutable collection of a library that is rebuilt from its items. */
+        LIBRARY,
         /** Anything else. It counts as mutable, and only its serializer can build one. */
         OPAQUE
     }
@@ -57,9 +62,8 @@ public final class TypeLayout {
     /** Whether an instance can change, apart from changes to its parts. */
     final boolean isMutable;
 
-    /** Whether Scala initializes fields of the class on first use, which is no change of its value. */
-    final boolean hasLazyFields;
-
+    private final @Nullable LibraryType library;
+    private final boolean[] isCache;
     private final boolean isObject;
     private final Field[] fields;
     private final DeclaredType[] fieldTypes;
@@ -68,8 +72,9 @@ public final class TypeLayout {
     private final @Nullable ObjectInstantiator<?> instantiator;
 
     private TypeLayout(Class<?> type) {
-        shallowCopy = KnownTypes.shallowCopyOf(type);
-        Kind structure = shallowCopy != null ? Kind.COLLECTION : kindOf(type);
+        Kind structure = kindOf(type);
+        shallowCopy = structure == Kind.FLAT ? KnownTypes.flatCopyOf(type) : KnownTypes.shallowCopyOf(type);
+        library = structure == Kind.LIBRARY || structure == Kind.PERSISTENT ? LibraryType.of(type) : null;
         kind = KnownTypes.isDeclaredImmutable(type) ? Kind.VALUE : structure;
         isObject = structure == Kind.OBJECT;
         fields = isObject ? fieldsOf(type) : new Field[0];
@@ -81,7 +86,10 @@ public final class TypeLayout {
             case OBJECT -> Arrays.stream(fields).anyMatch(field -> !Modifier.isFinal(field.getModifiers()));
             default -> true;
         };
-        hasLazyFields = Arrays.stream(fields).anyMatch(field -> field.getName().matches("bitmap\\$.*|.*\\$lzy\\d+"));
+        isCache = new boolean[fields.length];
+        for (int i = 0; i < fields.length; i++) {
+            isCache[i] = Modifier.isTransient(fields[i].getModifiers()) || isLazyVal(fields[i]);
+        }
         canonicalConstructor = isObject && type.isRecord() ? canonicalConstructorOf(type) : null;
         instantiator = isObject && !type.isRecord() ? new ObjenesisStd(false).getInstantiatorOf(type) : null;
     }
@@ -95,7 +103,11 @@ public final class TypeLayout {
         if (KnownTypes.isValue(type)) {
             return Kind.VALUE;
         } else if (type.isArray()) {
-            return type.getComponentType().isPrimitive() ? Kind.PRIMITIVE_ARRAY : Kind.OBJECT_ARRAY;
+            return type.getComponentType().isPrimitive() ? Kind.FLAT : Kind.OBJECT_ARRAY;
+        } else if (KnownTypes.flatCopyOf(type) != null) {
+            return Kind.FLAT;
+        } else if (KnownTypes.shallowCopyOf(type) != null) {
+            return Kind.COLLECTION;
         } else if (KnownTypes.isPersistentCollection(type)) {
             return Kind.PERSISTENT;
         } else if (KnownTypes.isUnmodifiable(type)) {
@@ -104,8 +116,18 @@ public final class TypeLayout {
         }
         boolean isAccessible = type.getModule().isOpen(type.getPackageName(), TypeLayout.class.getModule())
                 && !ClassFields.isJdk(type);
-        boolean isScalaCollection = type.getName().startsWith("scala.collection.");
-        return isAccessible && !inheritsJdkState(type) && !isScalaCollection ? Kind.OBJECT : Kind.OPAQUE;
+        if (isAccessible && !inheritsJdkState(type) && !KnownTypes.hasInternalFields(type)) {
+            return Kind.OBJECT;
+        }
+        return LibraryType.of(type) != null ? Kind.LIBRARY : Kind.OPAQUE;
+    }
+
+    /** Scala initializes such a field on first use, which is no change of the value. */
+    private static boolean isLazyVal(Field field) {
+        return field.getName().matches("bitmap\\$.*|.*\\$lzy\\d+")
+                || (!field.getDeclaringClass().isRecord()
+                        && Arrays.stream(field.getDeclaringClass().getDeclaredMethods())
+                                .anyMatch(method -> method.getName().equals(field.getName() + "$lzycompute")));
     }
 
     /** Returns whether a superclass of the JDK has fields, which reflection cannot reach. */
@@ -147,12 +169,22 @@ public final class TypeLayout {
         return index < fields.length ? fields[index] : null;
     }
 
+    /** Returns whether a part is derived from the others: a transient field, or a lazy value of Scala. */
+    boolean isCacheAt(int index) {
+        return index < isCache.length && isCache[index];
+    }
+
+    /** Returns whether {@link #withParts} can build a collection of a library. */
+    boolean hasFactory() {
+        return library != null;
+    }
+
     /** Returns the declared type of a part of {@code value}, which is itself declared as {@code declared}. */
     DeclaredType typeAt(int index, Object value, DeclaredType declared) {
         if (kind == Kind.OBJECT) {
             return fieldTypes[index];
         }
-        int count = value instanceof Map ? 2 : 1;
+        int count = value instanceof Map || (library != null && library.form().isMap()) ? 2 : 1;
         return declared.arguments().size() == count ? declared.arguments().get(index % count) : DeclaredType.UNKNOWN;
     }
 
@@ -164,6 +196,8 @@ public final class TypeLayout {
                 parts[i] = ClassFields.read(fields[i], value);
             }
             return parts;
+        } else if (library != null) {
+            return itemsOf(value, library);
         } else if (value instanceof Collection<?> collection) {
             return collection.toArray();
         } else if (value instanceof Object[] array) {
@@ -185,7 +219,20 @@ public final class TypeLayout {
         return parts.toArray();
     }
 
-    /** Returns a copy of a collection or primitive array that shares its elements. */
+    private static @Nullable Object[] itemsOf(Object value, LibraryType library) {
+        List<Object> parts = new ArrayList<>();
+        for (Object item : library.items().apply(value)) {
+            if (library.form().isMap()) {
+                parts.add(((Map.Entry<?, ?>) item).getKey());
+                parts.add(((Map.Entry<?, ?>) item).getValue());
+            } else {
+                parts.add(item);
+            }
+        }
+        return parts.toArray();
+    }
+
+    /** Returns a copy of a flat value, or of a JDK collection that shares its elements. */
     Object shallowCopy(Object value) {
         if (shallowCopy != null) {
             return shallowCopy.apply(value);
@@ -211,13 +258,55 @@ public final class TypeLayout {
     public Object withParts(Object value, @Nullable Object[] parts) {
         if (isObject) {
             return newObject(parts);
+        } else if (library != null) {
+            return newCollection(value, library, parts);
         }
         return switch (kind) {
             case OBJECT_ARRAY -> Arrays.copyOf(parts, parts.length, (Class<Object[]>) value.getClass());
-            case COLLECTION -> refill(shallowCopy(value), parts);
+            case COLLECTION ->
+                value.getClass() == KnownTypes.ARRAY_VIEW ? Arrays.asList(parts) : refill(shallowCopy(value), parts);
             case UNMODIFIABLE -> newUnmodifiable(value, parts);
             default -> throw new IllegalArgumentException("Cannot build an instance of " + value.getClass());
         };
+    }
+
+    /** Returns whether {@link #restore} supports {@code value}. */
+    boolean canRestore(Object value) {
+        return kind == Kind.OBJECT
+                || value.getClass().isArray()
+                || (kind == Kind.COLLECTION && value.getClass() != KnownTypes.ARRAY_VIEW);
+    }
+
+    /** Puts earlier parts back into {@code value}. The only part of a primitive array is a copy of it. */
+    void restore(Object value, @Nullable Object[] parts) {
+        if (kind == Kind.COLLECTION) {
+            refill(value, parts);
+        } else if (kind == Kind.OBJECT) {
+            setFields(value, parts);
+        } else {
+            System.arraycopy(kind == Kind.FLAT ? parts[0] : parts, 0, value, 0, Array.getLength(value));
+        }
+    }
+
+    private Object setFields(Object target, @Nullable Object[] parts) {
+        try {
+            for (int i = 0; i < parts.length; i++) {
+                fields[i].set(target, parts[i]);
+            }
+            return target;
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException("Cannot set the fields " + Arrays.toString(fields), e);
+        }
+    }
+
+    private static Object newCollection(Object like, LibraryType library, @Nullable Object[] parts) {
+        boolean isMap = library.form().isMap();
+        List<Object> items = new ArrayList<>();
+        for (int i = 0; i < parts.length; i += isMap ? 2 : 1) {
+            items.add(isMap ? new SimpleImmutableEntry<>(parts[i], parts[i + 1]) : parts[i]);
+        }
+        Object comparator = library.comparator().apply(like);
+        return library.factory().create(new LibraryType.Parts(like.getClass().getClassLoader(), comparator, items));
     }
 
     private Object newObject(@Nullable Object[] parts) {
@@ -225,11 +314,7 @@ public final class TypeLayout {
             if (canonicalConstructor != null) {
                 return canonicalConstructor.newInstance(parts);
             }
-            Object created = Objects.requireNonNull(instantiator).newInstance();
-            for (int i = 0; i < parts.length; i++) {
-                fields[i].set(created, parts[i]);
-            }
-            return created;
+            return setFields(Objects.requireNonNull(instantiator).newInstance(), parts);
         } catch (InvocationTargetException e) {
             throw new IllegalStateException(
                     canonicalConstructor + " rejects the components of an existing instance", e.getCause());
@@ -247,7 +332,7 @@ public final class TypeLayout {
             }
         } else {
             ((Collection<?>) container).clear();
-            Collections.addAll((Collection<Object>) container, parts);
+            ((Collection<Object>) container).addAll(Arrays.asList(parts));
         }
         return container;
     }

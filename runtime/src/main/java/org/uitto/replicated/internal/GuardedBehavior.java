@@ -1,13 +1,17 @@
 package org.uitto.replicated.internal;
 
+import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.ClassFields;
 import org.uitto.kryo.internal.ValueDiff;
 import org.uitto.log.Lineage;
 import org.uitto.replicated.CommandHandler;
@@ -21,6 +25,7 @@ import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.copy.ChangeDetector;
 import org.uitto.replicated.internal.copy.ChangeDetector.Change;
 import org.uitto.replicated.internal.copy.DeclaredType;
+import org.uitto.replicated.internal.copy.Immutability;
 
 /**
  * Adapts an application's behavior to what the engine assumes: states and events never change, and a command handler reveals nothing.
@@ -59,6 +64,21 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
         }
     };
 
+    /** Ignores a field that Jackson skips, and an empty collection that a getter has put in place of null. */
+    private static final ValueDiff.Rules WITHOUT_CACHES = new ValueDiff.Rules() {
+        @Override
+        public boolean compares(Field field, Object replayed, Object live) {
+            Object value = ClassFields.read(field, live);
+            boolean isEmpty = (value instanceof Collection<?> collection && collection.isEmpty())
+                    || (value instanceof Map<?, ?> map && map.isEmpty());
+            return ClassFields.isSerialized(field)
+                    && !(isEmpty && ClassFields.read(field, replayed) == null)
+                    && Arrays.stream(field.getAnnotations())
+                            .noneMatch(each ->
+                                    each.annotationType().getSimpleName().equals("JsonIgnore"));
+        }
+    };
+
     private final ReplicatedBehavior<Command, Event, State> behavior;
     private final StateGuard guard;
     private final Declarations declared;
@@ -66,6 +86,9 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
     private final EventHandler<State, Event> ownEventHandler;
     private Predicate<State> isLast = state -> false;
     private @Nullable State empty;
+
+    /** An immutable state with long persistent collections, which saves scanning them in its successors. */
+    private @Nullable State scanned;
 
     GuardedBehavior(ReplicatedBehavior<Command, Event, State> behavior, StateGuard guard, boolean sendsAtOnce) {
         this.behavior = behavior;
@@ -131,7 +154,7 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
                 return withGuardedSteps(effect.get(), () -> {});
             }
         }
-        State given = guard.forCall(state, declared.state, command);
+        State given = forCall(state, command);
         if (given == state) {
             return withGuardedSteps(HeldReplies.handle(handler, state, command, sendsAtOnce), () -> {});
         }
@@ -157,7 +180,7 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
             replayed = apply(replayed, event);
             live = apply(live, event);
         }
-        if (ValueDiff.firstDifference(replayed, live).isPresent()) {
+        if (ValueDiff.find(replayed, live, WITHOUT_CACHES).isPresent()) {
             throw guard.refusal("The command handler of " + name() + " changes " + change.name() + " on "
                     + command.getClass().getName()
                     + ". Only events are replicated, so the change would be lost; nothing was persisted. Persist an event"
@@ -252,8 +275,18 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
         isLast = isLastState;
     }
 
+    private State forCall(State state, @Nullable Object message) {
+        if (scanned != null && state != null && Immutability.follows(state, scanned)) {
+            scanned = state;
+            return state;
+        }
+        State given = guard.forCall(state, declared.state, message);
+        scanned = guard.hasScannedAtLength(state) ? state : null;
+        return given;
+    }
+
     private State forCallback(State state) {
-        return isConstant(state) ? state : guard.forCall(state, declared.state, null);
+        return isConstant(state) ? state : forCall(state, null);
     }
 
     /** Handlers may recognize a constant empty state with {@code ==}, which a copy would defeat. */
@@ -281,7 +314,7 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
             }
         }
         Event ownEvent = guard.copyOfEvent(event, declared.event);
-        State given = guard.forCall(state, declared.state, event);
+        State given = forCall(state, event);
         return given == state
                 ? ownEventHandler.apply(state, ownEvent)
                 : guard.applyEvent(state, given, declared.state, event, copy -> ownEventHandler.apply(copy, ownEvent));

@@ -78,6 +78,7 @@ public final class StateGuard {
     private boolean hasWarned;
     private boolean isLarge;
     private boolean wasFirstCall;
+    private boolean wasLongScan;
     private long lastSize;
     private long callsUntilSample;
     private long unneededSize;
@@ -142,6 +143,7 @@ public final class StateGuard {
         boolean isScanCostly = isImmutable && copy.hasScannedPersistent() && limit < Long.MAX_VALUE;
         lastImmutable = isImmutable ? state : null;
         lastSize = copy.size();
+        wasLongScan = isImmutable && copy.hasScannedPersistent() && lastSize > SCAN_LIMIT;
         isLarge = lastSize > (isScanCostly ? Math.min(limit, SCAN_LIMIT) : limit);
         callsUntilSample = lastSize; // A copy costs about 2 % of one command for each value.
         if (!isImmutable && !isChangedInPlace && !isLarge && lastSize > SCAN_LIMIT) {
@@ -252,6 +254,11 @@ public final class StateGuard {
     /** Returns the names of those places. */
     List<String> sharedPlaces() {
         return sharedPlaces.stream().map(Place::toString).sorted().toList();
+    }
+
+    /** Returns whether a long scan has just proved {@code state} immutable, and the next state would be scanned again. */
+    boolean hasScannedAtLength(@Nullable Object state) {
+        return wasLongScan && state == lastImmutable && (limit == Long.MAX_VALUE || isChangedInPlace);
     }
 
     /** Returns whether a handler was seen to change a state. */

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -29,6 +31,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -261,6 +264,35 @@ class GuardedBehaviorTest {
         new Subject<Cached>().handle(state, cached -> cached.cache.add("a"), List.of());
 
         assertEquals(List.of(), state.cache);
+    }
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface JsonIgnore {}
+
+    private static final class LazyBean {
+        @Nullable
+        List<String> names;
+
+        @JsonIgnore
+        int memo;
+
+        List<String> names() {
+            names = names == null ? new ArrayList<>() : names;
+            return names;
+        }
+    }
+
+    @Test
+    void aCommandHandlerMayCallALazyGetterButNotFillItsResult() {
+        Subject<LazyBean> subject = new Subject<>();
+        LazyBean state = new LazyBean();
+
+        subject.handle(state, bean -> bean.memo = 1 + bean.names().size(), List.of());
+
+        assertEquals(0, state.memo);
+        assertThrows(
+                IllegalStateException.class,
+                () -> subject.handle(state, bean -> bean.names().add("a"), List.of()));
     }
 
     @Test

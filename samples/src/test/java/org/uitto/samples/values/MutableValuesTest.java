@@ -1,6 +1,9 @@
 package org.uitto.samples.values;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.HashBasedTable;
@@ -14,9 +17,11 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
@@ -28,17 +33,21 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pcollections.HashTreePMap;
 import org.pcollections.TreePVector;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
@@ -48,6 +57,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.samples.docs.OneNode;
 
@@ -255,6 +265,75 @@ class MutableValuesTest {
             settings.append("uitto.kryo.registrations { \"%s\" = %d }\n".formatted(type.getName(), id++));
         }
         return ConfigFactory.parseString(settings.toString()).withFallback(OneNode.settings(data));
+    }
+
+    /** Counts how often it is inspected: a scan takes it apart with {@code toArray}. */
+    private static final class Watched extends AbstractList<Integer> {
+        int scanCount;
+
+        @Override
+        public Integer get(int index) {
+            throw new IndexOutOfBoundsException(index);
+        }
+
+        @Override
+        public int size() {
+            scanCount++;
+            return 0;
+        }
+    }
+
+    /** Applies each event, which is a function, to the state. */
+    private static final class Applying<S> extends ReplicatedBehavior<Object, UnaryOperator<S>, S> {
+        private final S empty;
+
+        Applying(S empty) {
+            this.empty = empty;
+        }
+
+        @Override
+        protected S emptyState() {
+            return empty;
+        }
+
+        @Override
+        protected CommandHandler<Object, UnaryOperator<S>, S> commandHandler() {
+            return (state, command) -> Effect().none();
+        }
+
+        @Override
+        protected EventHandler<S, UnaryOperator<S>> eventHandler() {
+            return (state, event) -> event.apply(state);
+        }
+    }
+
+    private static <S> void assertScansOnlyAdditions(S empty, BiFunction<S, Object, S> plus) {
+        Rehearsal<Object, UnaryOperator<S>, S> rehearsal = Rehearsal.of(new Applying<>(empty));
+        Watched watched = new Watched();
+        S state = plus.apply(empty, Collections.unmodifiableList(watched));
+        for (int i = 0; i < 2_000; i++) {
+            Object element = List.of(i);
+            state = rehearsal.apply(state, before -> plus.apply(before, element));
+        }
+
+        assertTrue(watched.scanCount < 400, watched.scanCount + " scans in " + state.getClass());
+        assertSame(state, rehearsal.apply(state, same -> same));
+        for (Object mutable : List.of(new Counter(), new int[1], new Object[1], List.of(new ArrayList<>()))) {
+            S withMutable = rehearsal.apply(state, before -> plus.apply(before, mutable));
+            assertNotSame(withMutable, rehearsal.apply(withMutable, same -> same));
+        }
+    }
+
+    @Test
+    void onlyAdditionsToAPersistentCollectionAreScannedForMutableParts() {
+        assertScansOnlyAdditions(HashTreePMap.<Integer, Object>empty(), (map, value) -> map.plus(map.size(), value));
+        assertScansOnlyAdditions(TreePVector.empty(), TreePVector::plus);
+        assertScansOnlyAdditions(
+                io.vavr.collection.HashMap.<Integer, Object>empty(), (map, value) -> map.put(map.size(), value));
+        assertScansOnlyAdditions(io.vavr.collection.List.empty(), io.vavr.collection.List::prepend);
+        assertScansOnlyAdditions(
+                scala.collection.immutable.HashMap$.MODULE$.<Integer, Object>empty(),
+                (map, value) -> map.updated(map.size(), value));
     }
 
     @ParameterizedTest

@@ -1,0 +1,97 @@
+package org.uitto.replicated.internal.copy;
+
+import java.lang.reflect.Field;
+import java.util.AbstractMap.SimpleImmutableEntry;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.ClassFields;
+import org.uitto.replicated.internal.copy.TypeLayout.Kind;
+
+/**
+ * Proves a value immutable by inspecting only what it does not share with another immutable value. Two versions of a persistent
+ * collection share all but a few nodes, so this takes about as long as the update did.
+ */
+@SuppressWarnings("ReferenceEquality") // Shared parts are identical objects.
+public final class Immutability {
+    private static final int MAX_DEPTH = 200;
+
+    /** The widest node in which a part is also looked for at other positions. */
+    private static final int MAX_NODE_WIDTH = 64;
+
+    private static final Set<String> NODE_PACKAGES =
+            Set.of("org.pcollections", "io.vavr.collection", "scala.collection.immutable");
+
+    private Immutability() {}
+
+    /** Returns true if {@code value} is certainly deeply immutable, given that {@code known} is. */
+    public static boolean follows(Object value, Object known) {
+        return follows(value, known, Object.class, DeclaredType.UNKNOWN, 0);
+    }
+
+    /** @param slot the declared class of a part of a node, which tells the node's own arrays from elements that are arrays */
+    private static boolean follows(
+            Object value, @Nullable Object known, Class<?> slot, DeclaredType declared, int depth) {
+        TypeLayout layout = TypeLayout.of(value);
+        if (value == known || layout.kind == Kind.VALUE || (slot.isArray() && layout.kind == Kind.FLAT)) {
+            return true;
+        } else if (depth > MAX_DEPTH) {
+            return false;
+        }
+        boolean isNode = slot.isArray()
+                || value.getClass() == SimpleImmutableEntry.class
+                || (NODE_PACKAGES.contains(value.getClass().getPackageName())
+                        && !ClassFields.of(value.getClass()).isEmpty());
+        if (!isNode && (layout.kind != Kind.OBJECT || layout.isMutable)) {
+            DeepCopy copy = new DeepCopy(value, declared, Long.MAX_VALUE);
+            return copy.isComplete() && copy.value() == value;
+        }
+        @Nullable Object[] parts = isNode ? partsOfNode(value) : layout.partsOf(value);
+        @Nullable
+        Object[] knownParts = known == null || known.getClass() != value.getClass()
+                ? new Object[0]
+                : isNode ? partsOfNode(known) : layout.partsOf(known);
+        for (int i = 0; i < parts.length; i++) {
+            Object part = parts[i];
+            DeclaredType type = isNode ? DeclaredType.UNKNOWN : layout.typeAt(i, value, declared);
+            if (part == null || part == known || type.isImmutable() || (isNode && contains(knownParts, part))) {
+                continue;
+            }
+            Class<?> partSlot = isNode ? slotAt(i, value, slot) : Object.class;
+            if (!follows(part, i < knownParts.length ? knownParts[i] : null, partSlot, type, depth + 1)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static @Nullable Object[] partsOfNode(Object node) {
+        if (node instanceof Object[] array) {
+            return array;
+        } else if (node instanceof SimpleImmutableEntry<?, ?> entry) {
+            return new Object[] {entry.getKey(), entry.getValue()};
+        }
+        List<Field> fields = ClassFields.of(node.getClass());
+        @Nullable Object[] parts = new Object[fields.size()];
+        for (int i = 0; i < parts.length; i++) {
+            parts[i] = ClassFields.read(fields.get(i), node);
+        }
+        return parts;
+    }
+
+    private static Class<?> slotAt(int index, Object node, Class<?> slot) {
+        List<Field> fields = ClassFields.of(node.getClass());
+        return slot.isArray()
+                ? slot.getComponentType()
+                : index < fields.size() ? fields.get(index).getType() : Object.class;
+    }
+
+    private static boolean contains(@Nullable Object[] parts, Object part) {
+        for (int i = 0; i < parts.length && i < MAX_NODE_WIDTH; i++) {
+            if (parts[i] == part) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -16,8 +16,8 @@ import org.uitto.log.NodeId;
  *
  * @param members the ids of the nodes that are to have an actor, by its name; those of {@link #ALL} hold for all that are not named. The usual ones
  *     are all nodes, if that was so in the former cluster
- * @param skipped how many indexes are left out behind the backup: more than the former cluster has given out since, if clients of it are still
- *     running. Empty for as many as the backup has, at least 10,000 and at most 1,000,000
+ * @param skipped how many indexes are left out behind the backup: more than the former cluster has given out since, so that offsets that name no
+ *     history are recognized as lost. Empty for as many as the backup has, at least 10,000 and at most 1,000,000
  */
 public record RestoreChoice(Map<String, Set<String>> members, OptionalInt skipped) {
     /** Stands for all actors that are not named. */

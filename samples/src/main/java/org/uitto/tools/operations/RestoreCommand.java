@@ -73,7 +73,7 @@ public final class RestoreCommand implements Callable<Integer> {
             names = "--skip",
             paramLabel = "ENTRIES",
             description =
-                    "How many entries the former cluster may have written to a group since the backup, if clients of it still run."
+                    "How many entries the former cluster may have written to a group since the backup. Stored offsets that name no history are recognized as lost only within this range."
                             + " Default: as many as it had until then, from 10,000 to 1,000,000.")
     private @Nullable Integer skipped;
 

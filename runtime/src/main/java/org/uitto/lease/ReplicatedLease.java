@@ -18,6 +18,7 @@ import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.TimeoutSettings;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.jspecify.annotations.Nullable;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.lease.LeaseKeeper.KeeperSetup;
 
 /**
@@ -36,6 +37,7 @@ public final class ReplicatedLease extends Lease {
     private final LongSupplier clock = System::nanoTime;
     private final SharedTenure tenure = new SharedTenure();
     private final Leases leases;
+    private final ExtendedActorSystem system;
     private final Scheduler scheduler;
     private final KeeperSetup setup;
     private @Nullable ActorRef<LeaseKeeper.Input> keeper;
@@ -46,6 +48,7 @@ public final class ReplicatedLease extends Lease {
         Config config = withOurDefaults(settings.leaseConfig(), all);
         this.settings = settings.withTimeoutSettings(TimeoutSettings.apply(config));
         LeaseTimes times = LeaseTimes.of(this.settings.timeoutSettings(), config, "uitto.lease.stop-margin");
+        this.system = system;
         this.scheduler = Adapter.toTyped(system).scheduler();
         this.leases = Leases.get(Adapter.toTyped(system));
         this.setup = new KeeperSetup(
@@ -114,11 +117,13 @@ public final class ReplicatedLease extends Lease {
      */
     public CompletionStage<Optional<FencingToken>> fencingToken() {
         return tenure.held()
-                .map(held -> AskPattern.<LeaseCommand, LeaseReply>ask(
-                                setup.registry(),
-                                replyTo -> new LeaseCommand.Fence(setup.lease(), held.claim(), replyTo),
-                                settings.timeoutSettings().getOperationTimeout(),
-                                scheduler)
+                .map(held -> Stages.of(
+                                system,
+                                AskPattern.<LeaseCommand, LeaseReply>ask(
+                                        setup.registry(),
+                                        replyTo -> new LeaseCommand.Fence(setup.lease(), held.claim(), replyTo),
+                                        settings.timeoutSettings().getOperationTimeout(),
+                                        scheduler))
                         .thenApply(reply -> reply instanceof LeaseReply.Fenced fenced
                                 ? Optional.of(fenced.token())
                                 : Optional.<FencingToken>empty()))

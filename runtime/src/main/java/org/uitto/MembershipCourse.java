@@ -96,7 +96,8 @@ final class MembershipCourse {
             MembershipOutcome outcome, Supplier<CompletionStage<MembershipOutcome>> next) {
         return deadline.isOverIn(PAUSE)
                 ? CompletableFuture.completedFuture(outcome)
-                : Stages.direct(Patterns.after(PAUSE, system, next::get));
+                // Each poll nests a stage. Completing hundreds of them on one thread would overflow its stack.
+                : Stages.of(system, Patterns.after(PAUSE, system, next::get));
     }
 
     private CompletionStage<MembershipOutcome> begin() {

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Several actor systems in this process that talk over Artery on loopback, as nodes and clients of one cluster. */
@@ -122,6 +124,17 @@ public final class LoopbackCluster implements AutoCloseable {
     /** The system that was started under this name. */
     public ActorSystem<Void> system(String name) {
         return Objects.requireNonNull(systems.get(name));
+    }
+
+    /** Increments the {@link Counter} named {@code group} through {@code system}, and returns its new value. */
+    public static long increment(ActorSystem<?> system, String group, long amount) {
+        return AskPattern.<Counter.Command, Long>ask(
+                        Raft.get(system).ref(Counter.Command.class, group),
+                        replyTo -> new Counter.Increment(amount, replyTo),
+                        Duration.ofSeconds(60),
+                        system.scheduler())
+                .toCompletableFuture()
+                .join();
     }
 
     public void stop(String name) {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,16 +21,6 @@ class SecondBootstrapOnLoopbackTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String SETTINGS = "uitto.log.journal = \"pekko.persistence.journal.inmem\"";
 
-    private static long add(ActorSystem<?> system, long amount) {
-        return AskPattern.<Counter.Command, Long>ask(
-                        Raft.get(system).ref(Counter.Command.class, "one"),
-                        replyTo -> new Counter.Increment(amount, replyTo),
-                        PATIENCE,
-                        system.scheduler())
-                .toCompletableFuture()
-                .join();
-    }
-
     @Test
     void theFirstMemberDoesNotBootstrapItAgainOnAnEmptyDisk() throws Exception {
         ReplicatedActor<Counter.Command> one =
@@ -41,7 +30,7 @@ class SecondBootstrapOnLoopbackTest {
             Raft.get(cluster.startNode("a")).start(one);
             ActorSystem<Void> b = cluster.startNode("b");
             Raft.get(b).start(one);
-            add(b, 100);
+            LoopbackCluster.increment(b, "one", 100);
             MembershipChange move =
                     MembershipChange.NONE.replacing(new NodeId("a"), new NodeId("b"), Member.at(cluster.contact("b")));
             MembershipOutcome moved = Raft.get(b)
@@ -56,7 +45,7 @@ class SecondBootstrapOnLoopbackTest {
             Raft.get(a).start(one);
 
             lines.await("Node a does not bootstrap group one: the group already exists on node b");
-            assertEquals(107, add(a, 7));
+            assertEquals(107, LoopbackCluster.increment(a, "one", 7));
         }
     }
 }

@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -51,16 +50,6 @@ class PartialRestoreTest {
         return system;
     }
 
-    private static long add(ActorSystem<?> system, long amount) {
-        return AskPattern.<Counter.Command, Long>ask(
-                        Raft.get(system).ref(Counter.Command.class, "one"),
-                        replyTo -> new Counter.Increment(amount, replyTo),
-                        PATIENCE,
-                        system.scheduler())
-                .toCompletableFuture()
-                .join();
-    }
-
     private static Readiness readiness(ActorSystem<?> node) {
         return Raft.get(node)
                 .operations()
@@ -83,7 +72,7 @@ class PartialRestoreTest {
             List<ActorSystem<Void>> majority = List.of(start(cluster, "b", "b"), start(cluster, "c", "c"));
             start(cluster, "a", "a");
             ActorSystem<Void> b = majority.get(0);
-            add(b, 10);
+            LoopbackCluster.increment(b, "one", 10);
             Path file = folder.resolve("backup");
             Raft.get(b)
                     .operations()
@@ -91,7 +80,7 @@ class PartialRestoreTest {
                     .make(new Backups.Wanted(List.of(), file, Optional.empty(), PATIENCE))
                     .toCompletableFuture()
                     .join();
-            add(b, 5);
+            LoopbackCluster.increment(b, "one", 5);
             cluster.stop("a");
 
             Restore.to(cluster.settingsOf("a", dataIn("restored")), BackupChain.endingWith(file));
@@ -112,7 +101,7 @@ class PartialRestoreTest {
                     "b and c are ready",
                     () -> majority.stream().allMatch(node -> readiness(node).isReady()));
             cluster.stop("a");
-            assertEquals(16, add(b, 1));
+            assertEquals(16, LoopbackCluster.increment(b, "one", 1));
         }
     }
 }

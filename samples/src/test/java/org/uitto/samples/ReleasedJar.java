@@ -4,22 +4,28 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;
 
-/** The runnable jar of version 0.1, as of commit f7334c7: for tests of nodes of two versions. */
+/** The runnable jars of released versions, for tests of two versions. A test is skipped, with instructions, if its jar is not given. */
 public final class ReleasedJar {
-    private static final String PROPERTY = "uitto-released.jar";
-
-    private static final String HOW_TO_MAKE_IT =
-            "Name the runnable jar of commit f7334c7: -D" + PROPERTY + "=FILE. To make it:"
-                    + " git worktree add /tmp/released f7334c7"
-                    + " && mvn -f /tmp/released/pom.xml -Dmaven.test.skip -Dmaven.javadoc.skip package; it is"
-                    + " /tmp/released/samples/target/uitto-samples.jar.";
-
     private ReleasedJar() {}
 
-    /** Its absolute path. The test that asks is skipped, and says how to make the jar, if there is none. */
+    /** Returns the absolute path of the jar of version 0.1. */
     public static String path() {
-        Path jar = Path.of(System.getProperty(PROPERTY, "")).toAbsolutePath();
-        Assumptions.assumeTrue(Files.isRegularFile(jar), HOW_TO_MAKE_IT);
+        return path("uitto-released.jar", "f7334c7");
+    }
+
+    /** Returns the absolute path of the jar of version 0.2. */
+    public static String pathOfSecond() {
+        return path("uitto-released-0.2.jar", "d2afdaf8");
+    }
+
+    private static String path(String property, String commit) {
+        Path jar = Path.of(System.getProperty(property, "")).toAbsolutePath();
+        Assumptions.assumeTrue(
+                Files.isRegularFile(jar),
+                "Name the runnable jar of commit " + commit + ": -D" + property + "=FILE. To make it:"
+                        + " git worktree add /tmp/released " + commit
+                        + " && mvn -f /tmp/released/pom.xml -Dmaven.test.skip -Dmaven.javadoc.skip package; it is"
+                        + " /tmp/released/samples/target/uitto-samples.jar.");
         return jar.toString();
     }
 }

@@ -1,6 +1,7 @@
 package org.uitto.laboratory.chaos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,15 +15,17 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.laboratory.cluster.LocalCluster;
+import org.uitto.samples.Main;
 import org.uitto.samples.ReleasedJar;
 
 /**
- * Nodes of version 0.1, as of commit f7334c7, and of this one are one cluster: it is updated node by node while clients work on it,
+ * Nodes of a released version and of this one are one cluster: it is updated node by node while clients work on it,
  * and taken back node by node. In every mix each version leads, has the other's nodes join on empty disks with its snapshot, and
  * dies.
  */
-@Tag("thorough")
 @Timeout(1200)
 class MixedVersionsTest {
     /** Snapshots come often, and little is kept behind them: whoever joins needs one. */
@@ -35,32 +38,56 @@ class MixedVersionsTest {
 
     private final List<String> released = new ArrayList<>(LocalCluster.NODES);
 
+    @Tag("thorough")
     @Test
     void aClusterIsUpdatedAndTakenBackNodeByNode() throws Exception {
-        String jar = ReleasedJar.path();
+        run(ReleasedJar.path(), mix -> {
+            mix.updateAndRollBackTwoNodes();
+            mix.cluster.load.stop();
+            long counted = mix.cluster.check();
+            mix.change("c", mix.jar);
+            assertEquals(counted, mix.cluster.check(), "the last node took nothing with it");
+        });
+    }
+
+    /** Operators of 0.2 may or may not have run its {@code upgrade}, which agrees on protocol version 2. */
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aClusterOfTheSecondReleaseCanBeRolledBackUntilUpgrade(boolean hasAgreedOnSecond) throws Exception {
+        run(ReleasedJar.pathOfSecond(), mix -> {
+            if (hasAgreedOnSecond) {
+                mix.cluster.await(
+                        () -> mix.releasedClient("upgrade", "--yes").exitCode() == 0, "0.2 agrees on version 2");
+            }
+            mix.updateAndRollBackTwoNodes();
+            Said refused = mix.client(LocalCluster.OWN_CLASS_PATH, "upgrade", "--yes");
+            assertEquals(1, refused.exitCode(), refused.text());
+            assertTrue(refused.text().contains("[a, b]"), refused.text());
+            mix.change("c", mix.jar);
+
+            mix.updateAndUpgrade();
+            mix.cluster.load.stop();
+            mix.cluster.check();
+        });
+    }
+
+    /** The steps of a test. */
+    private interface Scenario {
+        void run(Mix mix) throws Exception;
+    }
+
+    /** Runs {@code scenario} on a cluster under load whose nodes all start from {@code jar}. */
+    private void run(String jar, Scenario scenario) throws Exception {
         LocalCluster.Options options =
                 new LocalCluster.Options(SETTINGS, List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         try (LocalCluster nodes = LocalCluster.create(Observer.ACTORS, options)) {
             nodes.nodes().forEach(node -> nodes.runFrom(node, jar));
             nodes.startAll();
             try (MixedCluster cluster = new MixedCluster(nodes)) {
-                Mix mix = new Mix(cluster, jar);
-                cluster.awaitHealth("all nodes of version 0.1 take part");
+                cluster.awaitHealth("all nodes of the released version take part");
                 cluster.load.start(SEED);
-
-                for (String node : nodes.nodes()) {
-                    mix.change(node, LocalCluster.OWN_CLASS_PATH);
-                    mix.tryAll();
-                }
-                mix.change("a", jar);
-                mix.tryAll();
-                mix.change("b", jar);
-                mix.tryAll();
-                cluster.load.stop();
-                long counted = cluster.check();
-                mix.change("c", jar);
-
-                assertEquals(counted, cluster.check(), "the last node took nothing with it");
+                scenario.run(new Mix(cluster, jar));
             }
         }
     }
@@ -79,6 +106,32 @@ class MixedVersionsTest {
             this.cluster = cluster;
             this.operator = new GroupOperator(cluster.nodes, cluster.load.system(), cluster.observer);
             this.jar = jar;
+        }
+
+        /** Updates a, b and c, and then rolls a and b back, with every fault in every mix. */
+        void updateAndRollBackTwoNodes() throws Exception {
+            for (String node : cluster.nodes.nodes()) {
+                change(node, LocalCluster.OWN_CLASS_PATH);
+                tryAll();
+            }
+            for (String node : List.of("a", "b")) {
+                change(node, jar);
+                tryAll();
+            }
+        }
+
+        /** Updates every node and agrees on the present version. Released clients keep working, also after a failover. */
+        void updateAndUpgrade() throws Exception {
+            for (String node : cluster.nodes.nodes()) {
+                change(node, LocalCluster.OWN_CLASS_PATH);
+            }
+            cluster.await(
+                    () -> client(LocalCluster.OWN_CLASS_PATH, "upgrade", "--yes")
+                                    .exitCode()
+                            == 0,
+                    "all groups agree on the present version");
+            lead("a", "c", true);
+            askWithReleasedClient();
         }
 
         void change(String node, String classPath) throws InterruptedException {
@@ -152,12 +205,17 @@ class MixedVersionsTest {
         }
 
         private Said releasedClient(String... command) {
+            return client(jar, command);
+        }
+
+        private Said client(String classPath, String... command) {
             List<String> line = new ArrayList<>(List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-XX:+UseSerialGC",
                     "-XX:TieredStopAtLevel=1",
-                    "-jar",
-                    jar));
+                    "-cp",
+                    classPath,
+                    Main.class.getName()));
             line.addAll(List.of(command));
             line.addAll(List.of("--config", cluster.nodes.clientConfig().toString(), "--timeout", "60"));
             try {

@@ -127,15 +127,21 @@ final class EventFeed extends AbstractBehavior<EventFeed.Input> {
 
     private Behavior<Input> onApplied(Applied news) {
         applied = news;
-        if (!waiting.isEmpty() || !waitingForLong.isEmpty()) {
-            List<GetEvents> before = waitingForLong;
-            before.addAll(waiting);
-            waitingForLong = new ArrayList<>();
-            waiting = new ArrayList<>();
-            before.forEach(this::onAsked);
-        }
+        serveApplied(waitingForLong);
+        serveApplied(waiting);
         history.ifPresent(kept -> kept.applied(news.firstIndex() - 1, news.lastIndex()));
         return this;
+    }
+
+    /** The others keep their age: a reader far beyond the end of a busy log must get its empty page, which shows it the history. */
+    private void serveApplied(List<GetEvents> questions) {
+        questions.removeIf(question -> {
+            boolean isApplied = question.firstIndex() <= applied.lastIndex();
+            if (isApplied) {
+                onAsked(question);
+            }
+            return isApplied;
+        });
     }
 
     private Behavior<Input> onAsked(GetEvents question) {

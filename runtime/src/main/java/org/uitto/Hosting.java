@@ -46,6 +46,7 @@ import org.uitto.node.ReplicaAddress;
 import org.uitto.pieces.PatientAsk;
 import org.uitto.recovery.internal.NewBeginnings;
 import org.uitto.recovery.internal.NewBeginnings.BeginningsSetup;
+import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.BehaviorClasses;
 import org.uitto.replicated.internal.Comparing;
@@ -144,11 +145,25 @@ final class Hosting {
                     LogKeeper.NAME,
                     raftProps()));
             lasting.add(system.systemActorOf(
-                    NewBeginnings.create(new BeginningsSetup(self, this::whileStopped)),
+                    NewBeginnings.create(new BeginningsSetup(self, this::whileStopped, this::commitIndex)),
                     NewBeginnings.NAME,
                     raftProps()));
             startMover();
         });
+    }
+
+    private CompletionStage<Long> commitIndex(GroupId group) {
+        ActorRef<ReplicaInput> replica = hosted.running().get(group);
+        return replica == null
+                ? CompletableFuture.completedFuture(0L)
+                : Stages.of(
+                                system,
+                                AskPattern.<ReplicaInput, ReplicaStatus>ask(
+                                        replica,
+                                        replyTo -> new ReplicaInput.GetReplicaStatus(replyTo, false),
+                                        PATIENCE_WITH_REPLICA,
+                                        system.scheduler()))
+                        .thenApply(status -> status.group().commitIndex());
     }
 
     private CompletionStage<String> stateTrouble(GroupId group) {

@@ -27,11 +27,18 @@ public record Lineage(List<History> histories) {
      * @param first the position of its first entry; a history that began later has a higher term there
      * @param skippedCount how many indexes, from the first on, the restore or recovery left unused
      * @param startedAtMillis when the restore or recovery ran, in milliseconds since 1970; 0 for a fresh start
+     * @param uncommittedCount how many entries before the first a recovery inherited without knowing them to be committed. The former history
+     *     may have replaced them, so they count as entries of this one
      */
-    public record History(int id, LogPosition first, long skippedCount, long startedAtMillis) {
+    public record History(int id, LogPosition first, long skippedCount, long startedAtMillis, long uncommittedCount) {
         /** Throws an {@link IllegalArgumentException} if the id is out of range. */
         public History {
             requireId(id);
+        }
+
+        /** Creates a history that inherits committed entries only. */
+        public History(int id, LogPosition first, long skippedCount, long startedAtMillis) {
+            this(id, first, skippedCount, startedAtMillis, 0);
         }
     }
 
@@ -70,10 +77,22 @@ public record Lineage(List<History> histories) {
     /** Returns the id of the history that wrote the entry at {@code index}, or {@link #NO_ID}. */
     public int idAt(long index) {
         int place = histories.size() - 1;
-        while (place > 0 && histories.get(place).first().index() > index) {
+        while (place > 0 && firstOwnIndex(place) > index) {
             place--;
         }
         return place < 0 ? NO_ID : histories.get(place).id();
+    }
+
+    /** Returns the first index that the history at {@code place}, at least 1, may not share with the one before it. */
+    private long firstOwnIndex(int place) {
+        History history = histories.get(place);
+        long first = history.first().index();
+        // The first entry of the former history was committed.
+        return Math.min(
+                first,
+                Math.max(
+                        first - history.uncommittedCount(),
+                        histories.get(place - 1).first().index() + 1));
     }
 
     /**
@@ -84,10 +103,7 @@ public record Lineage(List<History> histories) {
         for (int place = histories.size() - 1; place >= 0; place--) {
             int found = histories.get(place).id();
             if (found == id || found == NO_ID) {
-                return OptionalLong.of(
-                        place == histories.size() - 1
-                                ? Long.MAX_VALUE
-                                : histories.get(place + 1).first().index() - 1);
+                return OptionalLong.of(place == histories.size() - 1 ? Long.MAX_VALUE : firstOwnIndex(place + 1) - 1);
             }
         }
         return OptionalLong.empty();

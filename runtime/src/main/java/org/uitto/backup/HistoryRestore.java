@@ -55,7 +55,7 @@ final class HistoryRestore {
                             })
                             .build();
                 }),
-                "uitto-restore-events-" + group,
+                "uitto-restore-events-" + Long.toHexString(Platform.of(system).randomLong()),
                 Props.empty());
         if (!awaitNotice().equals(new HistoryNotice.Opened(0))) {
             throw new IllegalStateException(

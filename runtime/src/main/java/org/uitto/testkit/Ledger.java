@@ -18,9 +18,13 @@ import org.uitto.replicated.Timers;
 final class Ledger extends ReplicatedBehavior<Ledger.Command, Ledger.Appended, Ledger.Head> {
     static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Ledger");
     static final String ID = "ledger";
+
+    /** The only entity with a timer. It gets no commands after its first, because each one would reschedule the timer. */
+    static final String TIMER_ID = "timer";
+
     static final String REGISTRATIONS = """
             uitto.kryo.registrations {
-              "org.uitto.testkit.Ledger$Command" { Append = 1300, Tick = 1301 }
+              "org.uitto.testkit.Ledger$Command" { Append = 1300, Tick = 1301, Inspect = 1305 }
               "org.uitto.testkit.Ledger$Appended" = 1302
               "org.uitto.testkit.Ledger$Head" = 1303
               "org.uitto.testkit.Ledger$Receipt" = 1304
@@ -40,6 +44,9 @@ final class Ledger extends ReplicatedBehavior<Ledger.Command, Ledger.Appended, L
 
         /** Sent by the timer. */
         record Tick() implements Command {}
+
+        /** Reads the state. */
+        record Inspect(ActorRef<Head> replyTo) implements Command {}
     }
 
     /** The event of command {@code id}, handled when the ledger had the hash {@code previous}. */
@@ -50,8 +57,8 @@ final class Ledger extends ReplicatedBehavior<Ledger.Command, Ledger.Appended, L
         }
     }
 
-    /** The state. */
-    record Head(long hash) implements KryoSerializable {}
+    /** The state; {@code isCorrupt} stands for damage in the memory of one node, and no event clears it. */
+    record Head(long hash, boolean isCorrupt) implements KryoSerializable {}
 
     /** The reply to a command: its event, and the number that {@link OperatorInvariants} has for the history that handled it. */
     record Receipt(Appended event, int history) implements KryoSerializable {}
@@ -60,15 +67,15 @@ final class Ledger extends ReplicatedBehavior<Ledger.Command, Ledger.Appended, L
     private final NodeId node;
     private final boolean hasTimer;
 
-    Ledger(OperatorInvariants invariants, NodeId node, boolean hasTimer) {
+    Ledger(OperatorInvariants invariants, NodeId node, String id) {
         this.invariants = invariants;
         this.node = node;
-        this.hasTimer = hasTimer;
+        this.hasTimer = id.equals(TIMER_ID);
     }
 
     @Override
     protected Head emptyState() {
-        return new Head(EMPTY);
+        return new Head(EMPTY, false);
     }
 
     @Override
@@ -83,6 +90,8 @@ final class Ledger extends ReplicatedBehavior<Ledger.Command, Ledger.Appended, L
             if (command instanceof Command.Append append) {
                 Receipt receipt = new Receipt(new Appended(append.id(), head.hash()), invariants.historyOf(node));
                 return Effect().persist(receipt.event()).thenReply(append.replyTo(), after -> receipt);
+            } else if (command instanceof Command.Inspect inspect) {
+                return Effect().reply(inspect.replyTo(), head);
             }
             invariants.timerFired(node);
             return Effect().persist(new Appended(TIMER, head.hash()));
@@ -93,7 +102,7 @@ final class Ledger extends ReplicatedBehavior<Ledger.Command, Ledger.Appended, L
     protected EventHandler<Head, Appended> eventHandler() {
         return (head, event) -> {
             invariants.applied(node, head.hash(), event);
-            return new Head(event.hash());
+            return new Head(event.hash(), invariants.takeCorruption(node) || head.isCorrupt());
         };
     }
 }

@@ -24,6 +24,7 @@ final class LedgerClient {
     private final SeededRandom random;
     private final long maxPauseMillis;
     private long lastId;
+    private boolean isIdle;
     private Optional<Receipt> latest = Optional.empty();
 
     /**
@@ -52,6 +53,11 @@ final class LedgerClient {
         return latest;
     }
 
+    /** Makes the client send nothing, or resume. */
+    void setIdle(boolean idle) {
+        isIdle = idle;
+    }
+
     /** Kills the client's process. */
     void stop() {
         world.node(name).kill();
@@ -59,6 +65,9 @@ final class LedgerClient {
 
     private void send(ActorRef<Object> proxy) {
         if (!world.node(name).isUp()) {
+            return;
+        } else if (isIdle) {
+            world.after(Duration.ofSeconds(1), () -> send(proxy));
             return;
         }
         long id = ++lastId;

@@ -2,8 +2,10 @@ package org.uitto.testkit;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.KillSwitches;
@@ -13,6 +15,7 @@ import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
 import org.uitto.events.EventsGoneException;
+import org.uitto.events.HistoryDivergedException;
 import org.uitto.log.NodeId;
 import org.uitto.testkit.Ledger.Appended;
 
@@ -31,8 +34,8 @@ final class LedgerReader {
     private final SharedKillSwitch stopped = KillSwitches.shared("reader");
     private String storedOffset = EventOffset.NONE.toString();
 
-    /** The hash after the last event; empty after an error that reported a gap. */
-    private OptionalLong head = OptionalLong.of(Ledger.EMPTY);
+    /** The hash after each event that was read since the last gap, by log index. */
+    private final NavigableMap<Long, Long> hashes = new TreeMap<>(Map.of(0L, Ledger.EMPTY));
 
     private Optional<String> gap = Optional.empty();
 
@@ -52,7 +55,8 @@ final class LedgerReader {
 
     /** Returns whether it has read {@code event}, or skipped it after an error. */
     boolean hasPassed(Appended event) {
-        return head.isPresent() && invariants.chainOf(head.getAsLong()).contains(event.hash());
+        return !hashes.isEmpty()
+                && invariants.chainOf(hashes.lastEntry().getValue()).contains(event.hash());
     }
 
     /** Returns the message of the first error which reported that events are no longer stored. */
@@ -79,12 +83,14 @@ final class LedgerReader {
     }
 
     private void onEvent(EventEnvelope<EntityEvent> envelope) {
-        if (envelope.event() instanceof EntityEvent.Happened happened && happened.event() instanceof Appended event) {
+        if (envelope.event() instanceof EntityEvent.Happened happened
+                && happened.entityId().equals(Ledger.ID)
+                && happened.event() instanceof Appended event) {
             invariants.require(
-                    head.orElse(event.previous()) == event.previous(),
+                    hashes.isEmpty() || hashes.lastEntry().getValue() == event.previous(),
                     "A reader gets every event or an error",
                     () -> name + " read offset " + envelope.offset() + ", which does not follow " + storedOffset);
-            head = OptionalLong.of(event.hash());
+            hashes.put(envelope.offset().index(), event.hash());
         }
         storedOffset = envelope.offset().toString();
     }
@@ -94,10 +100,14 @@ final class LedgerReader {
         if (failure instanceof EventsGoneException gone) {
             gap = gap.or(() -> Optional.of(String.valueOf(gone.getMessage())));
             storedOffset = gone.oldest().toString();
-            head = OptionalLong.empty();
-        } else if (failure instanceof IllegalArgumentException) {
-            storedOffset = EventOffset.NONE.toString();
-            head = OptionalLong.of(Ledger.EMPTY);
+            hashes.clear();
+        } else if (failure instanceof HistoryDivergedException diverged) {
+            EventOffset shared = diverged.lastShared().orElse(EventOffset.NONE);
+            storedOffset = shared.toString();
+            hashes.tailMap(shared.index(), false).clear();
+            if (shared.index() == 0) {
+                hashes.put(0L, Ledger.EMPTY);
+            }
         } else {
             invariants.require(
                     failure instanceof TimeoutException,

@@ -4,8 +4,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.uitto.entity.ShardingEnvelope;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.Consistency;
+import org.uitto.replicated.internal.Read;
 import org.uitto.testkit.Ledger.Appended;
 import org.uitto.testkit.Ledger.Receipt;
 
@@ -49,6 +55,11 @@ final class LedgerUsers {
                 nodes.cluster(), invariants, ++startedCount, OperatedCluster.MACHINES, maxPauseMillis));
     }
 
+    /** Makes the long-running clients send nothing, or resume. */
+    void setIdle(boolean idle) {
+        clients.forEach(client -> client.setIdle(idle));
+    }
+
     private LedgerReader reader(List<NodeId> contacts) {
         return new LedgerReader(nodes, invariants, new NodeId("r" + ++startedCount), contacts);
     }
@@ -84,6 +95,48 @@ final class LedgerUsers {
                 () -> !nodes.hasTimer() || invariants.timerCount() >= before + 2,
                 () -> "the timer is due every second");
         return receipt.event();
+    }
+
+    /** Checks that a linearizable read by a client on {@code node}, which asks that replica first, does not see a corrupt state. */
+    void checkRead(NodeId node) {
+        Ledger.Head head = ask(
+                List.of(node),
+                replyTo -> new Read(
+                        Consistency.linearizable(),
+                        new ShardingEnvelope<>(Ledger.ID, new Ledger.Command.Inspect(replyTo))));
+        invariants.require(
+                !head.isCorrupt(), "A divergent state is never read after a restart", () -> "read on " + node);
+    }
+
+    /** Creates the entity with the timer, if the run uses one. */
+    void startTimer(List<NodeId> contacts) {
+        if (nodes.hasTimer()) {
+            this.<Receipt>ask(
+                    contacts,
+                    replyTo ->
+                            new ShardingEnvelope<>(Ledger.TIMER_ID, new Ledger.Command.Append(Ledger.TIMER, replyTo)));
+        }
+    }
+
+    /** Sends a message from a new client again and again, and returns the first reply. */
+    private <T> T ask(List<NodeId> contacts, Function<ActorRef<T>, Object> message) {
+        NodeId client = new NodeId("c" + ++startedCount);
+        List<T> replies = new ArrayList<>();
+        List<ActorRef<Object>> proxies = new ArrayList<>();
+        ActorRef<T> inbox = nodes.spawn("inbox-" + client, Behaviors.receiveMessage(reply -> {
+            replies.add(reply);
+            return Behaviors.same();
+        }));
+        nodes.cluster().startClient(client, contacts, proxies::add);
+        await(
+                "A healthy majority serves clients",
+                () -> {
+                    proxies.forEach(proxy -> proxy.tell(message.apply(inbox)));
+                    return !replies.isEmpty();
+                },
+                () -> "no reply from " + contacts);
+        world.node(client).kill();
+        return replies.get(0);
     }
 
     /** Checks that the long-running readers get as far as {@code event}. No other history may be running. */

@@ -62,7 +62,10 @@ final class OperatedCluster {
         long snapshotAfterBytes = random.chance(0.7) ? random.between(500, 5_000) : Long.MAX_VALUE;
         this.cluster = new SimulatedCluster(
                 world, world.boot(CONFIG), MACHINES, settings(random), snapshotAfterBytes, invariants::observer);
+        world.detachCallbacks(); // The timeouts of a reader must survive the node that replied to it last.
         cluster.compareStates();
+        cluster.discoverBeforeBootstrap(
+                List.of(), system().settings().config().getDuration("uitto.raft.bootstrap-delay"));
         world.network().conditions(NetworkConditions.drawn(random).milder());
         MACHINES.forEach(node -> world.disks().of(node).conditions(DiskConditions.drawn(random)));
     }
@@ -96,7 +99,7 @@ final class OperatedCluster {
         return cluster.system().system();
     }
 
-    /** Returns whether the ledger has a timer that fires every second. */
+    /** Returns whether the run uses a timer that fires every second. */
     boolean hasTimer() {
         return hasTimer;
     }
@@ -121,7 +124,7 @@ final class OperatedCluster {
         EventPages others = pages(node, () -> peersOf(node));
         cluster.start(
                 node,
-                Entity.of(Ledger.KEY, context -> new Ledger(invariants, node, hasTimer))
+                Entity.of(Ledger.KEY, context -> new Ledger(invariants, node, context.getEntityId()))
                         .together(system()),
                 new NodeSettings(
                         first.isEmpty() ? Configuration.UNKNOWN : Configuration.of(first),

@@ -31,6 +31,7 @@ import org.uitto.backup.internal.LogKeeper;
 import org.uitto.backup.internal.LogTail;
 import org.uitto.backup.internal.Reach;
 import org.uitto.concurrent.internal.Stages;
+import org.uitto.history.EventPage;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
@@ -79,21 +80,26 @@ final class OperatorCommands implements Reach, Recovery.Access {
                             "keeper-" + node,
                             LogKeeper.create(
                                     group -> nodes.cluster().replicaOf(node).map(ActorRef::path),
-                                    group -> Stages.of(
-                                            system,
-                                            AskPattern.ask(
-                                                    replica(node),
-                                                    ReplicaInput.GetStateTrouble::new,
-                                                    REPLY_TIMEOUT,
-                                                    system.scheduler())),
-                                    (group, index) -> CompletableFuture.completedFuture(Optional.empty()))));
+                                    group -> askReplica(node, ReplicaInput.GetStateTrouble::new),
+                                    (group, index) -> keptEvents(node, index))));
             recoverers.put(
                     node,
                     nodes.spawn(
                             "recoverer-" + node,
-                            NewBeginnings.create(
-                                    new BeginningsSetup(node, (group, change) -> whileStopped(node, change)))));
+                            NewBeginnings.create(new BeginningsSetup(
+                                    node,
+                                    (group, change) -> whileStopped(node, change),
+                                    group -> askStatus(node)
+                                            .thenApply(status -> status.group().commitIndex())))));
         }
+    }
+
+    private CompletionStage<Optional<EventPage>> keptEvents(NodeId node, long index) {
+        if (!nodes.keepsEvents()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return this.<EventPage>askReplica(node, replyTo -> new ReplicaInput.GetEvents(index, replyTo))
+                .thenApply(Optional::of);
     }
 
     /** Sets the contact points of the commands that follow. */
@@ -179,16 +185,18 @@ final class OperatorCommands implements Reach, Recovery.Access {
     }
 
     Optional<ReplicaStatus> status(NodeId node) {
-        return askReplica(node, replyTo -> new ReplicaInput.GetReplicaStatus(replyTo, false));
-    }
-
-    private <T> Optional<T> askReplica(NodeId node, Function<ActorRef<T>, ReplicaInput> request) {
         if (!nodes.isUp(node)) {
             return Optional.empty();
         }
-        CompletionStage<T> reply =
-                Stages.of(system, AskPattern.ask(replica(node), request::apply, REPLY_TIMEOUT, system.scheduler()));
-        return platform.join(reply.handle((value, timeout) -> Optional.ofNullable(value)));
+        return platform.join(askStatus(node).handle((status, timeout) -> Optional.ofNullable(status)));
+    }
+
+    private CompletionStage<ReplicaStatus> askStatus(NodeId node) {
+        return askReplica(node, replyTo -> new ReplicaInput.GetReplicaStatus(replyTo, false));
+    }
+
+    private <T> CompletionStage<T> askReplica(NodeId node, Function<ActorRef<T>, ReplicaInput> request) {
+        return Stages.of(system, AskPattern.ask(replica(node), request::apply, REPLY_TIMEOUT, system.scheduler()));
     }
 
     private ActorRef<ReplicaInput> replica(NodeId node) {

@@ -39,6 +39,7 @@ final class OperatorInvariants {
     private final Set<List<Long>> leaderships = new HashSet<>();
     private final Set<Long> refused = new HashSet<>();
     private final Map<NodeId, Configuration> configurations = new HashMap<>();
+    private final Set<NodeId> toCorrupt = new HashSet<>();
     private int historyCount;
     private int current = NONE;
     private long timerCount;
@@ -160,6 +161,16 @@ final class OperatorInvariants {
                     "An acknowledged command took effect",
                     () -> "history " + current + " lacks command " + event.id());
         }
+    }
+
+    /** Has the next event that {@code node} applies corrupt its state. */
+    void corrupt(NodeId node) {
+        toCorrupt.add(node);
+    }
+
+    /** Returns whether the event that {@code node} is applying corrupts its state. */
+    boolean takeCorruption(NodeId node) {
+        return toCorrupt.remove(node);
     }
 
     void timerFired(NodeId node) {

@@ -89,6 +89,7 @@ final class SimulatedCluster {
     private final Map<NodeId, NodeWitness> witnesses = new HashMap<>();
     private final Map<NodeId, NodeId> misdirected = new HashMap<>();
     private final Map<NodeId, Integer> versions = new HashMap<>();
+    private Duration discoveryTime = Duration.ZERO;
     private boolean comparesStates;
     private Optional<List<NodeId>> discoverable = Optional.empty();
     private boolean isHistoryCopied = true;
@@ -265,7 +266,13 @@ final class SimulatedCluster {
 
     /** Makes the nodes that start from now on look for an existing group before a bootstrap; {@code configured} are in their settings. */
     void discoverBeforeBootstrap(List<NodeId> configured) {
+        discoverBeforeBootstrap(configured, settings.electionTimeoutMin());
+    }
+
+    /** The same with a discovery that lasts for {@code time}. */
+    void discoverBeforeBootstrap(List<NodeId> configured, Duration time) {
         discoverable = Optional.of(configured);
+        discoveryTime = time;
     }
 
     private Comparing comparing(NodeId id, SimulatedNode node) {
@@ -403,7 +410,7 @@ final class SimulatedCluster {
 
         @Override
         public Duration discoveryTime() {
-            return discoverable.isPresent() ? settings.electionTimeoutMin() : Duration.ZERO;
+            return discoveryTime;
         }
 
         @Override

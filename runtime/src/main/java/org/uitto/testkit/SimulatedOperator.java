@@ -14,6 +14,7 @@ import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.recovery.RecoveryOutcome;
 import org.uitto.recovery.RecoveryPlan;
 import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.internal.ReplicaInput;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.testkit.Ledger.Appended;
@@ -34,6 +35,8 @@ final class SimulatedOperator {
         REBUILD,
         OLD_NODES_RETURN,
         MOVE,
+        FIRST_MEMBERS_RETURN,
+        DIVERGENT_SNAPSHOT,
         CLOCK_JUMP,
         RESTART,
         LOST_DISK,
@@ -78,6 +81,7 @@ final class SimulatedOperator {
             case RESTORE_ON_MAJORITY, RESTORE_ON_MINORITY, RECOVER, LOST_DISK -> members.size() >= 3;
             case OLD_NODES_RETURN -> !oldNodes().isEmpty();
             case MOVE -> !others().isEmpty();
+            case FIRST_MEMBERS_RETURN, DIVERGENT_SNAPSHOT -> members.size() == 3;
             default -> true;
         };
     }
@@ -96,6 +100,8 @@ final class SimulatedOperator {
             case REBUILD -> rebuild();
             case OLD_NODES_RETURN -> startOldNodes();
             case MOVE -> move();
+            case FIRST_MEMBERS_RETURN -> startFirstMembersEmpty();
+            case DIVERGENT_SNAPSHOT -> restartFromDivergentSnapshot();
             case CLOCK_JUMP -> jumpClock();
             case RESTART -> restart();
             case LOST_DISK -> replaceDisks(some(members, 1));
@@ -159,6 +165,7 @@ final class SimulatedOperator {
         hasAllEvents = nodes.keepsEvents();
         members.forEach(nodes::start);
         users.addClient();
+        users.startTimer(members);
         if (random.chance(0.5)) {
             changeMembers(MembershipChange.NONE.agreeingOn(ProtocolVersion.PRESENT));
         }
@@ -247,6 +254,11 @@ final class SimulatedOperator {
         lost.forEach(nodes::kill);
         world.runFor(DOWNTIME);
         world.network().healAll();
+        if (world.random("restart of the survivors of " + invariants.current())
+                .chance(0.3)) { // They forget the commit index.
+            survivors.forEach(nodes::kill);
+            survivors.forEach(nodes::start);
+        }
         users.await(
                 "A group without a majority can be recovered",
                 () -> commands.planRecovery(lost).obstacle().isEmpty(),
@@ -282,6 +294,47 @@ final class SimulatedOperator {
     private void move() {
         int count = 1 + random.below(Math.min(members.size(), others().size()));
         replace(some(members, count), some(others(), count));
+    }
+
+    /** Two of three nodes are replaced, and the third loses its disk. All three start again with empty disks and their old settings. */
+    private void startFirstMembersEmpty() {
+        List<NodeId> first = members;
+        List<NodeId> leaving = some(first, 2);
+        replace(leaving, others());
+        checkAll();
+        first.forEach(nodes::wipe);
+        first.forEach(node -> nodes.configure(node, first));
+        world.runFor(DOWNTIME);
+        leaving.forEach(nodes::start);
+        runForUpTo(5);
+        first.forEach(nodes::start);
+        runForUpTo(20);
+        users.checkService(without(members, first));
+        leaving.forEach(nodes::wipe);
+    }
+
+    /** While one follower is down, the state of the other is corrupted and saved in a snapshot. Both restart, and no client writes. */
+    private void restartFromDivergentSnapshot() {
+        List<NodeId> followers = some(
+                without(
+                        members,
+                        commands.leader().map(GroupStatus::node).stream().toList()),
+                2);
+        NodeId corrupted = followers.get(0);
+        users.setIdle(true);
+        nodes.kill(followers.get(1));
+        invariants.corrupt(corrupted);
+        users.checkService(members);
+        runForUpTo(10);
+        nodes.cluster()
+                .tellReplica(
+                        corrupted, new ReplicaInput.TakeSnapshot(nodes.system().ignoreRef()));
+        world.runFor(DOWNTIME);
+        nodes.kill(corrupted);
+        followers.forEach(nodes::start);
+        world.runFor(Duration.ofSeconds(40));
+        users.checkRead(corrupted);
+        users.setIdle(false);
     }
 
     /** Changes the voters, and deletes the data of those that leave as soon as the change is reported as done. */

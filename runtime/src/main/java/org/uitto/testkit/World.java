@@ -37,6 +37,7 @@ public final class World {
     private volatile @Nullable SimulationFailure failure;
     private @Nullable Incarnation running;
     private int depth;
+    private boolean areCallbacksDetached;
     private long nowNanos;
     private long steps;
 
@@ -188,6 +189,11 @@ public final class World {
         }
     }
 
+    /** Makes callbacks of futures, and the timers that they set, belong to no node. By default they belong to the node that completed the future. */
+    void detachCallbacks() {
+        areCallbacksDetached = true;
+    }
+
     void execute(Runnable task) {
         requireOwnThread();
         if (task instanceof Mailbox mailbox) {
@@ -198,7 +204,7 @@ public final class World {
                 runnable.add(mailbox, owner);
             }
         } else {
-            runnable.add(task, running);
+            runnable.add(task, areCallbacksDetached ? null : running);
         }
     }
 

@@ -19,7 +19,7 @@ public final class LineageFormat {
     public static final int MAX_HISTORIES = 100;
 
     /** The size of one encoded history. */
-    public static final int HISTORY_BYTES = Integer.BYTES + 4 * Long.BYTES;
+    public static final int HISTORY_BYTES = Integer.BYTES + 5 * Long.BYTES;
 
     private static final History UNRECORDED = new History(Lineage.NO_ID, LogPosition.ZERO, 0, 0);
 
@@ -75,7 +75,8 @@ public final class LineageFormat {
                     .putLong(history.first().term())
                     .putLong(history.first().index())
                     .putLong(history.skippedCount())
-                    .putLong(history.startedAtMillis());
+                    .putLong(history.startedAtMillis())
+                    .putLong(history.uncommittedCount());
         }
         return bytes.array();
     }
@@ -93,6 +94,7 @@ public final class LineageFormat {
                 histories.add(new History(
                         bytes.getInt(),
                         new LogPosition(bytes.getLong(), bytes.getLong()),
+                        bytes.getLong(),
                         bytes.getLong(),
                         bytes.getLong()));
             }

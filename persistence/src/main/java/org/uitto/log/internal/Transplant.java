@@ -111,9 +111,15 @@ public final class Transplant {
      */
     public static EntriesAppended starting(
             LogPosition last, long term, GroupIdentity identity, int skippedCount, long nowMillis) {
+        return starting(last, last.index(), term, identity, skippedCount, nowMillis);
+    }
+
+    /** The same for a log that is known to be committed only up to {@code commitIndex}. */
+    public static EntriesAppended starting(
+            LogPosition last, long commitIndex, long term, GroupIdentity identity, int skippedCount, long nowMillis) {
         LogPosition first = new LogPosition(term, last.index() + 1);
-        byte[] body =
-                LineageFormat.firstEntry(new History(LineageFormat.idOf(identity), first, skippedCount, nowMillis));
+        byte[] body = LineageFormat.firstEntry(
+                new History(LineageFormat.idOf(identity), first, skippedCount, nowMillis, last.index() - commitIndex));
         return new EntriesAppended(last, List.of(new EntryBatch(first, Payloads.single(EntryKind.NO_OP, body))));
     }
 

@@ -49,6 +49,21 @@ class LineageTest {
     }
 
     @Test
+    void aRecoverySharesOnlyTheEntriesThatWereKnownToBeCommitted() {
+        EntryBatch start = Transplant.starting(new LogPosition(1, 8), 5, 1_000, identity(222), 10, NOW_MILLIS)
+                .batches()
+                .get(0);
+
+        Lineage recovered = after(ORIGINAL, start);
+
+        assertTrue(recovered.contains(111, 5));
+        assertFalse(recovered.contains(111, 6));
+        assertEquals(111, recovered.idAt(5));
+        assertEquals(222, recovered.idAt(6));
+        assertEquals(OptionalLong.of(5), ORIGINAL.lastSharedIndex(recovered));
+    }
+
+    @Test
     void ordersTwoRestoresOfOneBackup() {
         Lineage first = after(ORIGINAL, start(222, 8, NOW_MILLIS));
         Lineage second = after(ORIGINAL, start(333, 8, NOW_MILLIS + 1));

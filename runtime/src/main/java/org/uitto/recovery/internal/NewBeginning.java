@@ -51,7 +51,11 @@ final class NewBeginning {
     }
 
     /** The group goes on with these data: this node decides alone until the other survivors have them. */
-    GroupIdentity with(LogPosition expected, SortedMap<NodeId, String> survivors, Consumer<List<LogMutation>> disk) {
+    GroupIdentity with(
+            LogPosition expected,
+            long commitIndex,
+            SortedMap<NodeId, String> survivors,
+            Consumer<List<LogMutation>> disk) {
         LogWindow log = present.log();
         if (!log.last().equals(expected)) {
             throw new IllegalStateException("The log of " + self + " ends with entry " + log.last()
@@ -80,7 +84,13 @@ final class NewBeginning {
         long term = Transplant.termBehind(
                 Math.max(log.last().term(), present.saved().term()), nowMillis);
         int skippedCount = Transplant.indexesToSkip(log.last());
-        EntriesAppended start = Transplant.starting(log.last(), term, successor, skippedCount, nowMillis);
+        EntriesAppended start = Transplant.starting(
+                log.last(),
+                Math.max(begin.index(), Math.min(commitIndex, log.last().index())),
+                term,
+                successor,
+                skippedCount,
+                nowMillis);
         EntriesAppended skipped = Transplant.skipping(start.last(), term, skippedCount - 1);
         changes.add(start);
         changes.add(skipped);
@@ -105,6 +115,24 @@ final class NewBeginning {
         // The cluster from whose backup this group was restored is another group, and may be running.
         former.removeIf(storage ->
                 present.storage().hasGivenUp(storage) && !present.storage().hasFenced(storage));
+        return former;
+    }
+
+    /**
+     * Omits a storage that this node knows only from a greeting while its log names another one for that peer. It may be the new storage of
+     * the survivor that has already recovered, which must not be fenced.
+     */
+    private Set<StorageId> formerStoragesOfJoiner() {
+        Set<StorageId> former = formerStorages();
+        present.storage().peers().forEach((peer, greeted) -> {
+            List<StorageId> named = present.log()
+                    .configurations()
+                    .flatMap(configuration -> configuration.storageOf(peer).stream())
+                    .toList();
+            if (!named.isEmpty() && !named.contains(greeted)) {
+                former.remove(greeted);
+            }
+        });
         return former;
     }
 
@@ -155,7 +183,7 @@ final class NewBeginning {
                 new TermAndVoteSaved(TermAndVote.INITIAL),
                 new StorageSaved(StorageRecord.begun(StorageId.drawn(platform.randomLong()))
                         .of(successor)
-                        .fencing(formerStorages()))));
+                        .fencing(formerStoragesOfJoiner()))));
         return successor;
     }
 }

@@ -8,6 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
@@ -41,8 +42,12 @@ public final class NewBeginnings {
      *
      * @param self this node's id
      * @param whileStopped stops the replica of a group, runs something that may block, and starts the replica again
+     * @param commitIndex asks the replica of a group for its commit index, which is not stored
      */
-    public record BeginningsSetup(NodeId self, BiFunction<GroupId, Runnable, CompletionStage<Void>> whileStopped) {}
+    public record BeginningsSetup(
+            NodeId self,
+            BiFunction<GroupId, Runnable, CompletionStage<Void>> whileStopped,
+            Function<GroupId, CompletionStage<Long>> commitIndex) {}
 
     private NewBeginnings() {}
 
@@ -54,14 +59,26 @@ public final class NewBeginnings {
                                     .refusal(order)
                                     .ifPresentOrElse(
                                             reason -> order.replyTo().tell(new Outcome(reason, Optional.empty())),
-                                            () -> carryOut(context.getSystem(), setup, order));
+                                            () -> prepare(context.getSystem(), setup, order));
                             return Behaviors.same();
                         })
                         .build()))
                 .onFailure(SupervisorStrategy.restart());
     }
 
-    private static void carryOut(ActorSystem<?> system, BeginningsSetup setup, Order order) {
+    /** A replica that does not reply counts as knowing of no commit beyond its snapshot. */
+    private static void prepare(ActorSystem<?> system, BeginningsSetup setup, Order order) {
+        setup.commitIndex()
+                .apply(order.group())
+                .exceptionally(silent -> 0L)
+                .thenAccept(commitIndex -> carryOut(system, setup, order, commitIndex))
+                .exceptionally(failure -> {
+                    system.log().error("The order {} failed", order, failure);
+                    return null;
+                });
+    }
+
+    private static void carryOut(ActorSystem<?> system, BeginningsSetup setup, Order order, long commitIndex) {
         List<GroupIdentity> identity = new CopyOnWriteArrayList<>(); // One, once it is done.
         AtomicBoolean isSent = new AtomicBoolean();
         setup.whileStopped()
@@ -72,6 +89,7 @@ public final class NewBeginnings {
                                 new NewBeginning(data.recovered(), setup.self(), Platform.of(system)),
                                 data,
                                 order,
+                                commitIndex,
                                 isSent));
                     }
                 })
@@ -89,13 +107,14 @@ public final class NewBeginnings {
                 });
     }
 
-    private static GroupIdentity change(NewBeginning beginning, DataAtRest data, Order order, AtomicBoolean isSent) {
+    private static GroupIdentity change(
+            NewBeginning beginning, DataAtRest data, Order order, long commitIndex, AtomicBoolean isSent) {
         Consumer<List<LogMutation>> disk = changes -> {
             isSent.set(true);
             data.write(changes);
         };
         if (order instanceof BeginAgain again) {
-            return beginning.with(again.last(), again.survivors(), disk);
+            return beginning.with(again.last(), commitIndex, again.survivors(), disk);
         } else if (order instanceof Identify) {
             return beginning.asItIs();
         }

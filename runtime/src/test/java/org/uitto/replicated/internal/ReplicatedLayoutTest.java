@@ -308,7 +308,7 @@ class ReplicatedLayoutTest {
 
     @Test
     void aLineageFollowsTheLayoutOfVersion2() throws KryoSerializationException {
-        String lineage = "24" + "0000006f" + "00".repeat(32);
+        String lineage = "2c" + "0000006f" + "00".repeat(40);
         LeaderIs leader = new LeaderIs(0, Optional.empty(), List.of(), false, Optional.of(Lineages.ORIGINAL));
         SourcedPage page = new SourcedPage(EventPage.empty(1), new PageOrigin(Lineages.ORIGINAL, true, false));
 

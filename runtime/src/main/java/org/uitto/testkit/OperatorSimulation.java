@@ -56,7 +56,10 @@ final class OperatorSimulation {
         for (int i = 0; i < ACTION_COUNT; i++) {
             List<Action> possible =
                     Stream.of(Action.values()).filter(operator::canDo).toList();
-            Action action = possible.get(random.below(possible.size()));
+            // Old nodes exist only after some actions, so an equal share would make their return rare.
+            Action action = possible.contains(Action.OLD_NODES_RETURN) && random.chance(0.3)
+                    ? Action.OLD_NODES_RETURN
+                    : possible.get(random.below(possible.size()));
             operator.perform(action);
             actions.merge(action.name(), 1, Integer::sum);
         }

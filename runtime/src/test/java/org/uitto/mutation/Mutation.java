@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * @param shipped who had it
  * @param module whose source it is made in
  * @param file of that module's main sources
- * @param witness {@code seeds N} or {@code test CLASS}
+ * @param witness {@code seeds N}, {@code operator-seeds N} or {@code test CLASS}
  * @param before what stands in the file, once
  * @param after what is put in its place
  */

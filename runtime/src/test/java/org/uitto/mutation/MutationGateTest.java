@@ -110,8 +110,8 @@ class MutationGateTest {
     }
 
     private static String bound(Mutation mutation) {
-        return mutation.witness().startsWith("seeds")
-                ? mutation.witness().replace("seeds ", "") + " seeds"
-                : "the test";
+        return mutation.witness().startsWith("test")
+                ? "the test"
+                : mutation.witness().replaceFirst(".*seeds ", "") + " seeds";
     }
 }

@@ -2,6 +2,7 @@ package org.uitto.mutation;
 
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -12,6 +13,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.uitto.testkit.RaftSimulation;
 import org.uitto.testkit.SimulationFailure;
+import org.uitto.testkit.SimulationSearch;
 
 /** Looks, in the process of a mutant, whether anything is wrong, and says so in one line. */
 public final class Witness {
@@ -26,12 +28,15 @@ public final class Witness {
     /**
      * Looks once.
      *
-     * @param arguments {@code seeds N} or {@code test CLASS}
+     * @param arguments {@code seeds N}, {@code operator-seeds N} or {@code test CLASS}
      */
-    public static void main(String[] arguments) throws ClassNotFoundException {
+    public static void main(String[] arguments) throws ClassNotFoundException, InterruptedException {
         String[] words = arguments[0].split(" ", -1);
-        Optional<String> noticed =
-                words[0].equals("seeds") ? bySeeds(Long.parseLong(words[1])) : byTest(Class.forName(words[1]));
+        Optional<String> noticed = switch (words[0]) {
+            case "seeds" -> bySeeds(Long.parseLong(words[1]));
+            case "operator-seeds" -> byOperatorSeeds(Long.parseLong(words[1]));
+            default -> byTest(Class.forName(words[1]));
+        };
         noticed.ifPresent(what -> System.out.println(NOTICED + what));
         System.exit(0); // Whatever a mutant has left running.
     }
@@ -55,6 +60,14 @@ public final class Witness {
         return Optional.empty();
     }
 
+    private static Optional<String> byOperatorSeeds(long count) throws InterruptedException {
+        Duration unlimited = Duration.ofDays(1);
+        return SimulationSearch.runOperators(
+                        new SimulationSearch.Plan(1, count, unlimited, 1), unlimited, progress -> {})
+                .violation()
+                .map(found -> "operator seed " + found.seed() + ", " + briefly(found.failure()));
+    }
+
     private static Optional<String> byTest(Class<?> test) {
         LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
                 .selectors(selectClass(test))
@@ -68,7 +81,7 @@ public final class Witness {
                 .findFirst();
     }
 
-    private static String briefly(SimulationFailure failure) {
+    private static String briefly(Throwable failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
         String what = String.valueOf(cause.getMessage())
                 .lines()

@@ -63,6 +63,16 @@ class SimulateCommandTest {
     }
 
     @Test
+    void runsAnOperatorsActions() throws IOException {
+        CommandRun run = CommandRun.of("simulate", "--operators", "--seed", "1", "--json");
+
+        assertEquals(0, run.exitCode(), run.err());
+        JsonNode result = JSON.readTree(run.out());
+        assertEquals("ok", result.get("verdict").asText());
+        assertTrue(result.get("operations").asInt() > 0 && result.get("faults").size() > 0, result::toString);
+    }
+
+    @Test
     void writesATraceOfTheProtocol() throws IOException {
         Path file = folder.resolve("trace.ndjson");
 
@@ -131,6 +141,8 @@ class SimulateCommandTest {
                 "--seed 0",
                 "--seeds 5 --minutes 1",
                 "--trace x --events 10",
+                "--operators --entities",
+                "--history x --operators",
                 "--trace x --entities")) {
             CommandRun run = CommandRun.of(("simulate " + options).split(" "));
 

@@ -314,6 +314,9 @@ class MutableValuesTest {
         for (int i = 0; i < 2_000; i++) {
             Object element = List.of(i);
             state = rehearsal.apply(state, before -> plus.apply(before, element));
+            if (state instanceof Map<?, ?> map) { // Makes the map cache a view of itself.
+                assertEquals(i + 2, map.entrySet().size());
+            }
         }
 
         assertTrue(watched.scanCount < 400, watched.scanCount + " scans in " + state.getClass());

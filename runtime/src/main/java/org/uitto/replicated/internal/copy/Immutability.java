@@ -74,7 +74,10 @@ public final class Immutability {
         List<Field> fields = ClassFields.of(node.getClass());
         @Nullable Object[] parts = new Object[fields.size()];
         for (int i = 0; i < parts.length; i++) {
-            parts[i] = ClassFields.read(fields.get(i), node);
+            Object part = ClassFields.read(fields.get(i), node);
+            // A map caches its entry set, which refers back to it.
+            boolean isView = part instanceof Set && part.getClass().getEnclosingClass() == node.getClass();
+            parts[i] = isView ? null : part;
         }
         return parts;
     }

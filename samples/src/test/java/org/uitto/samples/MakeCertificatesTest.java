@@ -105,6 +105,7 @@ class MakeCertificatesTest {
         assertRefused(Certificates.PASSWORD, "not the authority's key, ca.key");
     }
 
+    @Tag("thorough")
     @Test
     void signsNothingWithAnAuthorityThatNobodyBelieves() throws Exception {
         make(folder());

@@ -32,6 +32,7 @@ import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.tools.commandline.ExitCode;
 
 /** What operators ask of a cluster, whose nodes run in processes of their own. */
+@Tag("thorough")
 @Timeout(600)
 class OperationsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
@@ -295,7 +296,9 @@ class OperationsTest {
 
         CommandRun back = runUntil(isAnswered, "members", "remove", "counter", "d");
         assertEquals(0, back.exitCode(), back.err());
-        assertEquals("The voters of counter are [a, b, c]. [d] can be stopped for good.", back.lastLine());
+        assertEquals(
+                "The voters of counter are [a, b, c]. d could not be asked for its groups: make sure that it is not the only node of another group before you delete its data.",
+                back.lastLine());
     }
 
     @Tag("thorough")

@@ -248,6 +248,7 @@ class RealProcessesTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void refusesDataThatIsInUse() throws IOException {
         try (LocalCluster cluster = LocalCluster.create(SampleActor.COUNTER)) {

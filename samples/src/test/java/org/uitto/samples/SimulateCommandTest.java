@@ -53,6 +53,7 @@ class SimulateCommandTest {
         assertEquals(first.get("coverage"), second.get("coverage"));
     }
 
+    @Tag("thorough")
     @Test
     void runsEntitiesWhoseReplicasMove() throws IOException {
         JsonNode result = JSON.readTree(CommandRun.of("simulate", "--entities", "--seeds", "4", "--json")

@@ -242,6 +242,7 @@ class PagesTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void theClusterPageShowsWhoLeadsAfterALeaderIsKilled() {
         try (Browser chat = join("a", "Aino");

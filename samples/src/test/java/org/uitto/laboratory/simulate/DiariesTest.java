@@ -39,6 +39,7 @@ class DiariesTest {
         assertTrue(result.faults().getOrDefault("MOVE", 0L) > seedCount / 2, result::toString);
     }
 
+    @Tag("thorough")
     @Test
     void anEntityLivesOnceWhereverItsReplicasGo() throws Exception {
         assertLiveOnce(30);
@@ -51,6 +52,7 @@ class DiariesTest {
     }
 
     /** Seeds that found something once, on the day they did. */
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(longs = 7973)
     void anEntityLivesOnceUnderSeedsThatFoundSomething(long seed) {
@@ -68,6 +70,7 @@ class DiariesTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void movesAloneShowAnEntityThatLivesTwice() {
         var ghosts = Diaries.kit(Ghost::new).faults(Faults.of(Faults.Kind.MOVE));
@@ -83,6 +86,7 @@ class DiariesTest {
         assertEquals(failure.story().text(), again.story().text());
     }
 
+    @Tag("thorough")
     @Test
     void aSearchEndsWithTheShortStoryOfWhatItHasFound() throws Exception {
         Throwable found = search(30, Ghost::new).violation().orElseThrow().failure();

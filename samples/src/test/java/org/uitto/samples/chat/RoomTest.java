@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.samples.chat.Room.Command;
@@ -66,6 +67,7 @@ class RoomTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void takesEachMessageOnceAndInTurnWhateverGoesWrong() {
         TestKitReport report = room().faults(Faults.random()).seeds(1, 30).check(Models.of(new InTurn()));

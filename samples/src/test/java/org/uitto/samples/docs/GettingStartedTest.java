@@ -63,6 +63,7 @@ class GettingStartedTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void theTestsOfTheGuidePass() throws IOException, InterruptedException {
         compile();

@@ -121,7 +121,7 @@ class PageBlocksTest {
                 new Step(SECURITY, "openssl s_client", runs(0, 4)),
                 new Step(SECURITY, "tls/client.p12", PageBlocksTest::giveTheClientACertificate),
                 new Step(SECURITY, "status --config", runs()),
-                new Step(OPERATIONS, "takes no further part", PageBlocksTest::startAWithOldData));
+                new Step(OPERATIONS, "another group of this name is running", PageBlocksTest::startAWithOldData));
     }
 
     private static boolean isMeasurement(String line) {
@@ -276,7 +276,12 @@ class PageBlocksTest {
         checkout.stop("a");
         checkout.run("rm -r data/a; mv a-of-old data/a");
         startNode("a");
-        isSaidBy("a", words);
+        String fromC = words.text().replace("node b at 127.0.0.1:7352", "node c at 127.0.0.1:7353");
+        await(() -> {
+            Said status = uitto("status");
+            return status.exitCode() == 1
+                    && (status.text().contains(words.text()) || status.text().contains(fromC));
+        });
     }
 
     private static Stream<String> measurements() throws IOException {

@@ -13,6 +13,7 @@ import io.etcd.jetcd.options.PutOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ class SnapshotTest {
         return Long.toHexString(lease);
     }
 
+    @Tag("thorough")
     @Test
     void letsEtcdGoOnWithAllRevisionsAndLeases(@TempDir Path folder) throws Exception {
         assumeTrue(

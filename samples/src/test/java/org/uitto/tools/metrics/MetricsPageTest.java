@@ -249,6 +249,7 @@ class MetricsPageTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void pekkoManagementSaysWhetherTheNodeIsReadyAndLive() {
         String own = PekkoManagement.get(Adapter.toClassic(NODES.get(0)))

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.uitto.tools.commandline.SampleSystem;
 import org.uitto.tracing.UittoTracing;
 
 /** Whoever starts a node or a command with OpenTelemetry's agent gets traces, and has nothing to set. */
+@Tag("thorough")
 @Timeout(180)
 class AgentTracesTest {
     @BeforeEach

@@ -1,6 +1,7 @@
 package org.uitto.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Set;
 import java.util.TreeSet;
@@ -8,6 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.testkit.SimulatedOperator.Action;
 
 /** Backups, restores, recoveries, moves and rebuilds keep the invariants. A run throws at its first violation. */
@@ -30,6 +33,13 @@ class OperatorSimulationTest {
     @Test
     void everyActionKeepsTheInvariants() {
         assertEquals(allActions(), run(1, SHORT_SEEDS));
+    }
+
+    /** Later seeds that notice a mutation. In seed 38 the survivor of a recovery has entries that the lost history replaced. */
+    @ParameterizedTest
+    @ValueSource(longs = {38})
+    void aSeedThatFoundAFaultKeepsTheInvariants(long seed) {
+        assertTrue(OperatorSimulation.run(seed).operationCount() > 0);
     }
 
     @Tag("thorough")

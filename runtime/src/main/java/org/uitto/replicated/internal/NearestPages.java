@@ -126,6 +126,10 @@ public final class NearestPages implements EventPages {
                         if (failure != null || !history.accepts(contact, reply.origin())) {
                             isSilent |= failure != null || !reply.origin().isCurrent();
                             return next();
+                        } else if (history.isBeyondRequired(
+                                reply.origin(), reply.page().lastIndex())) {
+                            isSilent = true; // A restored node, or a history that this replica has yet to apply.
+                            return next();
                         }
                         history.took(reply.origin());
                         EventPage page = reply.page();

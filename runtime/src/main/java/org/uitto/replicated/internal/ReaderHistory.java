@@ -55,6 +55,12 @@ final class ReaderHistory {
         return isSame;
     }
 
+    /** Returns whether a page from {@code origin} goes beyond the entries that it shares with the required history. */
+    synchronized boolean isBeyondRequired(PageOrigin origin, long lastIndex) {
+        Lineage own = required.get();
+        return own.isKnown() && origin.lineage().isKnown() && !origin.lineage().contains(own.currentId(), lastIndex);
+    }
+
     private boolean isBetter(Lineage other) {
         Lineage lineage = followed.lineage();
         return alternative

@@ -54,7 +54,7 @@ final class RegistrationTable {
         return largest + 1;
     }
 
-    /** The class that stands for all those that nobody can name: implementations of actor references, enum constants, library collections. */
+    /** The class that stands for all classes that an application cannot name: implementations of actor references, enum constants, library collections. */
     private static Class<?> family(Class<?> type) {
         if (ActorRef.class.isAssignableFrom(type)) {
             return ActorRef.class;

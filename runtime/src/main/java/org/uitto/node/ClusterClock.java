@@ -16,7 +16,7 @@ import org.apache.pekko.annotation.InternalApi;
  */
 @InternalApi
 public final class ClusterClock implements Extension {
-    /** How far one node can move the time of its groups. */
+    /** The most by which one node can move the time of its groups. */
     static final Duration MAX_SKEW = Duration.ofSeconds(1);
 
     private static final ExtensionId<ClusterClock> ID = new ExtensionId<>() {

@@ -17,7 +17,7 @@ import org.uitto.testkit.Ledger.Receipt;
 
 /** The clients and event readers of an {@link OperatorSimulation}, and the liveness checks that are made through them. */
 final class LedgerUsers {
-    /** How long anything may take that a healthy group has to do. */
+    /** The timeout for any task of a healthy group. */
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);

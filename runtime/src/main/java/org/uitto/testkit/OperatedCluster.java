@@ -38,7 +38,7 @@ final class OperatedCluster {
             .mapToObj(number -> new NodeId("n" + number))
             .toList();
 
-    /** How long a reader of events tries the replicas before it fails. */
+    /** The time for which an event reader retries the replicas before it fails. */
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
     private static final SimulationConfig CONFIG = SimulationConfig.of(ConfigFactory.parseString(Ledger.REGISTRATIONS));

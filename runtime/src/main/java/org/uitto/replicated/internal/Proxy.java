@@ -54,7 +54,7 @@ public final class Proxy extends AbstractBehavior<Object> {
             LongSupplier clock,
             UnaryOperator<ActorRef<ProxyInput>> returnAddress) {}
 
-    /** How long the followed history has to show a leader before the proxy moves to a later one. */
+    /** The time that the followed history has to report a leader before the proxy moves to a later one. */
     private static final Duration MAX_GRACE_PERIOD = Duration.ofSeconds(1);
 
     private final ProxySetup setup;

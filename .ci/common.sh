@@ -43,6 +43,7 @@ build_release() {
     echo "Commit $1 is not in this clone: git fetch --unshallow gets it."
     return
   fi
+  sed -i '/-Xplugin:ErrorProne/d' "$folder/pom.xml" # The release has passed these checks.
   MAVEN_OPTS='-XX:+UseSerialGC -XX:TieredStopAtLevel=1' mvn -B -q -f "$folder/pom.xml" package \
     -Dmaven.test.skip -Dmaven.javadoc.skip -Dmaven.source.skip -Dspotless.check.skip ||
     echo "Commit $1 can't be built."

@@ -36,7 +36,7 @@ import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicationException;
 
 /** Commands, events, replies and states of 8 MiB, where a message carries 240 KiB at most, while small commands go on. */
-@Tag("thorough")
+@Tag("long")
 @Timeout(240)
 class LargeValuesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -37,7 +37,7 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.Consistency;
 
 /** A type in four groups on more nodes than each of them has: nodes come and go while owners put money into their purses. */
-@Tag("thorough")
+@Tag("long")
 @Timeout(300)
 class BalancedEntitiesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -81,7 +81,7 @@ class EntitySimulationTest {
         assertTrue(report.answeredCount() > 6 * 20, report::toString);
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void eachEntityIsLinearizableAndAloneWhateverGoesWrong() {
         TestKitReport report = search(200);

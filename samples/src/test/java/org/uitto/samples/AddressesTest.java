@@ -23,7 +23,7 @@ import org.uitto.laboratory.cluster.Placement;
 import org.uitto.laboratory.cluster.SampleActor;
 
 /** Nodes are reached by addresses of all kinds. Those that change: {@link org.uitto.samples.deployment.PodsTest}. */
-@Tag("thorough")
+@Tag("long")
 @Timeout(600)
 class AddressesTest {
     private static final String IPV6 = "[::1]";

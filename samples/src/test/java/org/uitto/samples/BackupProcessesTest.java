@@ -32,7 +32,7 @@ import org.uitto.tools.commandline.SampleSystem;
  * A cluster of three processes is backed up under load, and goes on as one of five. With {@code -Duitto.backup-mib=256} its state is of that size;
  * the figures are printed.
  */
-@Tag("thorough")
+@Tag("long")
 @Timeout(600)
 class BackupProcessesTest {
     private static final int MIB = Integer.getInteger("uitto.backup-mib", 8);

@@ -29,7 +29,7 @@ import org.uitto.samples.accounts.Teller;
 import org.uitto.tools.commandline.SampleSystem;
 
 /** Accounts in four groups: a fourth and a fifth node come, and one goes, while money is on its way; nodes and disks are real. */
-@Tag("thorough")
+@Tag("long")
 @Timeout(600)
 class BalanceProcessesTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);

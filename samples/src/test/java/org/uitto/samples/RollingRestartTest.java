@@ -17,7 +17,7 @@ import org.uitto.laboratory.cluster.Placement;
 import org.uitto.laboratory.cluster.SampleActor;
 
 /** Whoever updates nodes one after the other, and looks at nothing but {@code /ready}, loses no quorum. */
-@Tag("thorough")
+@Tag("long")
 @Timeout(600)
 class RollingRestartTest {
     private static final int IN_FLIGHT = 8;

@@ -17,7 +17,7 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 
 /** Strangers who connect to a node as it is shipped, and keep silent. */
-@Tag("thorough")
+@Tag("long")
 @Timeout(600)
 class SilentConnectionsTest {
     private static final int STRANGERS = 1_000;

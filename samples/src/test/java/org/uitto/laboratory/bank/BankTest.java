@@ -17,7 +17,7 @@ import org.uitto.laboratory.demo.Browser;
 import org.uitto.tools.web.WebAddress;
 
 /** Money is neither lost nor made while leaders are killed and nodes come and go; nodes, disks and the browser are real. */
-@Tag("thorough")
+@Tag("long")
 @Timeout(900)
 class BankTest {
     private static final int ACCOUNTS = 200;

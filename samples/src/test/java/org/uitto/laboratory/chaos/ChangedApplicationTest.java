@@ -22,7 +22,7 @@ import org.uitto.laboratory.cluster.LocalCluster;
  * The application is updated node by node while clients of the older version work on it: commands, events, states and replies have
  * components more, in front of those that they had. In every mix a node of each version leads and dies.
  */
-@Tag("thorough")
+@Tag("long")
 @Timeout(900)
 class ChangedApplicationTest {
     private static final Path SOURCES = Path.of("src", "main", "java", "org", "uitto", "samples");

@@ -26,7 +26,7 @@ import org.uitto.tools.commandline.SampleSystem;
 import org.uitto.tools.web.WebAddress;
 
 /** The demo's page in a real browser: its buttons do what they say, and the page shows it. Skipped without a browser. */
-@Tag("thorough")
+@Tag("long")
 @Timeout(600)
 class DemoPagesTest {
     private static final String ROOM = "chat-room-lobby";

@@ -61,7 +61,7 @@ class AccountsTest {
                 tooEarly.reply().toString());
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void eachAccountIsLinearizable() {
         accounts()

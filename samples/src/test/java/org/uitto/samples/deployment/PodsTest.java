@@ -21,7 +21,7 @@ import org.uitto.samples.docs.Block;
  * The manifest for Kubernetes makes a cluster whose pods may come back anywhere. Skipped, saying why, where network namespaces can't be
  * had.
  */
-@Tag("thorough")
+@Tag("long")
 @Timeout(600)
 class PodsTest {
     private static final Pattern IN_A_POD = Pattern.compile("kubectl exec (\\S+) -- (.+)");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.uitto.laboratory.cluster.LoopbackPorts;
 
 /** A new user's first minutes with {@code docs/GETTING_STARTED.md}: the library, the project and its nodes by Maven, as the page has it. */
-@Tag("thorough")
+@Tag("long")
 @Timeout(600)
 class TutorialByMavenTest {
     private static final Pattern LIBRARY = Pattern.compile("`(mvn -Plibrary [^`]+)`");

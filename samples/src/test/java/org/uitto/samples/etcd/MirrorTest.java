@@ -46,7 +46,7 @@ class MirrorTest {
         }
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void copiesToEtcdAndFollowsChanges(@TempDir Path folder) throws Exception {
         try (DebianEtcd etcd = DebianEtcd.start(Files.createDirectory(folder.resolve("etcd")));

@@ -14,7 +14,7 @@ import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** The same where the keys are in three groups, and each node leads one. */
-@Tag("thorough")
+@Tag("long")
 class SpreadRedisClusterTest extends RedisClusterTest {
     @Override
     int groups() {

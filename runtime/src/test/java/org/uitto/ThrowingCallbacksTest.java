@@ -198,6 +198,7 @@ class ThrowingCallbacksTest {
     private static void assertRejected(CompletionStage<?> reply, Place place) {
         Throwable failure = assertThrows(ExecutionException.class, () -> joined(reply), place.name());
         assertInstanceOf(ReplicationException.Rejected.class, failure.getCause(), place.name());
+        assertTrue(String.valueOf(failure.getCause()).length() < 10_000, place.name());
     }
 
     @ParameterizedTest

@@ -1,11 +1,13 @@
 package org.uitto.replicated.internal;
 
+import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.util.ByteString;
@@ -162,12 +164,20 @@ public final class RoundTripCheck {
                 return copy;
             }
         } catch (CodecException | KryoSerializationException e) {
+            if (role.equals("state") && !isKryoOnly && isTooLarge(e)) {
+                return part; // A snapshot is streamed, so it may exceed the size of a message.
+            }
             throw new Refusal(subject(whole) + " cannot be stored and read back: " + e.getMessage());
         } catch (Throwable thrown) { // The comparison calls equals, hashCode and accessors of the application.
             throw new Refusal(subject(whole) + " cannot be used after it is read back: " + UserFailures.describe(thrown)
                     + ". Check that its methods do not depend on a transient field or an enclosing object.");
         }
         throw new Refusal(subject(whole) + " would not be read back as it was: " + loss.get());
+    }
+
+    private static boolean isTooLarge(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(KryoBufferOverflowException.class::isInstance);
     }
 
     private Object readBack(Object value) throws CodecException {

@@ -82,12 +82,19 @@ final class ValueCodec {
     static final class CodecException extends Exception {
         private static final long serialVersionUID = 1;
 
+        /** The message may quote an exception of the application, and must fit into a reply. */
+        private static final int MAX_MESSAGE_CHARS = 8_000;
+
         CodecException(String message) {
-            super(message);
+            super(shortened(message));
         }
 
         CodecException(String message, Throwable cause) {
-            super(message, cause);
+            super(shortened(message), cause);
+        }
+
+        private static String shortened(String message) {
+            return message.length() <= MAX_MESSAGE_CHARS ? message : message.substring(0, MAX_MESSAGE_CHARS) + "...";
         }
 
         /** What this node's classes lack, if the value is one of a newer version of the application. */

@@ -37,7 +37,8 @@ final class FormerBank implements AutoCloseable {
     /** What any system needs to read its journal in {@code folder}. */
     static Config journal(Path folder) {
         return ConfigFactory.parseString("""
-                        uitto-h2.file = "%s"
+                        # Several actor systems share the file. Stopping one interrupts its threads, which closes H2's ordinary file channel.
+                        uitto-h2.file = "retry:%s"
                         jdbc-read-journal.slick = ${jdbc-journal.slick}
                         pekko.actor.allow-java-serialization = on
                         uitto.log { journal = uitto.journal, snapshot-store = uitto.snapshot-store }

@@ -66,7 +66,7 @@ class ImportSpeedTest {
     /** So many actors would take long. */
     private void copyFirstAccount() throws SQLException {
         try (Connection connection =
-                        DriverManager.getConnection("jdbc:h2:file:" + folder.resolve("former"), "uitto", "");
+                        DriverManager.getConnection("jdbc:h2:file:retry:" + folder.resolve("former"), "uitto", "");
                 Statement statement = connection.createStatement()) {
             String same =
                     "\"sequence_number\", \"writer\", \"write_timestamp\", \"adapter_manifest\", \"event_payload\","

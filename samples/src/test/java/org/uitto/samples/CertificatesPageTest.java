@@ -25,7 +25,7 @@ import org.uitto.samples.Certificates.Outcome;
 import org.uitto.samples.docs.Block;
 
 /** The life of certificates as {@code docs/SECURITY.md} has it: its commands are run while a cluster of real processes is up. */
-@Tag("thorough")
+@Tag("long")
 @Timeout(900)
 class CertificatesPageTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);

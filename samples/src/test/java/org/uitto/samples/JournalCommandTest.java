@@ -31,7 +31,7 @@ import org.uitto.tools.commandline.SampleSystem;
 class JournalCommandTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void verifiesDumpsAndRepairsTheJournalOfANode() throws Exception {
         try (LocalCluster cluster = LocalCluster.create(SampleActor.COUNTER)) {

@@ -20,7 +20,7 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 
 /** Nodes come, go and are started anew while clients go on; nodes and disks are real. */
-@Tag("thorough")
+@Tag("long")
 @Timeout(600)
 class MembersProcessesTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);

@@ -38,7 +38,7 @@ class MixedVersionsTest {
 
     private final List<String> released = new ArrayList<>(LocalCluster.NODES);
 
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void aClusterIsUpdatedAndTakenBackNodeByNode() throws Exception {
         run(ReleasedJar.path(), mix -> {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.uitto.samples.docs.Checkout.Said;
 
 /** The commands of the page on backups, from the first to the last. */
-@Tag("thorough")
+@Tag("long")
 @Timeout(600)
 class BackupPageTest {
     private static final String PAGE = "docs/BACKUP.md";

@@ -334,7 +334,7 @@ class PageBlocksTest {
                 "Run these blocks here, or put <!-- run by: SomeTest --> or <!-- not run: reason --> above them");
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @TestFactory
     Stream<DynamicTest> thePagesTellWhatHappens() {
         return story().stream().map(step -> {

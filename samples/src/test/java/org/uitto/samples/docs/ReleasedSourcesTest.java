@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.samples.ReleasedJar;
 
 /** Programs that were written against version 0.1, its samples and their tests, compile as they are against this one, and their tests pass. */
-@Tag("thorough")
+@Tag("long")
 @Timeout(300)
 class ReleasedSourcesTest {
     @TempDir

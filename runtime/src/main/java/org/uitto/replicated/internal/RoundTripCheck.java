@@ -32,7 +32,9 @@ public final class RoundTripCheck {
     private static final long MAX_CREDIT_NANOS = 100_000_000;
     private static final long SCAN_NANOS_PER_ELEMENT = 20;
     private static final long CHECK_NANOS_PER_OBJECT = 250;
-    private static final long CHECK_NANOS = 2_000;
+
+    /** A check creates a codec and runs code that is rarely compiled, which costs far more than its few objects. */
+    private static final long CHECK_NANOS = 60_000;
 
     /** The elements that every scan may visit, and those that it may visit while there is credit. */
     private static final int FREE_ELEMENTS = 16;

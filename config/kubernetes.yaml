@@ -2,7 +2,7 @@
 #   podman build -f config/Containerfile -t registry.example.com/uitto:1 . && podman push registry.example.com/uitto:1
 #   kubectl apply -f config/kubernetes.yaml
 # registry.example.com stands for your registry. What the lines are for, and what is different for an application of your own:
-# docs/KUBERNETES.md
+# docs/operate/kubernetes.md
 
 apiVersion: v1
 kind: ConfigMap

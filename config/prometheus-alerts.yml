@@ -1,4 +1,4 @@
-# When to look at a cluster. What to do then docs/OPERATIONS.md says, under the name of each alert.
+# When to look at a cluster. What to do then docs/operate/runbook.md says, under the name of each alert.
 # Scrape the nodes by a job named "uitto", or write its name below. Whoever sets "for" shorter than two scrape intervals hears of what is over.
 
 groups:

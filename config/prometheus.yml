@@ -1,5 +1,5 @@
 # Scrapes the three nodes of this folder, and alerts by prometheus-alerts.yml:   prometheus --config.file=config/prometheus.yml
-# Which meters there are: docs/METRICS.md.
+# Which meters there are: docs/reference/metrics.md.
 
 global:
   scrape_interval: 15s

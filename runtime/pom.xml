@@ -94,7 +94,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Benchmarks of single parts; see docs/PERFORMANCE.md. -->
+      <!-- Benchmarks of single parts; see docs/reference/performance.md. -->
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
       <version>${jmh.version}</version>
@@ -232,7 +232,7 @@
     </profile>
     <profile>
       <!-- mvn -pl runtime -am -Ppit test-compile pitest:mutationCoverage: mutants of the rules, against the tests of the rules alone.
-           See docs/MUTATIONS.md. -->
+           See docs/internals/mutations.md. -->
       <id>pit</id>
       <build>
         <plugins>

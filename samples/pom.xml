@@ -77,13 +77,13 @@
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
 
-    <!-- What OpenTelemetry's agent listens to: see docs/TRACES.md. -->
+    <!-- What OpenTelemetry's agent listens to: see docs/operate/tracing.md. -->
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-api</artifactId>
     </dependency>
 
-    <!-- What etcd's clients talk to: see docs/ETCD.md. -->
+    <!-- What etcd's clients talk to: see docs/services/etcd.md. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
@@ -329,7 +329,7 @@
 
   <profiles>
     <profile>
-      <!-- mvn -pl samples -am -Pversus verify -DskipTests: this module's etcd beside Debian's. See docs/PERFORMANCE.md. -->
+      <!-- mvn -pl samples -am -Pversus verify -DskipTests: this module's etcd beside Debian's. See docs/reference/performance.md. -->
       <id>versus</id>
       <properties>
         <!-- Or BesideRedis, BesideSharding, BesideRelease, with their packages: each says what its arguments are. -->

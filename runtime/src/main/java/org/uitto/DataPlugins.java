@@ -59,7 +59,7 @@ final class DataPlugins {
                     config,
                     path,
                     "\"" + plugin + "\" is no plugin: the settings have no block of that name with a class. Is its file"
-                            + " included? See docs/JOURNALS.md.");
+                            + " included? See docs/operate/journals.md.");
         }
         return plugin;
     }

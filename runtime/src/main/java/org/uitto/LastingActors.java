@@ -139,7 +139,7 @@ final class LastingActors {
         String what =
                 "The actor " + actor.path().toStringWithoutAddress() + " has ended, and nothing in this process has"
                         + " ended it, unless a failure was logged before. Whoever reaches the port for remoting can do so: let only"
-                        + " members and clients reach it, see docs/SECURITY.md.";
+                        + " members and clients reach it, see docs/operate/security.md.";
         if (!isNode) {
             system.log().error("{} Start this process again if replicated actors don't answer it any more.", what);
         } else if (isEnding.compareAndSet(false, true)) {

@@ -8,7 +8,7 @@ import org.uitto.log.NodeId;
 
 /** Has every line that is logged on behalf of a group say which it is, and on which node: those of an application's handlers too. */
 final class LogMarks {
-    /** The keys in the MDC, see docs/OPERATIONS.md. */
+    /** The keys in the MDC, see docs/operate/runbook.md. */
     static final String GROUP = "uittoGroup";
 
     static final String NODE = "uittoNode";

@@ -118,7 +118,7 @@ final class StartCheck {
                     config,
                     UNTRUSTED,
                     "with it Pekko drops what members and clients say to this node. Set it to off, and let only those"
-                            + " connect that have a certificate: see docs/SECURITY.md.");
+                            + " connect that have a certificate: see docs/operate/security.md.");
         }
     }
 }

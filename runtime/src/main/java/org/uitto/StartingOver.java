@@ -80,7 +80,7 @@ final class StartingOver {
                 .error(
                         "{} has ended, and nothing in this process has ended it, unless a failure was logged before. Whoever"
                                 + " reaches the port for remoting can do so: let only members and clients reach it, see"
-                                + " docs/SECURITY.md. The replica starts over in {} s, from what is durable.",
+                                + " docs/operate/security.md. The replica starts over in {} s, from what is durable.",
                         what,
                         pause.toSeconds());
     }

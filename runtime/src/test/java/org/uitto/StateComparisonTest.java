@@ -214,7 +214,7 @@ class StateComparisonTest {
         eventually(() -> {
             for (String node : NODES) {
                 String trouble = statusOf(node).group().trouble().orElse("");
-                assertTrue(trouble.contains("docs/TESTKIT.md"), trouble);
+                assertTrue(trouble.contains("docs/guide/testing.md"), trouble);
             }
         });
 

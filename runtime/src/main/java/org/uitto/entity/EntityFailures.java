@@ -179,7 +179,7 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
             loggedCount++;
             LOG.error(
                     "{}: {}. The entity is unavailable on this node and its events are retained; other entities continue. Deploy code that"
-                            + " can apply them: see UittoEntityFailed in docs/OPERATIONS.md.",
+                            + " can apply them: see UittoEntityFailed in docs/operate/runbook.md.",
                     key.name(),
                     failure.text(),
                     cause);

@@ -17,7 +17,7 @@ import org.uitto.log.NodeId;
 
 /**
  * What Uitto measures of an actor system, as meters of Micrometer: {@code UittoMetrics.bind(system, registry)}. Needs {@code
- * io.micrometer:micrometer-core}. Which meters there are, and what they say: {@code docs/METRICS.md}. Thread-safe.
+ * io.micrometer:micrometer-core}. Which meters there are, and what they say: {@code docs/reference/metrics.md}. Thread-safe.
  */
 public final class UittoMetrics implements AutoCloseable {
     private static final AtomicLong COUNT = new AtomicLong();

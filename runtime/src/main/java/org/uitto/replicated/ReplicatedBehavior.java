@@ -7,7 +7,7 @@ package org.uitto.replicated;
  *
  * <p>Handlers run ahead on what the state will be while earlier events are still being replicated, and their results are dropped if
  * leadership is lost. They get a private copy of a state that is not immutable, so an event handler may change it in place; see
- * docs/STATES.md for the limits. Command handlers, effects and signal handlers run on one thread at a time.
+ * docs/guide/behaviors.md for the limits. Command handlers, effects and signal handlers run on one thread at a time.
  *
  * @param <Command> what the actor is told; its classes must be known to Pekko Serialization, and to name one {@code
  *     ActorRef} to reply to, if any

@@ -18,7 +18,7 @@ import org.uitto.testkit.SimulatedDisk.DiskCopy;
  * What disks lose in a run: no more than the group bears, which is as long as a majority has all that it ever had.
  *
  * <p>A careless operator takes copies of disks now and then, of which any may be put back one day. Raft can't bear that at any time
- * (docs/mechanisms/storages.md): a copy of an earlier start is recognised by whoever remembers a later one. So it is only put back
+ * (docs/internals/mechanisms/storages.md): a copy of an earlier start is recognised by whoever remembers a later one. So it is only put back
  * while all others do, and nobody is started anew until it has been recognised.
  */
 final class DiskLosses {

@@ -226,7 +226,7 @@ final class NodeWitness implements NodeObserver {
         }
     }
 
-    /** In the place of a storage that had a say another has one once an entry is committed that says so, see docs/mechanisms/storages.md. */
+    /** In the place of a storage that had a say another has one once an entry is committed that says so, see docs/internals/mechanisms/storages.md. */
     private void admitted(LogMutation mutation) {
         if (mutation instanceof StorageSaved saved && saved.value().admitted()) {
             judge.require(

@@ -99,7 +99,7 @@ final class RaftInvariants {
      * Whether the group can bear that {@code nodes} lose what they may have promised: by each configuration that any node goes
      * by, enough others have lost nothing, or have been readmitted since. Once any node has a say, only those count that have a
      * say: it is the less available for each that does not. And one of the first members must remember the group, left or not: their settings
-     * name only each other, so on new disks all of them would begin another one (docs/mechanisms/storages.md, Limits).
+     * name only each other, so on new disks all of them would begin another one (docs/internals/mechanisms/storages.md, Limits).
      */
     boolean bearsLossOf(Set<NodeId> nodes) {
         Set<NodeId> without = new HashSet<>(ghosts.keySet());

@@ -53,7 +53,7 @@ record Swarm(
         boolean quiescing = rests.chance(0.5);
         boolean sleepy = quiescing && rests.chance(0.4);
         long snapshotAfterBytes = random.chance(0.6) ? random.between(100, 3_000) : Long.MAX_VALUE;
-        // A group that began alone can't tell a lost disk from a first start (docs/mechanisms/members.md).
+        // A group that began alone can't tell a lost disk from a first start (docs/internals/mechanisms/members.md).
         boolean changingMembers = world.random("changes of members").chance(0.4) && nodeCount > 1;
         return new Swarm(
                 nodes,

@@ -87,7 +87,7 @@ public final class Certificates implements Extension {
         return !isTls && TlsProbe.answerOf(contact) == TlsProbe.Answer.TLS
                 ? Optional.of(
                         "it speaks TLS, and this process plain TCP: include tls.conf, behind all that is included besides,"
-                                + " and give this process a key store, see docs/SECURITY.md")
+                                + " and give this process a key store, see docs/operate/security.md")
                 : Optional.empty();
     }
 

@@ -32,7 +32,7 @@ final class Expiry {
         if (now.plus(NOTICE).isBefore(end)) {
             return Optional.empty();
         }
-        String advice = " Renew it: docs/SECURITY.md says how, without a stop.";
+        String advice = " Renew it: docs/operate/security.md says how, without a stop.";
         if (!now.isBefore(end)) {
             return Optional.of(
                     whose + " has ended on " + text(end) + ": nobody opens a connection with it any more." + advice);

@@ -23,7 +23,7 @@ final class KeyFiles {
     static final String KEY_PASSWORD = "key-password";
     private static final String TRUST_STORE = "trust-store";
     private static final String TRUST_STORE_PASSWORD = "trust-store-password";
-    private static final String MAKE = " config/make-certificates makes such files, see docs/SECURITY.md.";
+    private static final String MAKE = " config/make-certificates makes such files, see docs/operate/security.md.";
 
     private final byte[] keyBytes;
     private final byte[] trustBytes;

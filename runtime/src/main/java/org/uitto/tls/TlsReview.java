@@ -70,7 +70,7 @@ public final class TlsReview {
                                 OperatorAccess.REQUIRED,
                                 "any client's certificate can take backups, change members, upgrade and recover. To restrict that,"
                                         + " create an operator's key store with \"config/make-certificates tls operator\", set this to"
-                                        + " on and restart the nodes one by one; see docs/SECURITY.md.",
+                                        + " on and restart the nodes one by one; see docs/operate/security.md.",
                                 false)
                         : new Finding(
                                 OperatorAccess.REQUIRED,

@@ -2,7 +2,7 @@ package org.uitto.tracing;
 
 import io.opentelemetry.api.common.AttributeKey;
 
-/** What spans say of themselves, as {@code docs/TRACES.md} lists it. */
+/** What spans say of themselves, as {@code docs/operate/tracing.md} lists it. */
 final class Names {
     static final AttributeKey<String> GROUP = AttributeKey.stringKey("uitto.group");
     static final AttributeKey<String> NODE = AttributeKey.stringKey("uitto.node");

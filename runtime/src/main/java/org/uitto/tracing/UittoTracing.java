@@ -13,7 +13,7 @@ import org.uitto.log.NodeId;
 
 /**
  * The ways of commands as traces of OpenTelemetry: {@code UittoTracing.bind(system, openTelemetry)}. Needs {@code
- * io.opentelemetry:opentelemetry-api}. Which spans there are, and what they say: {@code docs/TRACES.md}. Thread-safe.
+ * io.opentelemetry:opentelemetry-api}. Which spans there are, and what they say: {@code docs/operate/tracing.md}. Thread-safe.
  */
 public final class UittoTracing implements AutoCloseable {
     private final Runnable ends;

@@ -20,11 +20,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/TESTING.md} and {@code docs/SCENARIOS.md} name only tests that exist. */
+/** {@code docs/internals/verification.md} and {@code docs/internals/scenarios.md} name only tests that exist. */
 class TestingPageTest {
     private static final List<String> MODULES = List.of("persistence", "runtime", "samples");
-    private static final Path TESTING = Path.of("../docs/TESTING.md");
-    private static final Path SCENARIOS = Path.of("../docs/SCENARIOS.md");
+    private static final Path TESTING = Path.of("../docs/internals/verification.md");
+    private static final Path SCENARIOS = Path.of("../docs/internals/scenarios.md");
     /** A class, a method of it, or a method of the class that was named last, perhaps with the rest of its name left out. */
     private static final Pattern NAMED = Pattern.compile("`([A-Z]\\w+Test)?(?:\\.(\\w+)(\\.\\.\\.)?)?`");
 

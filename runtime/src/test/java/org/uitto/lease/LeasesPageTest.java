@@ -22,7 +22,7 @@ import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
 import org.junit.jupiter.api.Test;
 
-/** The settings in {@code docs/LEASES.md} work as they stand there. */
+/** The settings in {@code docs/services/leases.md} work as they stand there. */
 class LeasesPageTest {
     private static final Pattern EXAMPLE = Pattern.compile("```hocon\n(.*?)```", Pattern.DOTALL);
 
@@ -51,7 +51,7 @@ class LeasesPageTest {
     }
 
     private static String examples() throws IOException {
-        return EXAMPLE.matcher(Files.readString(Path.of("../docs/LEASES.md")))
+        return EXAMPLE.matcher(Files.readString(Path.of("../docs/services/leases.md")))
                 .results()
                 .map((MatchResult found) -> found.group(1))
                 .collect(Collectors.joining());

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Whether the bugs of {@code mutations.txt} would be noticed. To make and look for all of them takes many minutes:
- * {@code -Duitto.mutations=all}, or some of them with {@code -Duitto.mutations=C1,D2}; see docs/MUTATIONS.md, which it writes.
+ * {@code -Duitto.mutations=all}, or some of them with {@code -Duitto.mutations=C1,D2}; see docs/internals/mutations.md, which it writes.
  */
 class MutationGateTest {
     private static final Path ROOT = Path.of(System.getProperty("uitto.root", ".."));
-    private static final Path PAGE = ROOT.resolve("docs/MUTATIONS.md");
+    private static final Path PAGE = ROOT.resolve("docs/internals/mutations.md");
     private static final String BEGIN = "<!-- begin of the table, written by MutationGateTest -->\n";
     private static final String END = "<!-- end of the table -->\n";
 

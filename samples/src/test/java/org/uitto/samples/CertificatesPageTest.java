@@ -24,13 +24,13 @@ import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.samples.Certificates.Outcome;
 import org.uitto.samples.docs.Block;
 
-/** The life of certificates as {@code docs/SECURITY.md} has it: its commands are run while a cluster of real processes is up. */
+/** The life of certificates as {@code docs/operate/security.md} has it: its commands are run while a cluster of real processes is up. */
 @Tag("long")
 @Timeout(900)
 class CertificatesPageTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String PATIENCE_SECONDS = "120";
-    private static final String PAGE = "docs/SECURITY.md";
+    private static final String PAGE = "docs/operate/security.md";
 
     @TempDir
     private Path folder = Path.of("");

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 
-/** What {@code docs/SECURITY.md} says of whoever reaches the port of a node that speaks plain TCP: no more, and never in silence. */
+/** What {@code docs/operate/security.md} says of whoever reaches the port of a node that speaks plain TCP: no more, and never in silence. */
 @Tag("thorough")
 @Timeout(600)
 class StrangerTest {

@@ -74,6 +74,6 @@ public final class AccessReview {
         return "remoting is open to the network at " + host + ", " + connections
                 + ", can read and change all that the replicated actors have, and can end this process. Add"
                 + " include required(\"tls.conf\") as the last include to the file of every node and client, see"
-                + " docs/SECURITY.md; or have a firewall let in members and clients only.";
+                + " docs/operate/security.md; or have a firewall let in members and clients only.";
     }
 }

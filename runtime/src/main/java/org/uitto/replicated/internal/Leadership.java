@@ -267,7 +267,7 @@ final class Leadership<Command, Event, State> {
                                     + " bytes of events that wait to be committed (uitto.replica.max-uncommitted-commands,"
                                     + " uitto.replica.max-uncommitted-bytes)"
                                     + (holdsTooManyCopies()
-                                            ? ", each with a copy of a large mutable state; see docs/STATES.md"
+                                            ? ", each with a copy of a large mutable state; see docs/guide/behaviors.md"
                                             : "")));
             return;
         }

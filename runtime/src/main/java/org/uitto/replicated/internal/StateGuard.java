@@ -162,7 +162,7 @@ public final class StateGuard {
             LOG.warn(
                     "The state {} has mutable parts, so its {} values are copied for every call of a handler, although none has"
                             + " changed it so far. If none ever does, annotate the class with @{} to save the copies; see"
-                            + " docs/STATES.md.",
+                            + " docs/guide/behaviors.md.",
                     state.getClass().getName(),
                     lastSize,
                     Immutable.class.getName());
@@ -215,7 +215,7 @@ public final class StateGuard {
             LOG.warn(
                     "The handler of {} changes {} in place, in a state of about {} values ({} = {}). The state is copied for"
                             + " every command, which is slow. Return a new state with persistent collections instead, see"
-                            + " docs/STATES.md.",
+                            + " docs/guide/behaviors.md.",
                     message.getClass().getName(),
                     change.name(),
                     lastSize,

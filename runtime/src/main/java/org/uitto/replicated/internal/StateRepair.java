@@ -26,7 +26,7 @@ final class StateRepair {
     private static final String CAUSE =
             " Most likely an event handler gives different states for the same events: it must look at nothing but the state"
                     + " and the event, at no clock, no chance, no field, and no order of a hash. ReplicatedTestKit finds"
-                    + " that: see docs/TESTKIT.md.";
+                    + " that: see docs/guide/testing.md.";
 
     private static final Duration ASK_AGAIN = Duration.ofSeconds(2);
     private static final Duration FIRST_WAIT = Duration.ofSeconds(10);

@@ -103,6 +103,6 @@ public final class ForeignNodes {
                 .map(other -> CONFLICT + " on node " + other.node() + " at " + other.address() + " (identity "
                         + other.group() + " there, " + own + " here). Was a backup restored on some nodes only, or is"
                         + " data left from an earlier cluster? Stop the nodes of the group that you do not want and move"
-                        + " their data folders away: see \"Two groups of one name\" in docs/OPERATIONS.md.");
+                        + " their data folders away: see \"Two groups of one name\" in docs/operate/runbook.md.");
     }
 }

@@ -117,7 +117,7 @@ final class Peers {
                 .warn(
                         "Node {} at {} belongs to another group named {} (identity {}) than node {} (identity {}); its"
                                 + " messages are ignored. Was a backup restored on some nodes only, or is data left from an"
-                                + " earlier cluster? See \"Two groups of one name\" in docs/OPERATIONS.md.",
+                                + " earlier cluster? See \"Two groups of one name\" in docs/operate/runbook.md.",
                         envelope.message().from(),
                         ForeignNodes.addressOf(envelope),
                         given.group(),
@@ -187,7 +187,7 @@ final class Peers {
                         "most of its nodes, this one among them, were given up for lost, and the group goes on without them: "
                                 + survivor
                                 + " has told so. This node's data of this group are left as they are, and of no use to it any more. Look at"
-                                + " \"recover\" in docs/BACKUP.md for how the node takes part again. Its folder has the data of all its groups:"
+                                + " \"recover\" in docs/operate/backup.md for how the node takes part again. Its folder has the data of all its groups:"
                                 + " empty it only if no other group needs them");
     }
 

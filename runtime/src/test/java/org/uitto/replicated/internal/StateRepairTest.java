@@ -141,7 +141,7 @@ class StateRepairTest {
         differs(3);
 
         String trouble = trouble().orElse("");
-        assertTrue(trouble.contains("differs again") && trouble.contains("docs/TESTKIT.md"), trouble);
+        assertTrue(trouble.contains("differs again") && trouble.contains("docs/guide/testing.md"), trouble);
     }
 
     @Test

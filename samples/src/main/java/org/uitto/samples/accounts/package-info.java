@@ -1,4 +1,4 @@
-/** Accounts as entities, and money that moves between them; docs/ENTITIES.md shows parts of it. */
+/** Accounts as entities, and money that moves between them; docs/guide/entities.md shows parts of it. */
 @NullMarked
 package org.uitto.samples.accounts;
 

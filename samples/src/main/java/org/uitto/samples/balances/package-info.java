@@ -1,4 +1,4 @@
-/** The balances of accounts as a table of PostgreSQL, made of their events; docs/EVENTS.md shows parts of it. */
+/** The balances of accounts as a table of PostgreSQL, made of their events; docs/guide/events.md shows parts of it. */
 @NullMarked
 package org.uitto.samples.balances;
 

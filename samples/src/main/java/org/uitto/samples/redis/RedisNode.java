@@ -115,7 +115,7 @@ final class RedisNode extends AbstractBehavior<Object> {
                     + counted.groups + (counted.groups == 1 ? " group" : " groups") + ", as when the store was new."
                     + " Nothing is lost: set it to " + counted.groups
                     + " on every node. For another number, start a new cluster"
-                    + " and copy the keys there, see docs/REDIS.md."));
+                    + " and copy the keys there, see docs/services/redis.md."));
         }
         server.later(server.store()::open);
         serving.complete(counted);

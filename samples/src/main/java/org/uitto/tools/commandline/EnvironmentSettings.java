@@ -20,7 +20,7 @@ import picocli.CommandLine.ParameterException;
 public final class EnvironmentSettings {
     /** Ends the description of an option {@code --config}. */
     public static final String DEFAULT =
-            " Default: environment variables such as UITTO_MEMBERS, see docs/OPERATIONS.md.";
+            " Default: environment variables such as UITTO_MEMBERS, see docs/operate/runbook.md.";
 
     private static final String NODE = "UITTO_NODE";
     private static final String MEMBERS = "UITTO_MEMBERS";

@@ -93,7 +93,7 @@ public final class NodeCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         err.println(
                 "The actors of this node have ended, and nobody has stopped this process. Whoever reaches the port for"
-                        + " remoting can do so: let only members and clients reach it, see docs/SECURITY.md. Start the node again: its"
+                        + " remoting can do so: let only members and clients reach it, see docs/operate/security.md. Start the node again: its"
                         + " data are as they were.");
         err.flush();
         return false;

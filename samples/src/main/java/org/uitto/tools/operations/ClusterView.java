@@ -277,7 +277,7 @@ record ClusterView(
             lines.add(inWords(
                     replica,
                     true,
-                    "failed entities: " + failed.count() + ". See UittoEntityFailed in docs/OPERATIONS.md."));
+                    "failed entities: " + failed.count() + ". See UittoEntityFailed in docs/operate/runbook.md."));
         }
         return lines;
     }

@@ -36,7 +36,7 @@ record GroupVerdicts(ClusterView view) {
                 .map(other -> "Two groups are named " + other.group() + ", and both accept writes: "
                         + leaders.get(0).node() + " at " + leaders.get(0).contact() + " leads one, " + other.node()
                         + " at " + other.contact()
-                        + " the other. See \"Two groups of one name\" in docs/OPERATIONS.md.");
+                        + " the other. See \"Two groups of one name\" in docs/operate/runbook.md.");
     }
 
     private static Set<StorageId> storages(Replica replica) {

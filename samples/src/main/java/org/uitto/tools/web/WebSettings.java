@@ -86,7 +86,7 @@ public record WebSettings(
                 + "): the pages of this node are open to the network at " + host
                 + ", by plain HTTP and without a login: whoever reaches them reads and writes in the chat, and sees the page of"
                 + " the cluster" + (actions ? ", where they move leadership" : "") + ". Set " + BIND_HOST
-                + " = \"127.0.0.1\", and put a proxy with a login and TLS in front of it, see docs/SECURITY.md.");
+                + " = \"127.0.0.1\", and put a proxy with a login and TLS in front of it, see docs/operate/security.md.");
     }
 
     /** Where this node serves its pages, if it does. */

@@ -24,7 +24,7 @@ import org.uitto.samples.accounts.Account.Look;
 import org.uitto.samples.accounts.Account.State;
 import org.uitto.samples.docs.OneNode;
 
-/** Accounts as docs/ENTITIES.md shows them, on a real node that is started again. */
+/** Accounts as docs/guide/entities.md shows them, on a real node that is started again. */
 @Timeout(180)
 class AccountsOnANodeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

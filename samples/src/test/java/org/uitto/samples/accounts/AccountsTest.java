@@ -32,7 +32,7 @@ import org.uitto.testkit.Models;
 import org.uitto.testkit.ReplicatedTestKit;
 import org.uitto.testkit.ScriptedRun;
 
-/** The accounts, by hand and on simulated nodes. docs/ENTITIES.md shows parts of this. */
+/** The accounts, by hand and on simulated nodes. docs/guide/entities.md shows parts of this. */
 class AccountsTest {
     private static ReplicatedTestKit<EntityCommand<Command>, EntityEvent, Entities> accounts() {
         return ReplicatedTestKit.in(

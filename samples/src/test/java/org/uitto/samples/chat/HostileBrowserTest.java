@@ -35,7 +35,7 @@ import org.uitto.tools.web.WebAddress;
 
 /**
  * What hostile browsers cost the others: three real nodes, of which one is attacked, a client that adds to a counter without a
- * break and a browser on the same node that posts four messages a second. Prints a table; {@code docs/SECURITY.md} has it.
+ * break and a browser on the same node that posts four messages a second. Prints a table; {@code docs/operate/security.md} has it.
  */
 @Timeout(900)
 @EnabledIfSystemProperty(

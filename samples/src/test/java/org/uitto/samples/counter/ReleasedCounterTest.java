@@ -6,7 +6,7 @@ import org.uitto.samples.counter.Counter.Added;
 import org.uitto.samples.counter.Counter.Value;
 import org.uitto.testkit.ReleasedValues;
 
-/** What logs hold of the counter stays readable. docs/CHANGING_CLASSES.md shows this, which {@code PageCodeTest} compares. */
+/** What logs hold of the counter stays readable. docs/guide/schema-evolution.md shows this, which {@code PageCodeTest} compares. */
 class ReleasedCounterTest {
     @Test
     void readsWhatReleasedClassesHaveWritten() {

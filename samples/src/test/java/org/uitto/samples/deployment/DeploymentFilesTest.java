@@ -251,13 +251,13 @@ class DeploymentFilesTest {
 
         assertEquals(
                 file.substring(file.indexOf("apiVersion")).strip(),
-                Block.with("docs/KUBERNETES.md", "kind: StatefulSet").text().strip());
+                Block.with("docs/operate/kubernetes.md", "kind: StatefulSet").text().strip());
     }
 
     /** What the page explains line by line is there. */
     @Test
     void thePageExplainsLinesOfTheManifest() throws IOException {
-        String page = Files.readString(Path.of("../docs/KUBERNETES.md"));
+        String page = Files.readString(Path.of("../docs/operate/kubernetes.md"));
         String file = Files.readString(Manifest.FILE);
         List<String> explained = Pattern.compile("(?m)^\\| `([^`]+)` \\|")
                 .matcher(page)

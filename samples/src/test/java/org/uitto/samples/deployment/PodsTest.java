@@ -41,7 +41,7 @@ class PodsTest {
     @Test
     void aPodThatComesBackWithAnotherAddressIsFoundByItsName() throws IOException, InterruptedException {
         Matcher shown = IN_A_POD.matcher(
-                Block.with("docs/KUBERNETES.md", "kubectl exec").lineWith("kubectl exec"));
+                Block.with("docs/operate/kubernetes.md", "kubectl exec").lineWith("kubectl exec"));
         assertTrue(shown.matches());
         String status = shown.group(2);
         String counter = status.replace(STATUS, " counter add 5 ") + " --timeout 120";

@@ -20,7 +20,7 @@ import org.uitto.samples.docs.Checkout.Said;
 @Tag("long")
 @Timeout(600)
 class BackupPageTest {
-    private static final String PAGE = "docs/BACKUP.md";
+    private static final String PAGE = "docs/operate/backup.md";
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @TempDir

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * What a page shows as code, commands or output: lines between fences, or indented by four behind an empty one.
  *
- * @param page as {@code docs/OPERATIONS.md}
+ * @param page as {@code docs/operate/runbook.md}
  * @param line of the page on which it begins
  * @param language behind the fence; empty if none is given
  * @param text without what all of its lines are indented by

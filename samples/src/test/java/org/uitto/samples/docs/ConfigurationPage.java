@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Makes {@code docs/CONFIGURATION.md} of the comments and defaults in the shipped {@code reference.conf} files. */
+/** Makes {@code docs/reference/configuration.md} of the comments and defaults in the shipped {@code reference.conf} files. */
 final class ConfigurationPage {
     private static final Pattern OPENS = Pattern.compile("([A-Za-z0-9.\"$_-]+) \\{");
     private static final Pattern SETTING = Pattern.compile("([A-Za-z0-9.\"$_-]+)(?: = (.+)| (\\{}))");

@@ -7,9 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/CONFIGURATION.md} says what the shipped settings say. */
+/** {@code docs/reference/configuration.md} says what the shipped settings say. */
 class ConfigurationPageTest {
-    private static final Path PAGE = Path.of("../docs/CONFIGURATION.md");
+    private static final Path PAGE = Path.of("../docs/reference/configuration.md");
 
     @Test
     void saysWhatTheShippedSettingsSay() throws IOException {
@@ -20,6 +20,6 @@ class ConfigurationPageTest {
         assertEquals(
                 ConfigurationPage.text(),
                 Files.readString(PAGE),
-                "docs/CONFIGURATION.md is not what the settings say; write it anew with -Duitto.write-docs=true");
+                "docs/reference/configuration.md is not what the settings say; write it anew with -Duitto.write-docs=true");
     }
 }

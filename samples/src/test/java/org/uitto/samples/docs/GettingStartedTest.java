@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.laboratory.cluster.LoopbackPorts;
 
-/** {@code docs/GETTING_STARTED.md} works as written: its files are compiled, and its three nodes run. */
+/** {@code docs/guide/getting-started.md} works as written: its files are compiled, and its three nodes run. */
 @Timeout(300)
 class GettingStartedTest {
     private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);

@@ -36,9 +36,9 @@ import org.uitto.tools.commandline.ExitCode;
 @Timeout(1800)
 class PageBlocksTest {
     private static final String README = "README.md";
-    private static final String OPERATIONS = "docs/OPERATIONS.md";
-    private static final String JOURNALS = "docs/JOURNALS.md";
-    private static final String SECURITY = "docs/SECURITY.md";
+    private static final String OPERATIONS = "docs/operate/runbook.md";
+    private static final String JOURNALS = "docs/operate/journals.md";
+    private static final String SECURITY = "docs/operate/security.md";
 
     /** Languages that have tests of their own, for whatever page: {@link PageCodeTest}, and ExamplesInDocsTest. */
     private static final List<String> HAVE_THEIR_OWN_TEST = List.of("java", "sql", "hocon");

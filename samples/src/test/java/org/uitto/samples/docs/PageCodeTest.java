@@ -17,7 +17,7 @@ import org.uitto.laboratory.cluster.LocalCluster;
 /** What the pages take from the sources is there: their Java and SQL, and what they name to Maven. */
 class PageCodeTest {
     /** Its files are compiled by {@link GettingStartedTest}. */
-    private static final String TUTORIAL = "docs/GETTING_STARTED.md";
+    private static final String TUTORIAL = "docs/guide/getting-started.md";
 
     private static final List<String> LANGUAGES = List.of("java", "sql");
 

@@ -20,7 +20,7 @@ import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 import org.uitto.kryo.KryoSerializable;
 
-/** Persistent collections in a state, as {@code docs/STATES.md} shows them. */
+/** Persistent collections in a state, as {@code docs/guide/behaviors.md} shows them. */
 class PersistentStateTest {
     public static final class ShopRegistrar implements KryoRegistrar {
         @Override

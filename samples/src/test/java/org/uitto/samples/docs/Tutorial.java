@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The project that {@code docs/GETTING_STARTED.md} has its readers write. */
+/** The project that {@code docs/guide/getting-started.md} has its readers write. */
 final class Tutorial {
     /** As {@link Block} names it. */
-    static final String PAGE = "docs/GETTING_STARTED.md";
+    static final String PAGE = "docs/guide/getting-started.md";
 
     private static final Pattern FILE = Pattern.compile(
             "`(pom\\.xml|src/[^`]+)`[^\\n]*\\n(?:[^`\\n][^\\n]*\\n)*\\n```[a-z]+\\n(.*?)```", Pattern.DOTALL);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.laboratory.cluster.LoopbackPorts;
 
-/** A new user's first minutes with {@code docs/GETTING_STARTED.md}: the library, the project and its nodes by Maven, as the page has it. */
+/** A new user's first minutes with {@code docs/guide/getting-started.md}: the library, the project and its nodes by Maven, as the page has it. */
 @Tag("long")
 @Timeout(600)
 class TutorialByMavenTest {

@@ -33,7 +33,7 @@ import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.tools.commandline.SampleSystem;
 import org.uitto.tools.commandline.SettingsRefused;
 
-/** An etcd in a test's own process; docs/ETCD.md shows the first. */
+/** An etcd in a test's own process; docs/services/etcd.md shows the first. */
 @Timeout(120)
 class EmbeddedEtcdTest {
     private static final ByteSequence KEY = ByteSequence.from("colour", UTF_8);

@@ -26,7 +26,7 @@ import org.uitto.samples.docs.Block;
 
 /**
  * A PostgreSQL server of this test's own, from the programs of Debian's package: fresh data in a temporary folder, a free
- * port of loopback. Its user and its databases are made by the commands of {@code docs/JOURNALS.md}. It ends with {@link #close}, and when this process ends.
+ * port of loopback. Its user and its databases are made by the commands of {@code docs/operate/journals.md}. It ends with {@link #close}, and when this process ends.
  */
 public final class PostgresqlServer implements AutoCloseable {
     private static final String ADMINISTRATOR = "postgres";
@@ -34,7 +34,7 @@ public final class PostgresqlServer implements AutoCloseable {
     private static final String PASSWORD = "of-this-test";
 
     /** The page's commands that make a user, which asks for a password twice, and the first node's database. */
-    private static final Block COMMANDS = Block.with("docs/JOURNALS.md", "createuser");
+    private static final Block COMMANDS = Block.with("docs/operate/journals.md", "createuser");
 
     private static final String DATABASE_OF_THE_PAGE = "example-a";
 

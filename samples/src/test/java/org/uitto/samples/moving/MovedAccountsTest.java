@@ -31,7 +31,7 @@ import org.uitto.samples.accounts.Account.State;
 import org.uitto.samples.docs.OneNode;
 import org.uitto.samples.moving.FormerAccount.Deposited;
 
-/** What docs/IMPORT.md says, with a journal in H2 that an application with Pekko Persistence writes meanwhile. */
+/** What docs/guide/importing-events.md says, with a journal in H2 that an application with Pekko Persistence writes meanwhile. */
 @Timeout(300)
 class MovedAccountsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -1,4 +1,4 @@
-/** Accounts of Pekko Cluster Sharding, written by real persistent actors into a real database, move to Uitto; docs/IMPORT.md shows how. */
+/** Accounts of Pekko Cluster Sharding, written by real persistent actors into a real database, move to Uitto; docs/guide/importing-events.md shows how. */
 @NullMarked
 package org.uitto.samples.moving;
 

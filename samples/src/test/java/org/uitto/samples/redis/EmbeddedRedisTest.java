@@ -32,7 +32,7 @@ import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.Transaction;
 import redis.clients.jedis.exceptions.JedisDataException;
 
-/** A Redis in a test's own process; docs/REDIS.md shows the first. */
+/** A Redis in a test's own process; docs/services/redis.md shows the first. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set before the first test.
@@ -66,7 +66,7 @@ class EmbeddedRedisTest {
     }
 
     @Test
-    @SuppressWarnings("HidingField") // As docs/REDIS.md has it.
+    @SuppressWarnings("HidingField") // As docs/services/redis.md has it.
     void keepsWhatItWasToldWhenItStartsAgain(@TempDir Path folder) {
         try (EmbeddedRedis redis = EmbeddedRedis.start(folder);
                 RedisClient client = RedisClient.create(redis.uri())) {

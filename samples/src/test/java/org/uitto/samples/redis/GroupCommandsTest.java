@@ -38,7 +38,7 @@ class GroupCommandsTest {
         redis.checkSnapshot();
     }
 
-    /** As docs/REDIS.md shows it. */
+    /** As docs/services/redis.md shows it. */
     @Test
     void isAQueueOfJobs() {
         redis.lines("XGROUP CREATE jobs workers 0 MKSTREAM");

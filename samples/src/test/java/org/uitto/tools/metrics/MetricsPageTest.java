@@ -51,10 +51,10 @@ import org.uitto.tools.commandline.SampleSystem;
 import org.uitto.tools.web.WebAddress;
 import org.uitto.tools.web.WebServer;
 
-/** {@code docs/METRICS.md} lists the meters that there are, and what is shipped for Prometheus and Grafana asks for no others. */
+/** {@code docs/reference/metrics.md} lists the meters that there are, and what is shipped for Prometheus and Grafana asks for no others. */
 @Timeout(300)
 class MetricsPageTest {
-    private static final String PAGE = "docs/METRICS.md";
+    private static final String PAGE = "docs/reference/metrics.md";
 
     /** There with TLS. */
     private static final String CERTIFICATE = "uitto_node_certificate_end_seconds";
@@ -205,7 +205,7 @@ class MetricsPageTest {
 
     @Test
     void eachAlertHasItsHeading() throws IOException {
-        String operations = Files.readString(Path.of("../docs/OPERATIONS.md"));
+        String operations = Files.readString(Path.of("../docs/operate/runbook.md"));
         Set<String> alerts =
                 found(Pattern.compile("alert: (\\w+)"), Files.readString(Path.of("../config/prometheus-alerts.yml")));
 

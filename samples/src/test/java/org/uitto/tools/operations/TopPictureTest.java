@@ -137,7 +137,7 @@ class TopPictureTest {
         assertEquals(
                 List.of(
                         "Node b in group cart: entity \"anna\" cannot apply event Paid: Overflow",
-                        "Node b in group cart: failed entities: 12. See UittoEntityFailed in docs/OPERATIONS.md."),
+                        "Node b in group cart: failed entities: 12. See UittoEntityFailed in docs/operate/runbook.md."),
                 view(List.of(leads("cart", 5, 0)), List.of(follower)).troubles());
     }
 

@@ -39,7 +39,7 @@ final class HostedGroups {
     private final ActorSystem<?> system;
     private final Props props;
     private final Duration handOverPatience;
-    private final LastingActors lasting;
+    private final CriticalActorWatcher lasting;
     private final Consumer<GroupId> endedUnasked;
     private final Consumer<ActorPath> wanted;
     private final ActorRef<Object> watcher;
@@ -68,13 +68,13 @@ final class HostedGroups {
      * @param props how to run replicas
      * @param handOverPatience how long a replica that is stopped may take to hand leadership over
      * @param endedUnasked is told the group of a replica that has ended though nobody has stopped it
-     * @param wanted is told of whom somebody wants something, see {@link GroupGate}
+     * @param wanted is told of whom somebody wants something, see {@link ReplicaForwarder}
      */
     HostedGroups(
             ActorSystem<?> system,
             Props props,
             Duration handOverPatience,
-            LastingActors lasting,
+            CriticalActorWatcher lasting,
             Consumer<GroupId> endedUnasked,
             Consumer<ActorPath> wanted) {
         this.system = system;
@@ -128,9 +128,9 @@ final class HostedGroups {
             gates.put(
                     group,
                     lasting.add(system.systemActorOf(
-                            GroupGate.create(replica, wanted), Members.gateName(group), Props.empty())));
+                            ReplicaForwarder.create(replica, wanted), Members.gateName(group), Props.empty())));
         } else {
-            gate.tell(new GroupGate.Opens(replica));
+            gate.tell(new ReplicaForwarder.Opens(replica));
         }
     }
 

@@ -25,7 +25,7 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.uitto.backup.internal.LogKeeper;
+import org.uitto.backup.internal.BackupSource;
 import org.uitto.concurrent.internal.Stages;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.KryoCodec;
@@ -44,28 +44,28 @@ import org.uitto.node.NodeHub;
 import org.uitto.node.NodeHub.HubSetup;
 import org.uitto.node.ReplicaAddress;
 import org.uitto.pieces.PatientAsk;
-import org.uitto.recovery.internal.NewBeginnings;
-import org.uitto.recovery.internal.NewBeginnings.BeginningsSetup;
+import org.uitto.recovery.internal.RecoveryAgent;
+import org.uitto.recovery.internal.RecoveryAgent.BeginningsSetup;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.BehaviorClasses;
-import org.uitto.replicated.internal.Comparing;
 import org.uitto.replicated.internal.ComparisonBudget;
-import org.uitto.replicated.internal.EventKeeping;
+import org.uitto.replicated.internal.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.EventPages;
+import org.uitto.replicated.internal.EventRetention;
 import org.uitto.replicated.internal.KnownContacts;
-import org.uitto.replicated.internal.NearestPages;
-import org.uitto.replicated.internal.NearestPages.PagesSetup;
+import org.uitto.replicated.internal.LocalFirstEventPages;
+import org.uitto.replicated.internal.LocalFirstEventPages.PagesSetup;
 import org.uitto.replicated.internal.Replica;
 import org.uitto.replicated.internal.Replica.ReplicaSetup;
 import org.uitto.replicated.internal.ReplicaInput;
 import org.uitto.role.internal.AgreedVersion;
 import org.uitto.role.internal.HistoryCheck;
-import org.uitto.role.internal.Participation;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftNotice;
+import org.uitto.role.internal.RaftSetup;
 import org.uitto.role.internal.RoleObserver;
-import org.uitto.role.internal.StartTurns;
+import org.uitto.role.internal.StartPermitter;
 
 /**
  * Runs this node's replicas: what all of them share, how one is put together, and when one is started again. On a system that is no
@@ -79,7 +79,7 @@ final class Hosting {
 
     private final ActorSystem<?> system;
     private final UittoSettings settings;
-    private final LastingActors lasting;
+    private final CriticalActorWatcher lasting;
     private final Function<GroupId, KnownContacts> contactsOf;
     private final ProtocolTap tap;
     private final Map<GroupId, NodeId> preferredNodes = new ConcurrentHashMap<>();
@@ -88,10 +88,10 @@ final class Hosting {
     private final Set<GroupId> awaitingTurn = ConcurrentHashMap.newKeySet();
     private final Set<Class<?>> behaviorsWithClasses = ConcurrentHashMap.newKeySet();
     private final HostedGroups hosted;
-    private final StartingOver startingOver;
+    private final ReplicaSupervisor startingOver;
     private final Optional<ActorRef<NodeHub.Message>> hub;
-    private final Optional<ActorRef<StartTurns.Message>> turns;
-    private final DataWatch dataWatch;
+    private final Optional<ActorRef<StartPermitter.Message>> turns;
+    private final PluginWatcher dataWatch;
     private final ComparisonBudget comparisons;
     private final OperatorsLog operatorsLog;
     private final long startedAtNanos = System.nanoTime();
@@ -106,7 +106,7 @@ final class Hosting {
     Hosting(
             ActorSystem<?> system,
             UittoSettings settings,
-            LastingActors lasting,
+            CriticalActorWatcher lasting,
             Function<GroupId, KnownContacts> contactsOf,
             ProtocolTap tap) {
         this.system = system;
@@ -116,12 +116,13 @@ final class Hosting {
         this.tap = tap;
         this.comparisons = new ComparisonBudget(
                 settings.comparisonInterval(), settings.raft().quiesceAfter(), System::nanoTime);
-        this.dataWatch = new DataWatch(system, lasting);
+        this.dataWatch = new PluginWatcher(system, lasting);
         this.operatorsLog = new OperatorsLog(system, settings.raft().electionTimeoutMax());
         this.hub = settings.self().map(this::newHub).map(lasting::add);
         this.turns = settings.self()
                 .map(self -> system.systemActorOf(
-                        StartTurns.create(settings.raft().electionTimeoutMax().multipliedBy(4), System::nanoTime),
+                        StartPermitter.create(
+                                settings.raft().electionTimeoutMax().multipliedBy(4), System::nanoTime),
                         "uitto-turns",
                         raftProps()))
                 .map(lasting::add);
@@ -131,22 +132,22 @@ final class Hosting {
                 settings.raft().electionTimeoutMax(),
                 lasting,
                 this::replicaEnded,
-                raft -> turns.ifPresent(order -> order.tell(new StartTurns.Asked(raft))));
-        this.startingOver = new StartingOver(system, hosted, lasting, this::start);
+                raft -> turns.ifPresent(order -> order.tell(new StartPermitter.Asked(raft))));
+        this.startingOver = new ReplicaSupervisor(system, hosted, lasting, this::start);
         settings.node().ifPresent(self -> {
             lasting.add(system.systemActorOf(
                     GroupDirectory.create(() -> hosted.running().keySet()), Members.GROUPS, raftProps()));
             lasting.add(system.systemActorOf(
-                    LogKeeper.create(
+                    BackupSource.create(
                             group -> Optional.ofNullable(hosted.running().get(group))
                                     .map(ActorRef::path),
                             this::stateTrouble,
                             this::keptEvents),
-                    LogKeeper.NAME,
+                    BackupSource.NAME,
                     raftProps()));
             lasting.add(system.systemActorOf(
-                    NewBeginnings.create(new BeginningsSetup(self, this::whileStopped, this::commitIndex)),
-                    NewBeginnings.NAME,
+                    RecoveryAgent.create(new BeginningsSetup(self, this::whileStopped, this::commitIndex)),
+                    RecoveryAgent.NAME,
                     raftProps()));
             startMover();
         });
@@ -331,15 +332,15 @@ final class Hosting {
                 notices -> participation(group, self, own, first, contacts, version, notices),
                 raftProps(),
                 ClusterClock.get(system)::millis,
-                new Comparing(group, own.toString(), toReplicasOf(group), comparisons),
-                new EventKeeping(
+                new ConsistencyCheckSetup(group, own.toString(), toReplicasOf(group), comparisons),
+                new EventRetention(
                         settings.events().isKept(),
                         settings.events().keep(),
-                        EventKeeping.persistenceId(group, self),
+                        EventRetention.persistenceId(group, self),
                         Optional.of(pages(group, contacts::all, Optional::empty, PATIENCE_WITH_OTHERS))),
                 version,
                 () -> contacts.isLeftOut(self));
-        return new LogMarks(group, self)
+        return new GroupMdc(group, self)
                 .on(ReplicaInput.class, Replica.create(setup, behavior, () -> hosted.leaves(group, start)));
     }
 
@@ -374,7 +375,7 @@ final class Hosting {
             Duration giveUpAfter) {
         RemoteReplicas replicas =
                 new RemoteReplicas(system, settings, group, contactsOf.apply(group), Optional.empty());
-        return new NearestPages(new PagesSetup(
+        return new LocalFirstEventPages(new PagesSetup(
                 system,
                 group,
                 contacts,
@@ -416,7 +417,7 @@ final class Hosting {
             ActorRef<RaftNotice> stateMachine) {
         ActorRef<NodeHub.Message> hub = this.hub.orElseThrow();
         Optional<HistoryCheck> history = historyCheck(group);
-        Participation participation = new Participation(
+        RaftSetup participation = new RaftSetup(
                 group,
                 self,
                 own.toString(),
@@ -438,7 +439,7 @@ final class Hosting {
             hub.tell(new NodeHub.Hosted(group, context.getSelf()));
             return participation.behaviorInTurn(turns.orElseThrow(), () -> awaitingTurn.remove(group));
         });
-        return new LogMarks(group, self).on(RaftInput.class, behavior);
+        return new GroupMdc(group, self).on(RaftInput.class, behavior);
     }
 
     /** Connections are slow only just after this node has started. Later a few heartbeat intervals are enough for a reply. */

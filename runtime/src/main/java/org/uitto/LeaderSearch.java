@@ -24,11 +24,11 @@ final class LeaderSearch {
     /** A leader and how it stands. */
     record Leading(String contact, GroupStatus status) {}
 
-    private final Inquiry inquiry;
+    private final AdminClient inquiry;
     private final Function<GroupId, KnownContacts> contacts;
 
     /** @param contacts where a group's replicas may be; learns where others are */
-    LeaderSearch(Inquiry inquiry, Function<GroupId, KnownContacts> contacts) {
+    LeaderSearch(AdminClient inquiry, Function<GroupId, KnownContacts> contacts) {
         this.inquiry = inquiry;
         this.contacts = contacts;
     }

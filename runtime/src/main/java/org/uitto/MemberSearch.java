@@ -14,7 +14,7 @@ import org.uitto.role.GroupStatus;
  * is waited for who is silent, unless nobody knows. For one question.
  */
 final class MemberSearch {
-    private final Inquiry inquiry;
+    private final AdminClient inquiry;
     private final GroupStatus own;
     private final Duration timeout;
     private final Set<String> asked = ConcurrentHashMap.newKeySet();
@@ -25,7 +25,7 @@ final class MemberSearch {
      * @param own how the node stands in the group
      * @param timeout for each answer
      */
-    MemberSearch(Inquiry inquiry, GroupStatus own, Duration timeout) {
+    MemberSearch(AdminClient inquiry, GroupStatus own, Duration timeout) {
         this.inquiry = inquiry;
         this.own = own;
         this.timeout = timeout;

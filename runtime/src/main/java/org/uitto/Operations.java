@@ -41,19 +41,19 @@ public final class Operations {
     private final UittoSettings settings;
     private final Hosting hosting;
     private final ProtocolTap tap;
-    private final Inquiry inquiry;
+    private final AdminClient inquiry;
     private final LeaderSearch search;
     private final AtomicLong watches = new AtomicLong();
-    private final ClusterReach reach;
+    private final BackupAdapter reach;
 
     Operations(
             ActorSystem<?> system,
             UittoSettings settings,
             Hosting hosting,
             ProtocolTap tap,
-            Inquiry inquiry,
+            AdminClient inquiry,
             LeaderSearch search,
-            ClusterReach reach) {
+            BackupAdapter reach) {
         this.system = system;
         this.settings = settings;
         this.hosting = hosting;
@@ -75,7 +75,7 @@ public final class Operations {
 
     /** Has replicas and leaders move until each node carries its share, such as when nodes have come or are to go. */
     public Balancing balancing() {
-        return new Balancing(system, new BalancingAccess(this));
+        return new Balancing(system, new BalancingAdapter(this));
     }
 
     /**
@@ -227,7 +227,7 @@ public final class Operations {
      *     java.util.concurrent.TimeoutException} if the leader does not answer in time
      */
     public CompletionStage<TransferOutcome> transferLeadership(String name, Optional<NodeId> target, Duration timeout) {
-        return new TransferCourse(inquiry, search, new GroupId(name), target, timeout).run();
+        return new TransferOperation(inquiry, search, new GroupId(name), target, timeout).run();
     }
 
     /**
@@ -242,13 +242,14 @@ public final class Operations {
      * @throws IllegalArgumentException if an address in {@code change} is not of the form {@code host:port}
      */
     public CompletionStage<MembershipOutcome> changeMembers(String name, MembershipChange change, Duration timeout) {
-        return MembershipCourse.run(system, inquiry, search, new GroupId(name), Optional.empty(), change, timeout);
+        return MembershipOperation.run(system, inquiry, search, new GroupId(name), Optional.empty(), change, timeout);
     }
 
     /** The same for a change that was planned when {@code voters} decided: refused if somebody else has changed them since. */
     CompletionStage<MembershipOutcome> changeMembers(
             String name, Set<NodeId> voters, MembershipChange change, Duration timeout) {
-        return MembershipCourse.run(system, inquiry, search, new GroupId(name), Optional.of(voters), change, timeout);
+        return MembershipOperation.run(
+                system, inquiry, search, new GroupId(name), Optional.of(voters), change, timeout);
     }
 
     /**

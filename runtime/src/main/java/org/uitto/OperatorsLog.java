@@ -14,15 +14,15 @@ import org.uitto.role.internal.RoleObserver;
 final class OperatorsLog {
     private static final Logger LOG = LoggerFactory.getLogger(Raft.class);
 
-    private final FewLines lines;
-    private final LeadershipNews leaders;
+    private final RateLimitedLogger lines;
+    private final LeaderChangeLogger leaders;
     private final SilentPeers peers;
 
     /** @param electionTimeout the longest: who is silent for twice as long is missing */
     OperatorsLog(ActorSystem<?> system, Duration electionTimeout) {
-        this.lines = FewLines.of(system);
+        this.lines = RateLimitedLogger.of(system);
         Logger log = lines.on(LOG);
-        this.leaders = new LeadershipNews(log);
+        this.leaders = new LeaderChangeLogger(log);
         this.peers = new SilentPeers(log, System::nanoTime, electionTimeout.multipliedBy(2));
     }
 

@@ -26,13 +26,13 @@ import org.uitto.tls.Certificates;
 final class Proxies {
     private final ActorSystem<?> system;
     private final UittoSettings settings;
-    private final LastingActors lasting;
+    private final CriticalActorWatcher lasting;
     private final Lookout lookout;
     private final Map<GroupId, ActorRef<Object>> proxies = new ConcurrentHashMap<>();
     private final Map<GroupId, KnownContacts> contacts = new ConcurrentHashMap<>();
     private final AtomicLong endedProxies = new AtomicLong();
 
-    Proxies(ActorSystem<?> system, UittoSettings settings, LastingActors lasting, Inquiry inquiry) {
+    Proxies(ActorSystem<?> system, UittoSettings settings, CriticalActorWatcher lasting, AdminClient inquiry) {
         this.system = system;
         this.settings = settings;
         this.lasting = lasting;
@@ -46,7 +46,7 @@ final class Proxies {
      */
     void watchContacts(Predicate<GroupId> hasToAsk) {
         lasting.add(system.systemActorOf(
-                ContactWatch.create(
+                MemberListRefresher.create(
                         () -> proxies.entrySet().stream()
                                 .filter(proxy -> hasToAsk.test(proxy.getKey()))
                                 .map(Map.Entry::getValue)
@@ -56,7 +56,7 @@ final class Proxies {
                 DispatcherSelector.fromConfig(settings.raftDispatcher())));
     }
 
-    private Lookout newLookout(Inquiry inquiry) {
+    private Lookout newLookout(AdminClient inquiry) {
         Lookout newLookout = new Lookout(
                 settings.members().systemName(),
                 system.dispatchers().lookup(DispatcherSelector.blocking()),

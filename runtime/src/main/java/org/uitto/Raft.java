@@ -45,7 +45,7 @@ public final class Raft implements Extension {
 
     private final ActorSystem<?> system;
     private final UittoSettings settings;
-    private final LastingActors lasting;
+    private final CriticalActorWatcher lasting;
     private final Proxies proxies;
     private final Hosting hosting;
     private final Operations operations;
@@ -54,13 +54,13 @@ public final class Raft implements Extension {
         this.system = system;
         this.settings = UittoSettings.of(system);
         StartCheck.run(system, settings);
-        this.lasting = new LastingActors(system, settings.node().isPresent());
+        this.lasting = new CriticalActorWatcher(system, settings.node().isPresent());
         lasting.add(LargeMessages.get(system).hub());
         if (settings.node().isPresent() && OperatorAccess.get(system).isRequired()) {
             lasting.add(system.systemActorOf(
                     OperatorGateway.create(), OperatorGateway.NAME, DispatcherSelector.blocking()));
         }
-        Inquiry inquiry = new Inquiry(system, settings);
+        AdminClient inquiry = new AdminClient(system, settings);
         ProtocolTap tap = new ProtocolTap();
         this.proxies = new Proxies(system, settings, lasting, inquiry);
         this.hosting = new Hosting(system, settings, lasting, proxies::contactsOf, tap);
@@ -72,7 +72,7 @@ public final class Raft implements Extension {
                 tap,
                 inquiry,
                 new LeaderSearch(inquiry, proxies::contactsOf),
-                new ClusterReach(system, settings, hosting, inquiry, proxies::contactsOf));
+                new BackupAdapter(system, settings, hosting, inquiry, proxies::contactsOf));
         CoordinatedShutdown.get(system)
                 .addTask(
                         CoordinatedShutdown.PhaseBeforeServiceUnbind(),

@@ -23,7 +23,7 @@ final class ReadyCheck {
     /** What a busy group writes in a moment: who lacks no more keeps up. */
     private static final long KEEPS_UP_ENTRIES = 10_000;
 
-    private final Inquiry inquiry;
+    private final AdminClient inquiry;
     private final Function<GroupId, List<String>> contacts;
     private final Function<NodeId, Optional<String>> first;
     private final Supplier<Set<GroupId>> running;
@@ -35,7 +35,7 @@ final class ReadyCheck {
      * @param running the groups of which the node has a replica at this moment: one may have others started when it knows its state
      */
     ReadyCheck(
-            Inquiry inquiry,
+            AdminClient inquiry,
             Function<GroupId, List<String>> contacts,
             Function<NodeId, Optional<String>> first,
             Supplier<Set<GroupId>> running,

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.uitto.access.internal.AccessReview;
+import org.uitto.access.internal.SecurityConfigCheck;
 import org.uitto.embedded.EmbeddedStores;
 import org.uitto.node.Members;
 import org.uitto.settings.Finding;
@@ -51,7 +51,7 @@ final class StartCheck {
         MessageSizes.review(config).ifPresent(findings::add);
         MessageSizes.reviewPieces(config).ifPresent(findings::add);
         if (!settings.contacts().isEmpty()) {
-            findings.addAll(AccessReview.of(config));
+            findings.addAll(SecurityConfigCheck.of(config));
         }
         refuseAny(config, findings); // The next check reads a setting that must be valid.
         TlsReview.ofOperators(config).ifPresent(findings::add);

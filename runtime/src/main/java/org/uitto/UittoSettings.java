@@ -121,10 +121,10 @@ record UittoSettings(
 
     private static Map<NodeId, Contact> contacts(Config config) {
         Map<NodeId, Contact> contacts = new HashMap<>();
-        ContactTexts.members(config).keySet().stream().sorted().forEach(id -> {
+        AddressParser.members(config).keySet().stream().sorted().forEach(id -> {
             String path = "uitto.members." + ConfigUtil.joinPath(id);
             NodeId node = checked(config, path, () -> new NodeId(id));
-            Contact contact = contact(config, path, ContactTexts.ofMember(config, path));
+            Contact contact = contact(config, path, AddressParser.ofMember(config, path));
             contacts.forEach((other, taken) -> {
                 if (Member.at(taken.toString()).isAt(contact.toString())) {
                     throw InvalidSettings.at(
@@ -142,7 +142,7 @@ record UittoSettings(
     private static Contact contact(Config config, String path, String text) {
         return Contact.parse(text)
                 .orElseThrow(() -> InvalidSettings.at(
-                        config, path, "\"" + text + "\" is no address. " + ContactTexts.advice(text)));
+                        config, path, "\"" + text + "\" is no address. " + AddressParser.advice(text)));
     }
 
     private static Optional<NodeId> node(Config config, Map<NodeId, Contact> contacts) {
@@ -170,7 +170,7 @@ record UittoSettings(
 
     /** A node that is none of the first members: its groups are yet to add it, or have done so since. */
     private static void checkJoining(Config config, NodeId node) {
-        if (ContactTexts.points(config).isEmpty()) {
+        if (AddressParser.points(config).isEmpty()) {
             throw InvalidSettings.at(
                     config,
                     "uitto.contact-points",
@@ -221,7 +221,7 @@ record UittoSettings(
 
     private static List<Contact> contactPoints(Config config) {
         List<Contact> points = new ArrayList<>();
-        for (String text : ContactTexts.points(config)) {
+        for (String text : AddressParser.points(config)) {
             points.add(contact(config, "uitto.contact-points", text));
         }
         return points;

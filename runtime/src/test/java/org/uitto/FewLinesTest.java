@@ -23,7 +23,7 @@ class FewLinesTest {
     private final Logger target = new LoggerContext().getLogger("target");
     private long nowNanos;
     private final org.slf4j.Logger log =
-            new FewLines(() -> nowNanos, (delay, task) -> later.add(new Later(delay, task))).on(target);
+            new RateLimitedLogger(() -> nowNanos, (delay, task) -> later.add(new Later(delay, task))).on(target);
 
     @BeforeEach
     void listen() {

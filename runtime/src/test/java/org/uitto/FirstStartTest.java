@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.uitto.role.internal.Participation;
+import org.uitto.role.internal.RaftSetup;
 
 /** What the nodes of a new cluster say while they are started one after the other, by hand. */
 @Timeout(180)
@@ -22,7 +22,7 @@ class FirstStartTest {
 
     @Test
     void eachNodeSaysOnceForWhomItWaitsAndLaterThatItsDiskIsNew() throws Exception {
-        try (LoggedLines lines = new LoggedLines(Participation.class);
+        try (LoggedLines lines = new LoggedLines(RaftSetup.class);
                 LoopbackCluster cluster = new LoopbackCluster(ConfigFactory.parseString(SETTINGS), "a", "b", "c")) {
             ReplicatedActor<Counter.Command> one = ReplicatedActor.of("one", Counter::new);
             Raft.get(cluster.startNode("a")).start(one);

@@ -27,7 +27,7 @@ class InquiryTest {
     void groupsMayGoWhileANodeIsAsked() {
         ActorTestKit kit = ActorTestKit.create(ConfigFactory.load());
         try {
-            Inquiry inquiry = new Inquiry(kit.system(), UittoSettings.of(kit.system()));
+            AdminClient inquiry = new AdminClient(kit.system(), UittoSettings.of(kit.system()));
 
             NodeStatus status = inquiry.local(new Shrinking(), Duration.ofSeconds(1))
                     .toCompletableFuture()

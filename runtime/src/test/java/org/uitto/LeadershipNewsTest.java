@@ -18,7 +18,7 @@ import org.uitto.role.GroupStatus.Role;
 class LeadershipNewsTest {
     private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
     private final Logger target = new LoggerContext().getLogger("target");
-    private final LeadershipNews news = new LeadershipNews(target);
+    private final LeaderChangeLogger news = new LeaderChangeLogger(target);
 
     @BeforeEach
     void listen() {

@@ -82,8 +82,8 @@ class LogMarksTest {
                     .get(60, TimeUnit.SECONDS);
 
             Map<String, String> marks = kept.events.remove().getMDCPropertyMap();
-            assertEquals("talk", marks.get(LogMarks.GROUP));
-            assertEquals("a", marks.get(LogMarks.NODE));
+            assertEquals("talk", marks.get(GroupMdc.GROUP));
+            assertEquals("a", marks.get(GroupMdc.NODE));
             assertTrue(kept.events.isEmpty());
         } finally {
             logger.detachAppender(kept);

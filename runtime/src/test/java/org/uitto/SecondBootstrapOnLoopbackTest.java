@@ -12,7 +12,7 @@ import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.MembershipOutcome;
-import org.uitto.role.internal.Participation;
+import org.uitto.role.internal.RaftSetup;
 
 /** A group with first members of its own has moved to another node of the cluster. */
 @Tag("thorough")
@@ -25,7 +25,7 @@ class SecondBootstrapOnLoopbackTest {
     void theFirstMemberDoesNotBootstrapItAgainOnAnEmptyDisk() throws Exception {
         ReplicatedActor<Counter.Command> one =
                 ReplicatedActor.of("one", Counter::new).withFirstMembers("a");
-        try (LoggedLines lines = new LoggedLines(Participation.class);
+        try (LoggedLines lines = new LoggedLines(RaftSetup.class);
                 LoopbackCluster cluster = new LoopbackCluster(ConfigFactory.parseString(SETTINGS), "a", "b")) {
             Raft.get(cluster.startNode("a")).start(one);
             ActorSystem<Void> b = cluster.startNode("b");

@@ -38,7 +38,7 @@ public final class FolderLock implements Closeable {
     private final Path file;
     private final @Nullable Object held;
     private @Nullable FileChannel channel;
-    private @Nullable Claim claim;
+    private @Nullable LockOwner claim;
 
     private FolderLock(Path file, @Nullable Object held) {
         this.file = file;
@@ -102,7 +102,7 @@ public final class FolderLock implements Closeable {
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         channel = opened;
         refuseIfTaken(opened, false);
-        Claim own = Claim.own(keyOfFile());
+        LockOwner own = LockOwner.own(keyOfFile());
         own.write(opened);
         claim = own;
     }
@@ -116,9 +116,11 @@ public final class FolderLock implements Closeable {
         }
         String key = keyOfFile();
         boolean isClaimed = lock != null
-                && Claim.of(opened).filter(found -> found.isOfALivingOther(key)).isPresent();
+                && LockOwner.of(opened)
+                        .filter(found -> found.isOfALivingOther(key))
+                        .isPresent();
         if (lock == null || isClaimed) {
-            throw FolderInUseException.byAnother(Claim.pidIn(opened));
+            throw FolderInUseException.byAnother(LockOwner.pidIn(opened));
         }
     }
 

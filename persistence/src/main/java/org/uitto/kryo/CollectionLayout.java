@@ -33,7 +33,7 @@ class CollectionLayout<C extends Collection<?>> extends Serializer<C> {
         }) {
             @Override
             public void write(Kryo kryo, Output output, Collection<Object> collection) {
-                LostOrder.refuse(collection, constructor);
+                ComparatorCheck.refuse(collection, constructor);
                 super.write(kryo, output, collection);
             }
         };

@@ -51,7 +51,7 @@ final class EnumLayout<E extends Enum<E>> extends ImmutableSerializer<E> {
         String name = input.readString();
         E constant = byName.get(name);
         if (constant == null) {
-            throw new UnknownHere(
+            throw new UnknownTypeException(
                     Omission.ofPart(id, type, String.valueOf(name)),
                     type.getName() + " has no constant " + name + " on this node. If it has another name now,"
                             + " annotate it with @Formerly(\"" + name + "\"); if it was removed, put it back, or"

@@ -22,10 +22,10 @@ final class FieldsLayout<T> extends FieldSerializer<T> {
     /** What is one of these was always one of these. */
     private static final Set<Class<?>> COMMON = Set.of(Object.class, String.class, List.class, Set.class, Map.class);
 
-    private final ShapeNotes notes;
-    private final ShapeNotes.Mark mark;
+    private final SchemaCollector notes;
+    private final SchemaCollector.Mark mark;
     private final PlanFinder plans;
-    private final LeftOut leftOut;
+    private final UnknownValueSkipper leftOut;
 
     /** Those whose type does not take all that may have been written under their names. */
     private final Field[] particular;
@@ -43,7 +43,7 @@ final class FieldsLayout<T> extends FieldSerializer<T> {
                 .map(field -> ShapePart.of(field.getName(), field, field.getType(), field.getGenericType(), table))
                 .toList();
         ClassShape shape = kryo.shapes().own(type, ClassShape.Form.FIELDS, parts);
-        this.mark = new ShapeNotes.Mark(shape);
+        this.mark = new SchemaCollector.Mark(shape);
         this.particular = Arrays.stream(getFields())
                 .map(CachedField::getField)
                 .filter(field -> !field.getType().isPrimitive() && !COMMON.contains(field.getType()))

@@ -99,7 +99,7 @@ final class FixedClassResolver implements ClassResolver {
         }
         Registration registration = getRegistration(written - 1);
         if (registration == null) {
-            throw new UnknownHere(Omission.ofClass(written - 1), unknownId(written - 1));
+            throw new UnknownTypeException(Omission.ofClass(written - 1), unknownId(written - 1));
         }
         return registration;
     }

@@ -32,12 +32,12 @@ public final class KryoCodec implements Extension {
     private final ExtendedActorSystem system;
     private final KryoLimits limits;
     private final RegistrationTable table;
-    private final Advice advice;
+    private final RegistrationHints advice;
     private final KryoFailures failures;
     private final KryoContextPool pool;
     private final int retainedBytes;
-    private final MessageDescriptions descriptions;
-    private final Remoting remoting;
+    private final MessageSchemaPolicy descriptions;
+    private final SerializationPurpose remoting;
     private final KnownShapes shapes;
 
     private KryoCodec(ExtendedActorSystem system) {
@@ -49,10 +49,10 @@ public final class KryoCodec implements Extension {
         RegistrationTableBuilder builder = new RegistrationTableBuilder(system, limits);
         new ConfiguredRegistrations(classLoader, builder).register(config);
         this.table = builder.build();
-        this.descriptions = new MessageDescriptions(config);
-        this.remoting = new Remoting(system);
+        this.descriptions = new MessageSchemaPolicy(config);
+        this.remoting = new SerializationPurpose(system);
         this.shapes = new KnownShapes(table);
-        this.advice = new Advice(table, type -> hasLayout(type, classLoader));
+        this.advice = new RegistrationHints(table, type -> hasLayout(type, classLoader));
         this.failures = new KryoFailures(limits, advice);
         int contexts = Integer.highestOneBit(Runtime.getRuntime().availableProcessors() * CONTEXTS_PER_CORE) * 2;
         this.pool = new KryoContextPool(
@@ -147,7 +147,7 @@ public final class KryoCodec implements Extension {
             ClassShapes shapes = context.exactShapes();
             // Whether it is for a message takes long to find out.
             if (!shapes.isEmpty() && (descriptions.areSent() || !remoting.isWriting())) {
-                DescribedBytes.describe(context.output, shapes);
+                ValueWithSchema.describe(context.output, shapes);
             }
             return context.output.toBytes();
         } catch (Throwable e) {
@@ -160,7 +160,7 @@ public final class KryoCodec implements Extension {
     private static void describe(KryoContext context) {
         ClassShapes shapes = context.exactShapes();
         if (!shapes.isEmpty()) {
-            DescribedBytes.describe(context.output, shapes);
+            ValueWithSchema.describe(context.output, shapes);
         }
     }
 
@@ -399,8 +399,8 @@ public final class KryoCodec implements Extension {
     /** Reads an object that may have its shapes behind it. */
     private Object readWhole(KryoContext context, RegisteredType type, byte[] array, int offset, int length)
             throws KryoSerializationException {
-        int shapesBytes = DescribedBytes.shapesLength(array, offset, length);
-        int valueBytes = DescribedBytes.valueLength(length, shapesBytes);
+        int shapesBytes = ValueWithSchema.shapesLength(array, offset, length);
+        int valueBytes = ValueWithSchema.valueLength(length, shapesBytes);
         ClassShapes shapes;
         try {
             shapes = context.shapesOf(array, offset + valueBytes, shapesBytes);

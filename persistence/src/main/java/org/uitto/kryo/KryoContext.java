@@ -107,7 +107,7 @@ final class KryoContext {
         return output.getBuffer().length + scratch.length + input.heldBytes();
     }
 
-    /** Makes ready for the next message of the same {@link KryoRun}, with the same limit. */
+    /** Makes ready for the next message of the same {@link KryoBatch}, with the same limit. */
     void reset() {
         kryo.reset();
         output.reset();

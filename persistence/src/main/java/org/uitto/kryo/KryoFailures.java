@@ -5,7 +5,7 @@ import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
 import org.jspecify.annotations.Nullable;
 
 /** Says what went wrong with a message, where in it, and what to do. */
-record KryoFailures(KryoLimits limits, Advice advice) {
+record KryoFailures(KryoLimits limits, RegistrationHints advice) {
     /** The start of the message of the only exception that Kryo throws for it. */
     private static final String TOO_DEEP = "Max depth exceeded";
 
@@ -73,7 +73,7 @@ record KryoFailures(KryoLimits limits, Advice advice) {
 
     private static @Nullable Omission unknown(Throwable cause) {
         for (Throwable e = cause; e != null; e = e.getCause()) {
-            if (e instanceof UnknownHere unknown) {
+            if (e instanceof UnknownTypeException unknown) {
                 return unknown.omission();
             }
         }

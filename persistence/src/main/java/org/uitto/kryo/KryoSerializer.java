@@ -22,13 +22,13 @@ public final class KryoSerializer extends SerializerWithStringManifest implement
 
     private final int identifier;
     private final KryoCodec codec;
-    private final KryoRun run;
+    private final KryoBatch run;
 
     /** Reads the identifier from {@code pekko.actor.serialization-identifiers}. */
     public KryoSerializer(ExtendedActorSystem system) {
         this.identifier = system.settings().config().getInt(IDENTIFIER);
         this.codec = KryoCodec.get(system);
-        this.run = new KryoRun(codec);
+        this.run = new KryoBatch(codec);
     }
 
     @Override

@@ -41,7 +41,7 @@ class MapLayout extends Serializer<Map<Object, Object>> {
         return new MapLayout(limits, constructor, map -> map) {
             @Override
             public void write(Kryo kryo, Output output, Map<Object, Object> map) {
-                LostOrder.refuse(map, constructor);
+                ComparatorCheck.refuse(map, constructor);
                 super.write(kryo, output, map);
             }
         };

@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 final class PlanFinder {
     private final Class<?> type;
     private final @Nullable ClassShape own;
-    private final Reading reading;
+    private final ReadContext reading;
     private final RegistrationTable table;
     private @Nullable ClassShapes latestShapes;
     private @Nullable ClassShape latestShape;
     private @Nullable ReadPlan latest;
 
-    PlanFinder(Class<?> type, @Nullable ClassShape own, Reading reading, RegistrationTable table) {
+    PlanFinder(Class<?> type, @Nullable ClassShape own, ReadContext reading, RegistrationTable table) {
         this.type = type;
         this.own = own;
         this.reading = reading;

@@ -47,7 +47,7 @@ final class ReadPlan {
     }
 
     /** Refuses what can't be read for certain, and tells what is left out without being {@link Removed}. */
-    void apply(Reading reading) {
+    void apply(ReadContext reading) {
         if (refusal != null) {
             throw new KryoException(refusal);
         }

@@ -28,11 +28,11 @@ final class RecordLayout extends ImmutableSerializer<Record> {
     private final int id;
     private final RecordField[] fields;
     private final MethodHandle constructor;
-    private final ShapeNotes notes;
-    private final ShapeNotes.Mark mark;
-    private final Reading reading;
+    private final SchemaCollector notes;
+    private final SchemaCollector.Mark mark;
+    private final ReadContext reading;
     private final PlanFinder plans;
-    private final LeftOut leftOut;
+    private final UnknownValueSkipper leftOut;
 
     RecordLayout(Class<?> type, UittoKryo kryo) {
         this.type = type;
@@ -62,7 +62,7 @@ final class RecordLayout extends ImmutableSerializer<Record> {
         RegistrationTable table = kryo.shapes().table();
         ClassShape shape = kryo.shapes().own(type, ClassShape.Form.RECORD, parts(type, table));
         this.id = kryo.shapes().idOf(type);
-        this.mark = new ShapeNotes.Mark(shape);
+        this.mark = new SchemaCollector.Mark(shape);
         this.plans = new PlanFinder(type, shape, reading, table);
     }
 

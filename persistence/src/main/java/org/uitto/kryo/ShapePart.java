@@ -15,7 +15,7 @@ import java.util.Locale;
  * @param formerNames those that it had before, see {@link Formerly}
  * @param type of the values, for a part of kind {@code OBJECT}
  */
-record ShapePart(String name, List<String> formerNames, RecordField.Kind kind, TypeSketch type) {
+record ShapePart(String name, List<String> formerNames, RecordField.Kind kind, TypeSignature type) {
     private static final RecordField.Kind[] KINDS = RecordField.Kind.values();
     private static final int HAS_FORMER_NAMES = 0x10;
 
@@ -27,7 +27,7 @@ record ShapePart(String name, List<String> formerNames, RecordField.Kind kind, T
                 name,
                 formerly == null ? List.of() : List.of(formerly.value()),
                 kind,
-                TypeSketch.of(kind == RecordField.Kind.OBJECT ? generic : Object.class, table));
+                TypeSignature.of(kind == RecordField.Kind.OBJECT ? generic : Object.class, table));
     }
 
     boolean isOfSameKind(ShapePart written, RegistrationTable table) {
@@ -58,7 +58,7 @@ record ShapePart(String name, List<String> formerNames, RecordField.Kind kind, T
             throw new KryoException("A component of kind " + first + " is not known.");
         }
         String name = text(input);
-        TypeSketch type = KINDS[kind] == RecordField.Kind.OBJECT ? TypeSketch.read(input) : TypeSketch.UNKNOWN;
+        TypeSignature type = KINDS[kind] == RecordField.Kind.OBJECT ? TypeSignature.read(input) : TypeSignature.UNKNOWN;
         List<String> formerNames = (first & HAS_FORMER_NAMES) == 0 ? List.of() : readNames(input);
         return new ShapePart(name, formerNames, KINDS[kind], type);
     }

@@ -20,9 +20,9 @@ final class UittoKryo extends Kryo {
     private final FixedClassResolver resolver;
     private final KryoLimits limits;
     private final KnownShapes shapes;
-    private final ShapeNotes notes;
-    private final Reading reading = new Reading();
-    private final LeftOut leftOut;
+    private final SchemaCollector notes;
+    private final ReadContext reading = new ReadContext();
+    private final UnknownValueSkipper leftOut;
     private final Deque<Output> scratches = new ArrayDeque<>();
     private final RegisteredLibrarySerializer.Progress libraryProgress = new RegisteredLibrarySerializer.Progress();
     private int maxScratchBytes;
@@ -38,8 +38,8 @@ final class UittoKryo extends Kryo {
         this.limits = limits;
         this.maxScratchBytes = limits.maxMessageBytes();
         this.shapes = shapes;
-        this.notes = new ShapeNotes(shapes);
-        this.leftOut = new LeftOut(limits, reading);
+        this.notes = new SchemaCollector(shapes);
+        this.leftOut = new UnknownValueSkipper(limits, reading);
         setClassLoader(classLoader);
         setRegistrationRequired(true);
         setMaxDepth(limits.maxDepth());
@@ -76,12 +76,12 @@ final class UittoKryo extends Kryo {
     }
 
     /** The shapes that the object being written has used. */
-    ShapeNotes notes() {
+    SchemaCollector notes() {
         return notes;
     }
 
     /** How the object that is being read was written. */
-    Reading reading() {
+    ReadContext reading() {
         return reading;
     }
 
@@ -95,7 +95,7 @@ final class UittoKryo extends Kryo {
         libraryProgress.isIdPending = false;
     }
 
-    LeftOut leftOut() {
+    UnknownValueSkipper leftOut() {
         return leftOut;
     }
 
@@ -167,7 +167,7 @@ final class UittoKryo extends Kryo {
     }
 
     private Serializer noted(Class type, ClassShape.Form form, Serializer layout) {
-        return new NotedLayout(type, form, layout, this);
+        return new SchemaRecordingSerializer(type, form, layout, this);
     }
 
     @Override

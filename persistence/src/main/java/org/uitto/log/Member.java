@@ -32,8 +32,8 @@ public record Member(Optional<String> contact, Optional<StorageId> storage) {
 
     /** Whether it is reached where {@code other} says, in whatever spelling. No name is looked up. */
     public boolean isAt(String other) {
-        return contact.map(Whereabouts::spelt)
-                .filter(Whereabouts.spelt(other)::equals)
+        return contact.map(Addresses::spelt)
+                .filter(Addresses.spelt(other)::equals)
                 .isPresent();
     }
 

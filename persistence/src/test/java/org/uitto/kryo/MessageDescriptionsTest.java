@@ -10,11 +10,11 @@ import org.apache.pekko.ConfigurationException;
 import org.junit.jupiter.api.Test;
 
 class MessageDescriptionsTest {
-    private static MessageDescriptions of(String setting) {
-        return new MessageDescriptions(ConfigFactory.parseString("describe-messages = " + setting));
+    private static MessageSchemaPolicy of(String setting) {
+        return new MessageSchemaPolicy(ConfigFactory.parseString("describe-messages = " + setting));
     }
 
-    private static boolean areSentOnceAgreed(MessageDescriptions descriptions) {
+    private static boolean areSentOnceAgreed(MessageSchemaPolicy descriptions) {
         descriptions.agreed();
         return descriptions.areSent();
     }

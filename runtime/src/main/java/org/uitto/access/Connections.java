@@ -2,7 +2,7 @@ package org.uitto.access;
 
 import com.typesafe.config.Config;
 import java.util.Locale;
-import org.uitto.access.internal.AccessReview;
+import org.uitto.access.internal.SecurityConfigCheck;
 
 /**
  * How an actor system talks to others, and whom it believes.
@@ -16,11 +16,11 @@ public record Connections(boolean encrypted, boolean authenticated, String text)
 
     /** The connections of an actor system with {@code settings}. */
     public static Connections of(Config settings) {
-        String transport = settings.getString(AccessReview.TRANSPORT).toLowerCase(Locale.ROOT);
+        String transport = settings.getString(SecurityConfigCheck.TRANSPORT).toLowerCase(Locale.ROOT);
         if (!transport.equals("tls-tcp")) {
             return new Connections(false, false, "plain " + (transport.equals("tcp") ? "TCP" : "UDP") + EVERYBODY);
         }
-        boolean authenticated = settings.getBoolean(AccessReview.ASKS_FOR_CERTIFICATES);
+        boolean authenticated = settings.getBoolean(SecurityConfigCheck.ASKS_FOR_CERTIFICATES);
         return new Connections(
                 true, authenticated, authenticated ? "TLS" : "TLS without certificates of clients" + EVERYBODY);
     }

@@ -19,7 +19,7 @@ import scala.concurrent.Future;
  * Bounds who may keep connections to the port of remoting: {@code uitto.remoting}. Loaded with each actor system.
  *
  * <p>Pekko lets every connection in and waits for ever for what it says. What it does with the bytes of a connection is a value that it
- * keeps in a field; here a {@link Door} is put before it. Where that field has changed, all goes on without limits, and the log says so.
+ * keeps in a field; here a {@link ConnectionLimiter} is put before it. Where that field has changed, all goes on without limits, and the log says so.
  */
 final class InboundLimits extends AbstractExtensionId<InboundConnections> implements ExtensionIdProvider {
     /** The only one that counts: Pekko makes others, and asks them for this. */
@@ -41,7 +41,7 @@ final class InboundLimits extends AbstractExtensionId<InboundConnections> implem
         if (system.provider() instanceof RemoteActorRefProvider remote
                 && remote.transport() instanceof ArteryTcpTransport transport) {
             Config config = system.settings().config();
-            Door door = new Door(
+            ConnectionLimiter door = new ConnectionLimiter(
                     config.getDuration("uitto.remoting.first-message-within"),
                     config.getInt("uitto.remoting.max-connections"),
                     Math.max(
@@ -70,11 +70,11 @@ final class InboundLimits extends AbstractExtensionId<InboundConnections> implem
     private static final class Entrance {
         private final ArteryTcpTransport transport;
         private final Field field;
-        private final Door door;
+        private final ConnectionLimiter door;
         private final ExecutionContext context;
         private @Nullable Object guarded;
 
-        Entrance(ArteryTcpTransport transport, Field field, Door door, ExecutionContext context) {
+        Entrance(ArteryTcpTransport transport, Field field, ConnectionLimiter door, ExecutionContext context) {
             this.transport = transport;
             this.field = field;
             this.door = door;

@@ -19,17 +19,17 @@ import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.annotation.InternalApi;
-import org.uitto.backup.internal.Reach;
+import org.uitto.backup.internal.BackupCluster;
 import org.uitto.log.GroupId;
 
 /** Makes backups of a running cluster, from any actor system that reaches it. Thread-safe. */
 public final class Backups {
-    private final Reach reach;
+    private final BackupCluster reach;
     private final Executor threads;
 
     /** For Uitto alone: see {@link org.uitto.Operations#backups()}. */
     @InternalApi
-    public Backups(ActorSystem<?> system, Reach reach) {
+    public Backups(ActorSystem<?> system, BackupCluster reach) {
         this.reach = reach;
         this.threads = system.dispatchers().lookup(DispatcherSelector.blocking());
     }
@@ -59,7 +59,7 @@ public final class Backups {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return new BackupCourse(reach, wanted).run();
+                        return new BackupJob(reach, wanted).run();
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
@@ -76,7 +76,7 @@ public final class Backups {
     record Found(SortedSet<GroupId> groups, SortedSet<String> silent) {}
 
     /** Asks on from node to node, for groups may have members of their own. */
-    static Found find(Reach reach, Duration timeout) {
+    static Found find(BackupCluster reach, Duration timeout) {
         Found found = new Found(new TreeSet<>(), new TreeSet<>());
         Set<String> asked = new HashSet<>();
         Set<String> next = new TreeSet<>(reach.contacts());

@@ -20,8 +20,8 @@ import org.uitto.backup.KeeperMessage.GetEntries;
 import org.uitto.backup.KeeperMessage.GetExtent;
 import org.uitto.backup.KeeperMessage.GetPiece;
 import org.uitto.backup.KeeperMessage.Piece;
+import org.uitto.backup.internal.BackupCluster;
 import org.uitto.backup.internal.BackupLayout;
-import org.uitto.backup.internal.Reach;
 import org.uitto.history.EventPage;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
@@ -55,7 +55,7 @@ final class GroupCopy {
         }
     }
 
-    private final Reach reach;
+    private final BackupCluster reach;
     private final GroupId group;
     private final Duration timeout;
     private final Set<String> silent;
@@ -67,7 +67,7 @@ final class GroupCopy {
     private volatile Optional<String> refusal = Optional.empty();
 
     /** @param silent where nobody has answered a moment ago: with many groups it would take hours to ask there for each */
-    GroupCopy(Reach reach, GroupId group, Duration timeout, Set<String> silent) {
+    GroupCopy(BackupCluster reach, GroupId group, Duration timeout, Set<String> silent) {
         this.silent = Set.copyOf(silent);
         this.reach = reach;
         this.group = group;

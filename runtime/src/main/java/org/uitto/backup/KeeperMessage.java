@@ -3,12 +3,12 @@ package org.uitto.backup;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.backup.internal.BackupLayout;
-import org.uitto.backup.internal.LogKeeper;
+import org.uitto.backup.internal.BackupSource;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 
 /**
- * What whoever makes a backup and the {@link LogKeeper} of a node say to each other. A version that knows nothing of backups does not
+ * What whoever makes a backup and the {@link BackupSource} of a node say to each other. A version that knows nothing of backups does not
  * answer.
  */
 public sealed interface KeeperMessage extends NoSerializationVerificationNeeded {

@@ -171,11 +171,11 @@ public final class Restore {
     /** Takes of each file what is needed of it. */
     private final class Writing implements BackupReader.Visitor {
         private final ActorSystem<?> system;
-        private final Map<GroupId, GroupSeed> seeds = new HashMap<>();
+        private final Map<GroupId, RestoreWriter> seeds = new HashMap<>();
         private Map<String, Integer> begins = Collections.emptyMap();
         private int at;
         private @Nullable GroupId group;
-        private @Nullable GroupSeed seed;
+        private @Nullable RestoreWriter seed;
         private @Nullable HistoryRestore history;
 
         Writing(ActorSystem<?> system) {
@@ -196,7 +196,7 @@ public final class Restore {
             if (begin != null && begin == at) {
                 DataAtRest data = DataAtRest.open(
                         system, label.group(), self, Platform.of(system)::randomLong, PATIENCE_WITH_DISK);
-                seed = new GroupSeed(
+                seed = new RestoreWriter(
                         data,
                         self,
                         Objects.requireNonNull(homes.get(label.group().value())),

@@ -70,7 +70,7 @@ public final class Balancing {
     }
 
     private BalancePlan plannedFor(BalanceGoal goal, Duration timeout) {
-        Survey survey = new Survey(access, goal, timeout);
+        ClusterQuery survey = new ClusterQuery(access, goal, timeout);
         return new PlanWriter(goal, survey.look(), survey.silent()).plan();
     }
 
@@ -82,7 +82,7 @@ public final class Balancing {
      */
     public CompletionStage<MoveOutcome> carryOut(BalancePlan.Move move, Duration timeout) {
         CompletableFuture<MoveOutcome> outcome = CompletableFuture.supplyAsync(
-                        () -> new MoveCourse(system, access, move, timeout).run(), threads)
+                        () -> new MoveOperation(system, access, move, timeout).run(), threads)
                 .thenCompose(Function.identity());
         Stages.direct(system.getWhenTerminated())
                 .thenRun(() -> outcome.completeExceptionally(

@@ -17,7 +17,7 @@ import org.uitto.log.NodeId;
 
 /** Says who should lead each group, so that each node leads its share and as few leaders as possible change. For one plan. */
 final class LeaderPlanner {
-    private final SortedMap<GroupId, Place> places;
+    private final SortedMap<GroupId, GroupPlacement> places;
     private final Set<NodeId> staying;
     private final Map<GroupId, NodeId> leaders = new TreeMap<>();
     private final Map<NodeId, Integer> counts = new TreeMap<>();
@@ -26,13 +26,13 @@ final class LeaderPlanner {
     private record Step(NodeId from, GroupId group) {}
 
     /** @param places where the replicas are to be, and who leads now */
-    LeaderPlanner(SortedMap<GroupId, Place> places, Set<NodeId> staying) {
+    LeaderPlanner(SortedMap<GroupId, GroupPlacement> places, Set<NodeId> staying) {
         this.places = places;
         this.staying = staying;
     }
 
     /** The same places with those that should lead. */
-    SortedMap<GroupId, Place> plan() {
+    SortedMap<GroupId, GroupPlacement> plan() {
         staying.forEach(node -> counts.put(node, 0));
         List<GroupId> orphans = new ArrayList<>();
         places.forEach((group, place) -> place.leader().ifPresent(leader -> {
@@ -50,15 +50,15 @@ final class LeaderPlanner {
         while (hasEvened()) {
             // Each time the nodes are closer to each other.
         }
-        SortedMap<GroupId, Place> planned = new TreeMap<>();
+        SortedMap<GroupId, GroupPlacement> planned = new TreeMap<>();
         places.forEach((group, place) -> planned.put(
                 group,
-                new Place(
+                new GroupPlacement(
                         place.voters(), Optional.ofNullable(leaders.get(group)).or(place::leader), place.hosts())));
         return planned;
     }
 
-    private Place placeOf(GroupId group) {
+    private GroupPlacement placeOf(GroupId group) {
         return Objects.requireNonNull(places.get(group));
     }
 
@@ -76,7 +76,7 @@ final class LeaderPlanner {
 
     /** Who can lead {@code group}, in the order of their names. */
     private List<NodeId> able(GroupId group) {
-        Place place = placeOf(group);
+        GroupPlacement place = placeOf(group);
         return place.voters().stream()
                 .filter(node -> staying.contains(node) && place.hosts().contains(node))
                 .toList();

@@ -110,23 +110,23 @@ final class PlanWriter {
         Set<NodeId> known = new TreeSet<>(members);
         learners.values().forEach(known::addAll);
         Optional<String> obstacle =
-                new Objections(goal, answers, replicas.keySet()).first(known, contacts.keySet(), staying);
+                new GoalValidator(goal, answers, replicas.keySet()).first(known, contacts.keySet(), staying);
         if (obstacle.isPresent()) {
             return BalancePlan.refused(obstacle.get());
         } else if (!isSizeSaid && sizes.size() > 1) {
             return BalancePlan.refused("Some groups are on " + sizes.first() + " nodes and others on " + sizes.last()
                     + ". Say on how many each is to be, such as --replicas " + sizes.last() + ".");
         }
-        SortedMap<GroupId, Place> present = new TreeMap<>();
+        SortedMap<GroupId, GroupPlacement> present = new TreeMap<>();
         replicas.forEach((group, all) -> {
             if (isMeantBy(goal, group)) {
                 present.put(group, place(group, all));
             }
         });
-        SortedMap<GroupId, Place> planned = new Planner(present, staying, goal.replicas()).plan();
+        SortedMap<GroupId, GroupPlacement> planned = new Planner(present, staying, goal.replicas()).plan();
         List<Move> moves = new ArrayList<>();
         present.forEach((group, place) -> {
-            Place after = Objects.requireNonNull(planned.get(group));
+            GroupPlacement after = Objects.requireNonNull(planned.get(group));
             move(group, place, after).ifPresent(moves::add);
             remark(group, after, staying);
         });
@@ -146,11 +146,11 @@ final class PlanWriter {
         return new BalancePlan(Optional.empty(), moves, remarks, shares);
     }
 
-    private Place place(GroupId group, List<GroupStatus> all) {
+    private GroupPlacement place(GroupId group, List<GroupStatus> all) {
         Optional<GroupStatus> leader = leader(all);
         if (leader.isEmpty()) {
             remarks.add("Nobody that answers leads " + group + ": it is left as it is.");
-            return new Place(new TreeSet<>(), Optional.empty(), Set.of());
+            return new GroupPlacement(new TreeSet<>(), Optional.empty(), Set.of());
         }
         Configuration configuration = leader.get().configuration();
         if (configuration.isJoint() || !configuration.target().isEmpty()) {
@@ -163,7 +163,7 @@ final class PlanWriter {
                 .map(GroupStatus::node)
                 .filter(node -> !isLearner(configuration, node))
                 .collect(Collectors.toSet());
-        return new Place(voters(leader.get()), Optional.of(leader.get().node()), hosts);
+        return new GroupPlacement(voters(leader.get()), Optional.of(leader.get().node()), hosts);
     }
 
     /** Whether somebody wants it to have the log, and no say. */
@@ -172,7 +172,7 @@ final class PlanWriter {
                 && !configuration.target().contains(node);
     }
 
-    private Optional<Move> move(GroupId group, Place present, Place after) {
+    private Optional<Move> move(GroupId group, GroupPlacement present, GroupPlacement after) {
         SortedMap<NodeId, String> coming = new TreeMap<>();
         for (NodeId node : after.voters()) {
             if (!present.voters().contains(node)) {
@@ -196,7 +196,7 @@ final class PlanWriter {
         return contact != null ? contact : knownContacts.getOrDefault(node, Objects.requireNonNull(contacts.get(node)));
     }
 
-    private void remark(GroupId group, Place after, Set<NodeId> staying) {
+    private void remark(GroupId group, GroupPlacement after, Set<NodeId> staying) {
         if (after.leader().isEmpty()) {
             return; // This was said.
         }
@@ -230,7 +230,7 @@ final class PlanWriter {
     }
 
     /** Whoever stays with less than others lacks what could come to it. */
-    private void remark(SortedMap<GroupId, Place> planned, Set<NodeId> staying) {
+    private void remark(SortedMap<GroupId, GroupPlacement> planned, Set<NodeId> staying) {
         int most = staying.stream()
                 .mapToInt(node -> replicasOf(node, planned))
                 .max()
@@ -249,13 +249,13 @@ final class PlanWriter {
         }
     }
 
-    private static int replicasOf(NodeId node, SortedMap<GroupId, Place> places) {
+    private static int replicasOf(NodeId node, SortedMap<GroupId, GroupPlacement> places) {
         return (int) places.values().stream()
                 .filter(place -> place.voters().contains(node))
                 .count();
     }
 
-    private static int ledBy(NodeId node, SortedMap<GroupId, Place> places) {
+    private static int ledBy(NodeId node, SortedMap<GroupId, GroupPlacement> places) {
         return (int)
                 places.values().stream().filter(place -> place.isLedBy(node)).count();
     }

@@ -20,7 +20,7 @@ import org.uitto.log.NodeId;
  * copied. Where nothing else decides names do: so it says the same each time, and leaves alone what is in balance. For one plan.
  */
 final class Planner {
-    private final SortedMap<GroupId, Place> present;
+    private final SortedMap<GroupId, GroupPlacement> present;
     private final Set<NodeId> staying;
     private final int replicas;
     private final Map<GroupId, SortedSet<NodeId>> voters = new TreeMap<>();
@@ -30,14 +30,14 @@ final class Planner {
      * @param staying the nodes that are to share the groups; all others are to have none
      * @param replicas how many each group is to have
      */
-    Planner(SortedMap<GroupId, Place> present, Set<NodeId> staying, int replicas) {
+    Planner(SortedMap<GroupId, GroupPlacement> present, Set<NodeId> staying, int replicas) {
         this.present = present;
         this.staying = new TreeSet<>(staying);
         this.replicas = replicas;
     }
 
     /** Where all should be. */
-    SortedMap<GroupId, Place> plan() {
+    SortedMap<GroupId, GroupPlacement> plan() {
         staying.forEach(node -> loads.put(node, 0));
         present.forEach((group, place) -> {
             voters.put(group, new TreeSet<>());
@@ -51,12 +51,13 @@ final class Planner {
         while (hasEvened(movable)) {
             // Each time the nodes are closer to each other.
         }
-        SortedMap<GroupId, Place> places = new TreeMap<>();
-        present.forEach((group, place) -> places.put(group, new Place(votersOf(group), place.leader(), place.hosts())));
+        SortedMap<GroupId, GroupPlacement> places = new TreeMap<>();
+        present.forEach((group, place) ->
+                places.put(group, new GroupPlacement(votersOf(group), place.leader(), place.hosts())));
         return new LeaderPlanner(places, staying).plan();
     }
 
-    private Place placeOf(GroupId group) {
+    private GroupPlacement placeOf(GroupId group) {
         return Objects.requireNonNull(present.get(group));
     }
 
@@ -90,7 +91,7 @@ final class Planner {
 
     /** Who leaves, leaves last where nobody else could take the replica; whoever does not answer goes before those that do. */
     private void takeWhatIsTooMuch(GroupId group) {
-        Place place = placeOf(group);
+        GroupPlacement place = placeOf(group);
         int able = able(group).size();
         Comparator<NodeId> order = Comparator.<NodeId, Boolean>comparing(staying::contains)
                 .thenComparing(node -> place.hosts().contains(node))
@@ -123,7 +124,7 @@ final class Planner {
 
     /** Leaves {@code group} as it is if too few of its nodes would answer. */
     private boolean hasStayed(GroupId group) {
-        Place place = placeOf(group);
+        GroupPlacement place = placeOf(group);
         if (Configuration.isMajority(votersOf(group), place.hosts())) {
             return false;
         }

@@ -78,7 +78,7 @@ public final class CandidateRules extends Rules<Candidate> {
      */
     private Payloads firstOfTerm() {
         if (node.log().configurationIndex() > 0) {
-            return new Identification(node)
+            return new GroupIdentityRules(node)
                     .known()
                     .map(GroupIdentity::toEntry)
                     .orElseGet(() -> Payloads.single(EntryKind.NO_OP, new byte[0]));

@@ -40,7 +40,7 @@ import org.uitto.log.internal.TermAndVote;
  * <p>Sending entries is a rule of its own, {@link #replicate()}, to be followed after every other: what has gathered in the
  * log meanwhile then leaves as one batch.
  *
- * <p>What the figure does not have stands elsewhere: {@link ReadRules}, {@link MemberRules}, {@link TransferRules}, {@link Readmission},
+ * <p>What the figure does not have stands elsewhere: {@link ReadRules}, {@link MemberRules}, {@link TransferRules}, {@link LeaderRejoinRules},
  * {@link QuiescenceRules}.
  */
 public final class LeaderRules extends Rules<Leader> {
@@ -370,7 +370,7 @@ public final class LeaderRules extends Rules<Leader> {
         if (!transition.writes().isEmpty() || !(transition.next() instanceof Leader leader)) {
             return transition;
         }
-        return new Identification(node)
+        return new GroupIdentityRules(node)
                 .toBeSaid(leader)
                 .map(identity ->
                         appended(node, leader, identity.toEntry()).writes().get(0))
@@ -378,8 +378,8 @@ public final class LeaderRules extends Rules<Leader> {
                 .orElse(transition);
     }
 
-    private Readmission readmission() {
-        return new Readmission(node, state, nowNanos);
+    private LeaderRejoinRules readmission() {
+        return new LeaderRejoinRules(node, state, nowNanos);
     }
 
     /** Whether nothing is left to say, see {@link QuiescenceRules#isAtRest}. */

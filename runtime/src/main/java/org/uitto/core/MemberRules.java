@@ -60,7 +60,7 @@ record MemberRules(NodeView node, long nowNanos) {
 
     private Transition configured(Transition transition, Configuration next) {
         Leader leader = (Leader) transition.next();
-        Progress unknown = new Readmission(node, leader, nowNanos).unknown(Progress.Trust.NEWCOMER);
+        Progress unknown = new LeaderRejoinRules(node, leader, nowNanos).unknown(Progress.Trust.NEWCOMER);
         Map<NodeId, Progress> progress = new HashMap<>(leader.progress());
         next.peersOf(node.self()).forEach(peer -> progress.putIfAbsent(peer, unknown));
         Transition appended = LeaderRules.appended(

@@ -15,7 +15,7 @@ import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 
 /**
  * Who takes part in a group, and what is to become of that, as its leader sees it (paper §6).
@@ -267,7 +267,7 @@ public record Membership(NodeView node, Leader leader, long nowNanos) {
      */
     Optional<Configuration> admitting(NodeId newcomer) {
         Configuration present = node.configuration();
-        Optional<StorageId> shown = node.storages().latestStart(newcomer).map(NodeStart::storage);
+        Optional<StorageId> shown = node.storages().latestStart(newcomer).map(NodeIncarnation::storage);
         boolean isNews = present.isMember(newcomer) && !shown.equals(present.storageOf(newcomer));
         return shown.filter(storage -> isNews && mayReconfigure()).map(storage -> present.with(newcomer, storage));
     }

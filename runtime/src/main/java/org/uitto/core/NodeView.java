@@ -7,7 +7,7 @@ import org.uitto.log.Configuration;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.internal.LogView;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 
 /**
  * What the rules may look at beside the role's own state.
@@ -76,6 +76,6 @@ public record NodeView(
     /** Whether what {@code peer} says comes from the storage that the configuration names, if it names one. */
     boolean isOnItsStorage(NodeId peer) {
         Optional<StorageId> counts = configuration().storageOf(peer);
-        return counts.isEmpty() || counts.equals(storages.latestStart(peer).map(NodeStart::storage));
+        return counts.isEmpty() || counts.equals(storages.latestStart(peer).map(NodeIncarnation::storage));
     }
 }

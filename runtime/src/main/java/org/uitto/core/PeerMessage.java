@@ -5,7 +5,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.SnapshotInfo;
 
 /**
@@ -146,7 +146,7 @@ public sealed interface PeerMessage {
      *
      * @param start names the start and the storage
      */
-    record Hello(long term, NodeId from, NodeStart start) implements PeerMessage {
+    record Hello(long term, NodeId from, NodeIncarnation start) implements PeerMessage {
         @Override
         public <R> R accept(Handler<R> handler) {
             return handler.onHello(this);
@@ -160,7 +160,7 @@ public sealed interface PeerMessage {
      * @param known the storage that the sender knows that node by
      * @param forgotten whether the storage has once known more than this start of it does
      */
-    record HelloReply(long term, NodeId from, NodeStart start, StorageId known, boolean forgotten)
+    record HelloReply(long term, NodeId from, NodeIncarnation start, StorageId known, boolean forgotten)
             implements PeerMessage {
         @Override
         public <R> R accept(Handler<R> handler) {

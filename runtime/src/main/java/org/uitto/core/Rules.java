@@ -24,7 +24,7 @@ import org.uitto.core.Transition.Outbound;
 import org.uitto.log.LogMutation.TermAndVoteSaved;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.StoredSnapshot;
 import org.uitto.log.internal.TermAndVote;
 
@@ -97,7 +97,7 @@ public abstract sealed class Rules<S extends RoleState> implements PeerMessage.H
         boolean stepsDown = state instanceof Leader && !(saved.next() instanceof Leader);
         Transition timed =
                 stepsDown && saved.timer() == ElectionTimer.KEEP ? saved.timer(ElectionTimer.RESTART) : saved;
-        return timed.withConsequences(new Consequences(node, state, timed, nowNanos).all());
+        return timed.withConsequences(new TransitionEvents(node, state, timed, nowNanos).all());
     }
 
     /** A message of a peer arrived. */
@@ -110,7 +110,7 @@ public abstract sealed class Rules<S extends RoleState> implements PeerMessage.H
             return judged(message.accept(inTerm(state.current().atLeast(message.term()))));
         }
         if (message.term() < state.term()) {
-            return message.accept(new EarlierTerm(this));
+            return message.accept(new StaleTermRules(this));
         }
         return judged(message.accept(this));
     }
@@ -327,7 +327,7 @@ public abstract sealed class Rules<S extends RoleState> implements PeerMessage.H
     }
 
     /** {@code peer} has said something in {@code start}, which does not count, for another came later. */
-    public final Transition onBygone(NodeId peer, NodeStart start) {
+    public final Transition onBygone(NodeId peer, NodeIncarnation start) {
         return storages().onBygone(peer, start);
     }
 

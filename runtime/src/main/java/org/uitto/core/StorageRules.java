@@ -15,7 +15,7 @@ import org.uitto.log.LogMutation;
 import org.uitto.log.LogMutation.StorageSaved;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.StorageRecord;
 import org.uitto.log.internal.StorageRecord.Admission;
 
@@ -23,7 +23,7 @@ import org.uitto.log.internal.StorageRecord.Admission;
  * Lost, replaced and set back disks. Not in the paper, where what is on a disk stays there. A node whose disk comes back empty, or old, would vote
  * and acknowledge as if it had never promised anything. So each storage has a name; a node greets its peers with it, and has a say only if they
  * know it by that name: else it is a newcomer, see {@link NewcomerRules}. What a leader makes of its followers' storages is in {@link
- * Readmission}.
+ * LeaderRejoinRules}.
  *
  * @param node what a node may look at
  * @param state what it knows as it decides
@@ -34,7 +34,7 @@ record StorageRules(NodeView node, RoleState state) {
      * own word counts, and whose log this is.
      */
     Transition judged(Transition transition) {
-        return new Identification(node).noted(state, withOrWithoutSay(transition));
+        return new GroupIdentityRules(node).noted(state, withOrWithoutSay(transition));
     }
 
     private Transition withOrWithoutSay(Transition transition) {
@@ -146,7 +146,7 @@ record StorageRules(NodeView node, RoleState state) {
      * {@code peer} has said something in {@code start}, which does not count, for another came later. If that is since its disk was set
      * back, it does not know it.
      */
-    Transition onBygone(NodeId peer, NodeStart start) {
+    Transition onBygone(NodeId peer, NodeIncarnation start) {
         return node.storages().hasForgotten(start)
                 ? Transition.to(state)
                         .sendNow(peer, new HelloReply(state.term(), node.self(), start, start.storage(), true))

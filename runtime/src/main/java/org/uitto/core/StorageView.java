@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.internal.GroupIdentity;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.StorageRecord;
 
 /** What a node knows of storages: its own, and those on which its peers have started. */
@@ -13,13 +13,13 @@ public interface StorageView {
     StorageRecord record();
 
     /** This start of this node. */
-    NodeStart ownStart();
+    NodeIncarnation ownStart();
 
     /** The start of {@code peer} that was heard of last; empty if this start of this node has heard of none. */
-    Optional<NodeStart> latestStart(NodeId peer);
+    Optional<NodeIncarnation> latestStart(NodeId peer);
 
     /** Whether {@code start}, of a peer, is on data that had a later start, of which this start of this node has heard, or another of that number. */
-    boolean hasForgotten(NodeStart start);
+    boolean hasForgotten(NodeIncarnation start);
 
     /** The group that {@code peer} has said its log is of, in what was heard of it last; empty if it has not. */
     Optional<GroupIdentity> groupOf(NodeId peer);

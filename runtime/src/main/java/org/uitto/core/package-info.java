@@ -12,7 +12,7 @@
  *   <tr><td>State</td><td>{@link org.uitto.core.RoleState}; the log is a {@link org.uitto.log.internal.LogView}, nextIndex and matchIndex are in {@link
  *       org.uitto.core.Progress}</td></tr>
  *   <tr><td>AppendEntries RPC</td><td>{@link org.uitto.core.FollowerRules#onAppendEntries}; rule 1 of all RPCs is in
- *       {@link org.uitto.core.EarlierTerm}</td></tr>
+ *       {@link org.uitto.core.StaleTermRules}</td></tr>
  *   <tr><td>RequestVote RPC</td><td>{@link org.uitto.core.Rules#onRequestVote}</td></tr>
  *   <tr><td>Rules: All Servers</td><td>{@link org.uitto.core.Rules#onMessage}</td></tr>
  *   <tr><td>Rules: Followers</td><td>{@link org.uitto.core.FollowerRules}</td></tr>

@@ -99,7 +99,7 @@ public final class ClusterSharding implements Extension {
                 .ask(
                         timeout,
                         (count, left) -> CompletableFuture.completedFuture(IntStream.range(0, count)
-                                .mapToObj(number -> EntityGroup.of(typeKey, new Part(number, count)))
+                                .mapToObj(number -> EntityGroup.of(typeKey, new SliceRange(number, count)))
                                 .toList()));
     }
 
@@ -128,7 +128,7 @@ public final class ClusterSharding implements Extension {
             Function<List<T>, R> sum) {
         return groupsOf(typeKey).ask(timeout, (count, left) -> {
             List<CompletableFuture<T>> answers = IntStream.range(0, count)
-                    .mapToObj(number -> question.apply(new Part(number, count).groupOf(typeKey), left)
+                    .mapToObj(number -> question.apply(new SliceRange(number, count).groupOf(typeKey), left)
                             .toCompletableFuture())
                     .toList();
             return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
@@ -150,7 +150,7 @@ public final class ClusterSharding implements Extension {
             throw new IllegalArgumentException("A page has 1 to " + MAX_PAGE + " entities, not " + limit);
         }
         return groupsOf(typeKey)
-                .ask(timeout, (count, left) -> new Listing(system, typeKey, count, left).page(after, limit));
+                .ask(timeout, (count, left) -> new EntityIdPager(system, typeKey, count, left).page(after, limit));
     }
 
     /** A token of all that entities of a type have acknowledged to this system, for {@link Consistency#after}. */

@@ -21,36 +21,36 @@ import scala.math.Ordering$;
  * a few nodes with the one before.
  */
 public final class Entities implements KryoSerializable {
-    static final Entities NONE =
-            new Entities(Slots.empty(Shelf.EMPTY), emptySet(), emptySet(), Slots.empty(IdTree.empty()), null, null);
+    static final Entities NONE = new Entities(
+            Slots.empty(SliceTable.EMPTY), emptySet(), emptySet(), Slots.empty(IdTree.empty()), null, null);
 
     /** The characters of a page's ids, about. */
     private static final int PAGE_LENGTH = 30_000;
 
-    private final Slots<Cell> cells;
+    private final Slots<EntityRecord> cells;
 
     /** The next ring of each entity that has timers. */
-    private final TreeSet<Alarm> alarms;
+    private final TreeSet<NextTimer> alarms;
 
     /** The entities whose cell is a {@link FailedCell}. */
     private final TreeSet<String> failedIds;
 
     /** How far entities were imported, also those that have ended since. */
-    private final Slots<ImportMark> imports;
+    private final Slots<ImportOffset> imports;
 
     /** The codec of the entities that were read from a snapshot. */
     private final @Nullable KryoCodec codec;
 
     /** What of the type this is; null as long as nothing has happened that says so. */
-    private final @Nullable Part part;
+    private final @Nullable SliceRange part;
 
     private Entities(
-            Slots<Cell> cells,
-            TreeSet<Alarm> alarms,
+            Slots<EntityRecord> cells,
+            TreeSet<NextTimer> alarms,
             TreeSet<String> failedIds,
-            Slots<ImportMark> imports,
+            Slots<ImportOffset> imports,
             @Nullable KryoCodec codec,
-            @Nullable Part part) {
+            @Nullable SliceRange part) {
         this.cells = cells;
         this.alarms = alarms;
         this.failedIds = failedIds;
@@ -68,23 +68,23 @@ public final class Entities implements KryoSerializable {
      *
      * @param part what of the type they will be; null if that is yet to be said. The first entity says that all are together
      */
-    static Entities none(KryoCodec codec, @Nullable Part part) {
+    static Entities none(KryoCodec codec, @Nullable SliceRange part) {
         return new Entities(NONE.cells, NONE.alarms, NONE.failedIds, NONE.imports, codec, part);
     }
 
     /** These, of which it is now said what of the type they are. */
-    Entities as(Part said) {
+    Entities as(SliceRange said) {
         return new Entities(cells, alarms, failedIds, imports, codec, said);
     }
 
     /** What of the type this is; null as long as nothing has happened that says so. */
     @Nullable
-    Part part() {
+    SliceRange part() {
         return part;
     }
 
-    private Part partOrAll() {
-        return part == null ? Part.ALL : part;
+    private SliceRange partOrAll() {
+        return part == null ? SliceRange.ALL : part;
     }
 
     /** In how many groups the type is; 0 as long as nothing has happened that says so. */
@@ -92,13 +92,13 @@ public final class Entities implements KryoSerializable {
         return part == null ? 0 : part.groups();
     }
 
-    /** Has these entities come into the processor's cache. Returns what {@link Shelf#fetch} does. */
+    /** Has these entities come into the processor's cache. Returns what {@link SliceTable#fetch} does. */
     int fetch(EntityTypeKey<?> key, List<String> ids) {
-        List<Shelf> shelves = new ArrayList<>(ids.size());
+        List<SliceTable> shelves = new ArrayList<>(ids.size());
         for (String id : ids) {
-            shelves.add((Shelf) cells.slot(key.slotOf(id)));
+            shelves.add((SliceTable) cells.slot(key.slotOf(id)));
         }
-        return Shelf.fetch(shelves, ids);
+        return SliceTable.fetch(shelves, ids);
     }
 
     /** How many there are. */
@@ -107,7 +107,7 @@ public final class Entities implements KryoSerializable {
     }
 
     @Nullable
-    Cell find(int slot, String entityId) {
+    EntityRecord find(int slot, String entityId) {
         return cells.find(slot, entityId);
     }
 
@@ -116,16 +116,20 @@ public final class Entities implements KryoSerializable {
      *
      * @param before what was found of it
      */
-    Entities with(int slot, String entityId, @Nullable Cell before, Cell after) {
+    Entities with(int slot, String entityId, @Nullable EntityRecord before, EntityRecord after) {
         return with(cells.with(slot, entityId, after, before == null), entityId, before, after);
     }
 
     /** These without the entity, of which {@code before} was found. */
-    Entities without(int slot, String entityId, @Nullable Cell before) {
+    Entities without(int slot, String entityId, @Nullable EntityRecord before) {
         return before == null ? this : with(cells.without(slot, entityId), entityId, before, null);
     }
 
-    private Entities with(Slots<Cell> newCells, String entityId, @Nullable Cell before, @Nullable Cell after) {
+    private Entities with(
+            Slots<EntityRecord> newCells,
+            String entityId,
+            @Nullable EntityRecord before,
+            @Nullable EntityRecord after) {
         TreeSet<String> failed = after instanceof FailedCell
                 ? failedIds.incl(entityId)
                 : before instanceof FailedCell ? failedIds.excl(entityId) : failedIds;
@@ -141,38 +145,38 @@ public final class Entities implements KryoSerializable {
         return first(failedIds, limit);
     }
 
-    private TreeSet<Alarm> alarms(String entityId, @Nullable Cell before, @Nullable Cell after) {
-        TreeSet<Alarm> changed = alarms;
-        if (before instanceof TimedCell timed) {
-            changed = changed.excl(Alarm.of(timed.times(), entityId));
+    private TreeSet<NextTimer> alarms(String entityId, @Nullable EntityRecord before, @Nullable EntityRecord after) {
+        TreeSet<NextTimer> changed = alarms;
+        if (before instanceof TimedEntityRecord timed) {
+            changed = changed.excl(NextTimer.of(timed.times(), entityId));
         }
-        return after instanceof TimedCell timed ? changed.incl(Alarm.of(timed.times(), entityId)) : changed;
+        return after instanceof TimedEntityRecord timed ? changed.incl(NextTimer.of(timed.times(), entityId)) : changed;
     }
 
     /** How far entities were imported, also those that have ended since. */
-    Slots<ImportMark> imports() {
+    Slots<ImportOffset> imports() {
         return imports;
     }
 
     /** These, of which one was imported so far; null forgets that it ever was. */
-    Entities withImport(int slot, String entityId, @Nullable ImportMark mark) {
+    Entities withImport(int slot, String entityId, @Nullable ImportOffset mark) {
         boolean isNew = imports.find(slot, entityId) == null;
         if (mark == null && isNew) {
             return this;
         }
-        Slots<ImportMark> changed =
+        Slots<ImportOffset> changed =
                 mark == null ? imports.without(slot, entityId) : imports.with(slot, entityId, mark, isNew);
         return new Entities(cells, alarms, failedIds, changed, codec, partOrAll());
     }
 
     /** These, of which one has had an event of its own: if it was imported, that is over. */
     Entities withOwnEvent(int slot, String entityId) {
-        ImportMark mark = imports.find(slot, entityId);
+        ImportOffset mark = imports.find(slot, entityId);
         return mark == null || mark.isOver() ? this : withImport(slot, entityId, mark.over());
     }
 
     /** The next rings, the earliest first. */
-    List<Alarm> nextAlarms(int limit) {
+    List<NextTimer> nextAlarms(int limit) {
         return first(alarms, limit);
     }
 
@@ -186,12 +190,12 @@ public final class Entities implements KryoSerializable {
     }
 
     /** Returns all alarms, the earliest first. */
-    Stream<Alarm> alarms() {
+    Stream<NextTimer> alarms() {
         return StreamConverters.asJavaSeqStream(alarms);
     }
 
     /** The entities in a slot, in the order of their ids. */
-    List<Map.Entry<String, Cell>> in(int slot) {
+    List<Map.Entry<String, EntityRecord>> in(int slot) {
         return cells.slot(slot).inOrder();
     }
 
@@ -205,7 +209,7 @@ public final class Entities implements KryoSerializable {
         List<String> page = new ArrayList<>();
         int length = 0;
         for (int slot = firstSlot; slot < EntityTypeKey.SLOTS; slot++) {
-            for (Map.Entry<String, Cell> entity : in(slot)) {
+            for (Map.Entry<String, EntityRecord> entity : in(slot)) {
                 String id = entity.getKey();
                 boolean isPast = slot > firstSlot || after.isEmpty() || id.compareTo(after.get()) > 0;
                 if (isPast && (page.size() == limit || length >= PAGE_LENGTH)) {
@@ -225,11 +229,11 @@ public final class Entities implements KryoSerializable {
         return other instanceof Entities entities
                 && Objects.equals(part, entities.part)
                 && alarms.equals(entities.alarms)
-                && imports.isLike(entities.imports, ImportMark::equals)
+                && imports.isLike(entities.imports, ImportOffset::equals)
                 && cells.isLike(entities.cells, codec == null ? entities::isSame : this::isSame);
     }
 
-    private boolean isSame(Cell one, Cell other) {
+    private boolean isSame(EntityRecord one, EntityRecord other) {
         if (one instanceof FailedCell || other instanceof FailedCell) {
             return one == other; // Its state is unknown.
         }

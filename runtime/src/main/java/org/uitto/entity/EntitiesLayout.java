@@ -17,7 +17,7 @@ import org.uitto.kryo.StoredValue;
 /**
  * All entities of a group as bytes: the first slot and how many there are (varints), and if these are not all, in how many groups the type is
  * (varint). Then for each slot how many entities it has (varint) and, in the
- * order of their ids, the id (text) and the state with its class; that of an entity with timers in a {@link TimedCell}. Equal ones have equal bytes, whether or not they are awake.
+ * order of their ids, the id (text) and the state with its class; that of an entity with timers in a {@link TimedEntityRecord}. Equal ones have equal bytes, whether or not they are awake.
  * An entity that has failed is a {@link FailedCell}.
  * As long as nobody has said in how many groups the type is there are no slots.
  *
@@ -34,7 +34,7 @@ final class EntitiesLayout extends ImmutableSerializer<Entities> {
 
     @Override
     public void write(Kryo kryo, Output output, Entities entities) {
-        Part part = entities.part();
+        SliceRange part = entities.part();
         int first = part == null ? 0 : part.firstSlot();
         int end = part == null ? 0 : part.endSlot();
         boolean isImported = entities.imports().size() > 0;
@@ -49,9 +49,9 @@ final class EntitiesLayout extends ImmutableSerializer<Entities> {
         }
         List<ClassShapes> schemas = new ArrayList<>();
         for (int slot = first; slot < end; slot++) {
-            List<Map.Entry<String, Cell>> cells = entities.in(slot);
+            List<Map.Entry<String, EntityRecord>> cells = entities.in(slot);
             limits.writeCount(output, cells.size());
-            for (Map.Entry<String, Cell> cell : cells) {
+            for (Map.Entry<String, EntityRecord> cell : cells) {
                 output.writeString(cell.getKey());
                 if (cell.getValue() instanceof FailedCell failed) {
                     failed.write(output, limits, schemas);
@@ -69,13 +69,13 @@ final class EntitiesLayout extends ImmutableSerializer<Entities> {
      * For each slot how many entities there are (varint) and, in the order of their ids, the id (text), the source if it is another than before
      * (text, or null), and the number of the last event (varint), doubled, and one more if that is over.
      */
-    private void writeImports(Output output, Slots<ImportMark> imports, int first, int end) {
+    private void writeImports(Output output, Slots<ImportOffset> imports, int first, int end) {
         String source = null;
         for (int slot = first; slot < end; slot++) {
-            List<Map.Entry<String, ImportMark>> marks = imports.slot(slot).inOrder();
+            List<Map.Entry<String, ImportOffset>> marks = imports.slot(slot).inOrder();
             limits.writeCount(output, marks.size());
-            for (Map.Entry<String, ImportMark> each : marks) {
-                ImportMark mark = each.getValue();
+            for (Map.Entry<String, ImportOffset> each : marks) {
+                ImportOffset mark = each.getValue();
                 output.writeString(each.getKey());
                 output.writeString(mark.source().equals(source) ? null : mark.source());
                 output.writeVarLong(2 * mark.upTo() + (mark.isOver() ? 1 : 0), true);
@@ -88,7 +88,7 @@ final class EntitiesLayout extends ImmutableSerializer<Entities> {
     public Entities read(Kryo kryo, Input input, Class<? extends Entities> type) {
         int first = input.readVarInt(true);
         boolean isImported = first == EntityTypeKey.SLOTS;
-        Part part = readPart(input, isImported ? input.readVarInt(true) : first);
+        SliceRange part = readPart(input, isImported ? input.readVarInt(true) : first);
         Entities entities = Entities.none(KryoCodec.of(kryo), part);
         List<ClassShapes> schemas = new ArrayList<>();
         for (int slot = part == null ? 0 : part.firstSlot(); part != null && slot < part.endSlot(); slot++) {
@@ -104,7 +104,7 @@ final class EntitiesLayout extends ImmutableSerializer<Entities> {
         return isImported && part != null ? readImports(input, entities, part) : entities;
     }
 
-    private Entities readImports(Input input, Entities entities, Part part) {
+    private Entities readImports(Input input, Entities entities, SliceRange part) {
         Entities all = entities;
         String source = "";
         for (int slot = part.firstSlot(); slot < part.endSlot(); slot++) {
@@ -117,20 +117,20 @@ final class EntitiesLayout extends ImmutableSerializer<Entities> {
                     throw new KryoException("An entity that was imported has no id.");
                 }
                 source = other == null ? source : other;
-                all = all.withImport(slot, id, new ImportMark(source, number >>> 1, number % 2 != 0));
+                all = all.withImport(slot, id, new ImportOffset(source, number >>> 1, number % 2 != 0));
             }
         }
         return all;
     }
 
-    private static @Nullable Part readPart(Input input, int first) {
+    private static @Nullable SliceRange readPart(Input input, int first) {
         int count = input.readVarInt(true);
         if (first == 0 && count == 0) {
             return null;
         }
         int groups = first == 0 && count == EntityTypeKey.SLOTS ? 1 : input.readVarInt(true);
         if (first >= 0 && first < EntityTypeKey.SLOTS && groups > 0 && groups <= EntityTypeKey.SLOTS) {
-            Part part = Part.of(first, groups);
+            SliceRange part = SliceRange.of(first, groups);
             if (part.firstSlot() == first && part.endSlot() == first + count) {
                 return part;
             }
@@ -140,14 +140,14 @@ final class EntitiesLayout extends ImmutableSerializer<Entities> {
                         + " groups, and none of these has just them. Perhaps a newer version of Uitto has written them: then update this node.");
     }
 
-    private Cell readCell(String id, Kryo kryo, Input input, List<ClassShapes> schemas) {
+    private EntityRecord readCell(String id, Kryo kryo, Input input, List<ClassShapes> schemas) {
         int classId = StoredValue.peekClassId(input);
         if (classId == FailedCell.CLASS_ID) {
             return FailedCell.read(id, kryo, input, limits, schemas);
         }
-        Cell cell = classId == EntityRegistrar.TIMED_CELL
-                ? (Cell) kryo.readClassAndObject(input)
-                : new Cell(StoredValue.readOrRetain(kryo, input));
+        EntityRecord cell = classId == EntityRegistrar.TIMED_CELL
+                ? (EntityRecord) kryo.readClassAndObject(input)
+                : new EntityRecord(StoredValue.readOrRetain(kryo, input));
         return cell.form() instanceof StoredValue unreadable ? FailedCell.of(id, unreadable, cell.times()) : cell;
     }
 }

@@ -41,8 +41,8 @@ public sealed interface EntityEvent extends KryoSerializable {
      */
     record Imported(String entityId, String source, long upTo) implements EntityEvent {
         @Nullable
-        ImportMark mark() {
-            return upTo == 0 ? null : new ImportMark(source, upTo, false);
+        ImportOffset mark() {
+            return upTo == 0 ? null : new ImportOffset(source, upTo, false);
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.uitto.entity.AwakeEntities.Awake;
+import org.uitto.entity.ActiveEntityCache.Awake;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.failure.internal.UserFailures;
 import org.uitto.kryo.ClassShapes;
@@ -38,12 +38,12 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
 
     /** Applies one event to an entity that has not failed; throws what application code throws. */
     interface Applier {
-        Entities apply(Entities entities, @Nullable Cell cell, EntityEvent event);
+        Entities apply(Entities entities, @Nullable EntityRecord cell, EntityEvent event);
     }
 
     private final EntityTypeKey<Command> key;
     private final KryoCodec codec;
-    private final AwakeEntities<Command> awake;
+    private final ActiveEntityCache<Command> awake;
     private final Applier applier;
 
     /** Some entities that are up to date, but whose last activation for a command or read failed. */
@@ -52,7 +52,7 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
     private boolean isIsolating;
     private int loggedCount;
 
-    EntityFailures(EntityTypeKey<Command> key, KryoCodec codec, AwakeEntities<Command> awake, Applier applier) {
+    EntityFailures(EntityTypeKey<Command> key, KryoCodec codec, ActiveEntityCache<Command> awake, Applier applier) {
         this.key = key;
         this.codec = codec;
         this.awake = awake;
@@ -65,8 +65,8 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
     }
 
     /** Returns the entity with its current state, or throws an {@link IllegalStateException} that names it. */
-    Awake<Command> activate(Entities entities, String id, @Nullable Cell found) {
-        Cell cell = found instanceof FailedCell failed ? find(retry(entities, id, failed, false), id) : found;
+    Awake<Command> activate(Entities entities, String id, @Nullable EntityRecord found) {
+        EntityRecord cell = found instanceof FailedCell failed ? find(retry(entities, id, failed, false), id) : found;
         if (cell instanceof FailedCell failed) {
             throw unavailable(failed.failure(), null);
         }
@@ -88,14 +88,14 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
     }
 
     /** Returns {@code entities} after the committed {@code event} has thrown {@code cause} for an entity that had not failed before. */
-    Entities failed(Entities entities, @Nullable Cell cell, EntityEvent event, Throwable cause) {
+    Entities failed(Entities entities, @Nullable EntityRecord cell, EntityEvent event, Throwable cause) {
         String id = event.entityId();
         FailedCell failed = lastGood(id, cell).with(retained(event)).because(failure(event, cause, true));
         return entities.with(key.slotOf(id), id, cell, failed);
     }
 
     /** Returns {@code entities} after a committed {@link #placeholder} for an entity that had not failed before. */
-    Entities unreadable(Entities entities, @Nullable Cell cell, Happened event) {
+    Entities unreadable(Entities entities, @Nullable EntityRecord cell, Happened event) {
         return retry(
                 entities, event.entityId(), lastGood(event.entityId(), cell).with(event), true);
     }
@@ -127,20 +127,20 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
     /** Applies as many of the pending events as possible. {@code failed} replaces the cell that {@code entities} has for {@code id}. */
     private Entities retry(Entities entities, String id, FailedCell failed, boolean logs) {
         int slot = key.slotOf(id);
-        Cell present = find(entities, id);
+        EntityRecord present = find(entities, id);
         Object state = failed.lastState();
         Entities next;
         try {
             next = state == null
                     ? entities.without(slot, id, present)
-                    : entities.with(slot, id, present, new Cell(codec.rest(valueOf(state))));
+                    : entities.with(slot, id, present, new EntityRecord(codec.rest(valueOf(state))));
         } catch (KryoSerializationException e) {
             String error = "state " + className(Objects.requireNonNull(state)) + ": " + e.getMessage();
             Failure failure = report(new Failure(id, "", error), e, logs);
             return entities.with(slot, id, present, failed.because(failure));
         }
         for (int done = 0; done < failed.pending().size(); done++) {
-            Cell cell = find(next, id);
+            EntityRecord cell = find(next, id);
             EntityEvent event = failed.pending().apply(done);
             try {
                 next = applier.apply(
@@ -159,7 +159,7 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
         return next;
     }
 
-    private FailedCell lastGood(String id, @Nullable Cell cell) {
+    private FailedCell lastGood(String id, @Nullable EntityRecord cell) {
         return cell == null
                 ? FailedCell.of(id, null, HostedTimers.NONE)
                 : FailedCell.of(id, retained(cell.form()), cell.times());
@@ -191,7 +191,7 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
         return new IllegalStateException(key.name() + " " + failure.text(), cause);
     }
 
-    private @Nullable Cell find(Entities entities, String id) {
+    private @Nullable EntityRecord find(Entities entities, String id) {
         return entities.find(key.slotOf(id), id);
     }
 

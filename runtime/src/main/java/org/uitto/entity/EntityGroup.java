@@ -8,7 +8,7 @@ package org.uitto.entity;
  * @param maxSlice the last one
  */
 public record EntityGroup(String name, int minSlice, int maxSlice) {
-    static EntityGroup of(EntityTypeKey<?> key, Part part) {
+    static EntityGroup of(EntityTypeKey<?> key, SliceRange part) {
         return new EntityGroup(part.groupOf(key), part.firstSlot(), part.endSlot() - 1);
     }
 }

@@ -17,7 +17,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.uitto.entity.AwakeEntities.Awake;
+import org.uitto.entity.ActiveEntityCache.Awake;
 import org.uitto.entity.EntityCommand.Count;
 import org.uitto.entity.EntityCommand.Delete;
 import org.uitto.entity.EntityCommand.ForgetImport;
@@ -67,13 +67,13 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     /** Whose timer it is that has the type divided. No entity has this id. */
     private static final String NOBODY = "";
 
-    private record Foreseen(Life<?> life, EntityEvent event, Object before, Object after) {}
+    private record Foreseen(EntityInstance<?> life, EntityEvent event, Object before, Object after) {}
 
     private final EntityTypeKey<Command> key;
     private final KryoCodec codec;
     private final TransitionCheck roundTrips;
     private final List<Class<?>> hostedClasses;
-    private final AwakeEntities<Command> awake;
+    private final ActiveEntityCache<Command> awake;
     private final StateGuard guard;
     private final EntityFailures<Command> failures;
     private final HostSetup setup;
@@ -89,12 +89,12 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
      * The alarms that have rung in this term and are not committed, and after how long each rings again. One that comes back was rejected:
      * it is put off without its entity, for all others wait behind the first few.
      */
-    private final Map<Alarm, Long> ringing = new HashMap<>();
+    private final Map<NextTimer, Long> ringing = new HashMap<>();
 
     /** What the events of the last command come to, in their order: they are about to happen, and need not be applied twice. */
     private final Queue<Foreseen> foreseen = new ArrayDeque<>();
 
-    /** See {@link Shelf#fetch}. */
+    /** See {@link SliceTable#fetch}. */
     @SuppressWarnings("UnusedVariable")
     private int fetched;
 
@@ -118,7 +118,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         this.roundTrips = new TransitionCheck(system, true, () -> clock.getAsLong());
         this.hostedClasses = hostedClasses;
         this.guard = StateGuard.ofEntities(codec);
-        this.awake = new AwakeEntities<>(key, behaviors, codec, guard, awakeCount);
+        this.awake = new ActiveEntityCache<>(key, behaviors, codec, guard, awakeCount);
         this.failures = new EntityFailures<>(
                 key,
                 codec,
@@ -194,7 +194,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         ringing.clear();
     }
 
-    private void sayPart(@Nullable Part committed) {
+    private void sayPart(@Nullable SliceRange committed) {
         if (committed != null && !hasSaidPart) {
             hasSaidPart = true;
             setup.whenKnown().accept(committed);
@@ -208,7 +208,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         if (isToBeDivided(entities)) {
             timers = timers.at(NOBODY, Instant.EPOCH, new Ring<>(NOBODY, 0));
         }
-        for (Alarm alarm : entities.nextAlarms(ALARMS_AT_ONCE)) {
+        for (NextTimer alarm : entities.nextAlarms(ALARMS_AT_ONCE)) {
             timers = timers.at(
                     alarm, Instant.ofEpochMilli(alarm.atMillis()), new Ring<>(alarm.entityId(), alarm.atMillis()));
         }
@@ -255,7 +255,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
 
     private Effect<EntityEvent, Entities> bring(Entities entities, Import<Command> order) {
         String id = order.entityId();
-        Cell cell = find(entities, id);
+        EntityRecord cell = find(entities, id);
         ImportAnswer standing = ImportedEvents.standing(cell, entities.imports().find(key.slotOf(id), id), order);
         if (!ImportedEvents.isNext(order, standing)) {
             return Effect().reply(order.replyTo(), standing);
@@ -277,12 +277,12 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     }
 
     /** Throws an {@link IllegalArgumentException} if another group has the slot of the entity. */
-    private @Nullable Cell find(Entities entities, String id) {
+    private @Nullable EntityRecord find(Entities entities, String id) {
         int slot = key.slotOf(id);
-        Part part = entities.part();
+        SliceRange part = entities.part();
         if (part != null && !part.has(slot)) {
             throw new IllegalArgumentException("Entity \"" + id + "\" of " + key.name() + " is in "
-                    + Part.of(slot, part.groups()).groupOf(key) + ", one of the " + part.groups()
+                    + SliceRange.of(slot, part.groups()).groupOf(key) + ", one of the " + part.groups()
                     + " groups of this type, and "
                     + part.groupOf(key) + " has " + part + ". ClusterSharding.entityRefFor finds the right one.");
         }
@@ -295,12 +295,12 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
 
     private Effect<EntityEvent, Entities> ring(Entities entities, Ring<Command> ring) {
         String id = ring.entityId();
-        Cell cell = entities.find(key.slotOf(id), id);
+        EntityRecord cell = entities.find(key.slotOf(id), id);
         long now = clock.getAsLong();
-        if (!(cell instanceof TimedCell)) {
+        if (!(cell instanceof TimedEntityRecord)) {
             return Effect().none();
         }
-        Alarm alarm = Alarm.of(cell.times(), id);
+        NextTimer alarm = NextTimer.of(cell.times(), id);
         if (alarm.atMillis() != ring.atMillis()) {
             return Effect().none(); // Something has happened to it since.
         } else if (alarm.atMillis() > now) {
@@ -312,7 +312,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         return effect.thenRun(() -> ringing.remove(alarm));
     }
 
-    private Effect<EntityEvent, Entities> ring(Entities entities, Cell cell, Alarm alarm, long now) {
+    private Effect<EntityEvent, Entities> ring(Entities entities, EntityRecord cell, NextTimer alarm, long now) {
         String id = alarm.entityId();
         long[] times = later(cell, alarm, now + PUT_OFF_MILLIS);
         try {
@@ -340,7 +340,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     }
 
     /** Brings forward the times that were set by a clock that was ahead. */
-    private Effect<EntityEvent, Entities> correctTimers(Cell cell, String id, long now) {
+    private Effect<EntityEvent, Entities> correctTimers(EntityRecord cell, String id, long now) {
         Awake<Command> entity = awake.wake(cell, id);
         HostedTimers<Command, Object> timers = entity.life().timers();
         long[] times = timers == null ? cell.times() : timers.after(entity.state(), cell.times(), entity.state(), now);
@@ -348,7 +348,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     }
 
     /** The times of an entity, with another one for the ring that is next. */
-    private static long[] later(Cell cell, Alarm alarm, long atMillis) {
+    private static long[] later(EntityRecord cell, NextTimer alarm, long atMillis) {
         long[] times = cell.times().clone();
         times[alarm.place() + 1] = atMillis;
         return times;
@@ -361,7 +361,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     /** An entity that is told something. */
     private final class Told implements HostedBehavior.Whole<Object, Object, EntityEvent> {
         final String id;
-        final Life<Command> life;
+        final EntityInstance<Command> life;
         final Object state;
         long[] timesBefore;
 
@@ -432,11 +432,11 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
 
     private Entities after(Entities entities, EntityEvent event) {
         if (event instanceof Divided divided) {
-            return entities.as(new Part(0, divided.groups()));
+            return entities.as(new SliceRange(0, divided.groups()));
         }
         String id = event.entityId();
         int slot = key.slotOf(id);
-        Cell cell = find(entities, id);
+        EntityRecord cell = find(entities, id);
         if (event instanceof Imported imported) { // So those before it were none of its own.
             return entities.withImport(slot, id, imported.mark());
         } else if (event instanceof Deleted) {
@@ -450,7 +450,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
 
     /** @param proposed null if the event is committed; otherwise a failure rejects the command instead of failing the entity */
     private Entities isolated(
-            Entities entities, int slot, @Nullable Cell cell, EntityEvent event, @Nullable Foreseen proposed) {
+            Entities entities, int slot, @Nullable EntityRecord cell, EntityEvent event, @Nullable Foreseen proposed) {
         if (cell instanceof FailedCell failed) {
             return failures.append(entities, failed, event, proposed != null);
         } else if (proposed != null) {
@@ -466,7 +466,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     }
 
     private Entities apply(
-            Entities entities, int slot, @Nullable Cell cell, EntityEvent event, @Nullable Foreseen proposed) {
+            Entities entities, int slot, @Nullable EntityRecord cell, EntityEvent event, @Nullable Foreseen proposed) {
         String id = event.entityId();
         if (event instanceof Happened happened) {
             Awake<Command> before = awake.wake(cell, id);
@@ -481,7 +481,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         return entities;
     }
 
-    private Entities without(Entities entities, int slot, String id, @Nullable Cell cell) {
+    private Entities without(Entities entities, int slot, String id, @Nullable EntityRecord cell) {
         awake.forget(id);
         return entities.without(slot, id, cell);
     }
@@ -498,7 +498,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         return after;
     }
 
-    private static long[] timesOf(@Nullable Cell cell) {
+    private static long[] timesOf(@Nullable EntityRecord cell) {
         return cell == null ? HostedTimers.NONE : cell.times();
     }
 }

@@ -71,7 +71,7 @@ public final class EntityRef<Command> {
     public <Reply> CompletionStage<Reply> read(
             Consistency consistency, Function<ActorRef<Reply>, Command> command, Duration timeout) {
         return groups.ask(timeout, (count, left) -> {
-            Part part = Part.of(typeKey.slotOf(entityId), count);
+            SliceRange part = SliceRange.of(typeKey.slotOf(entityId), count);
             return Stages.direct(Raft.get(system)
                     .read(
                             part.groupOf(typeKey),

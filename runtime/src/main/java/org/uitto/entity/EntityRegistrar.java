@@ -21,7 +21,8 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(EntityEvent.Happened.class, HAPPENED);
         registrations.register(EntityEvent.Deleted.class, 226);
         registrations.register(Entities.class, 227, new EntitiesLayout(registrations.limits()));
-        registrations.register(TimedCell.class, TIMED_CELL, new TimedCell.Layout(registrations.limits()));
+        registrations.register(
+                TimedEntityRecord.class, TIMED_CELL, new TimedEntityRecord.Layout(registrations.limits()));
         registrations.register(EntityEvent.TimersSet.class, 229);
         registrations.register(EntityCommand.Ring.class, 230);
         registrations.register(EntityEvent.Divided.class, 231);

@@ -23,7 +23,7 @@ import scala.collection.immutable.Vector$;
  * <p>The state and the events are {@link StoredValue}s, so that no later version of their classes can prevent a snapshot from being read. One that
  * cannot be serialized stays an object, and prevents snapshots.
  */
-final class FailedCell extends Cell {
+final class FailedCell extends EntityRecord {
     /** The class id that marks it in a snapshot: that of null, which is never a state. Protocol version 3. */
     static final int CLASS_ID = -1;
 

@@ -57,13 +57,13 @@ final class GroupsOfType {
         return Raft.get(system).ref(Object.class, key.group());
     }
 
-    private ActorRef<Object> holderOf(Part part) {
+    private ActorRef<Object> holderOf(SliceRange part) {
         return Raft.get(system).ref(Object.class, part.groupOf(key));
     }
 
     private List<ActorRef<Object>> holders(int groups) {
         return IntStream.range(0, groups)
-                .mapToObj(number -> holderOf(new Part(number, groups)))
+                .mapToObj(number -> holderOf(new SliceRange(number, groups)))
                 .toList();
     }
 
@@ -76,7 +76,7 @@ final class GroupsOfType {
     <Command> ActorRef<EntityCommand<Command>> hostOf(String entityId) {
         CompletableFuture<Integer> known = count;
         return known != null && isAnswered(known)
-                ? holderOf(Part.of(key.slotOf(entityId), known.join())).narrow()
+                ? holderOf(SliceRange.of(key.slotOf(entityId), known.join())).narrow()
                 : host();
     }
 
@@ -100,7 +100,7 @@ final class GroupsOfType {
                 if (failure == null) {
                     router.open(
                             holders(groups),
-                            command -> Part.of(slotOf(command), groups).number());
+                            command -> SliceRange.of(slotOf(command), groups).number());
                     asked.complete(groups); // Last: whoever is sent to a group itself overtakes nobody.
                 } else {
                     failed(asked, failure);

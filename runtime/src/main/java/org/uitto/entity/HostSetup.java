@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param groups in how many this node wants the type to be, if nobody has said so yet
  * @param whenKnown is told what the group holds, once that is committed
  */
-record HostSetup(@Nullable Part part, int groups, Consumer<Part> whenKnown) {
+record HostSetup(@Nullable SliceRange part, int groups, Consumer<SliceRange> whenKnown) {
     /** All entities of a type in one group. */
     static final HostSetup ALONE = new HostSetup(null, 1, part -> {});
 }

@@ -34,9 +34,9 @@ final class HostedType<Command> {
 
     /** @param isFirst whether this node has not begun to host the type since its system was started */
     void start(boolean isFirst) {
-        start(Part.of(0, wanted), new HostSetup(null, wanted, this::startOthers));
+        start(SliceRange.of(0, wanted), new HostSetup(null, wanted, this::startOthers));
         if (isFirst) {
-            GroupsNote.keep(system, entity.typeKey(), known, count -> startOthers(new Part(0, count)));
+            GroupCountStore.keep(system, entity.typeKey(), known, count -> startOthers(new SliceRange(0, count)));
         }
         askMembers();
     }
@@ -48,7 +48,7 @@ final class HostedType<Command> {
         }
         groups.settledAsLeaderSays().whenComplete((count, failure) -> {
             if (failure == null && count > 0) {
-                startOthers(new Part(0, count));
+                startOthers(new SliceRange(0, count));
             } else {
                 system.scheduler().scheduleOnce(pause, this::askMembers, system.executionContext());
                 pause = pause.compareTo(LONGEST_PAUSE) < 0 ? pause.multipliedBy(2) : pause;
@@ -56,7 +56,7 @@ final class HostedType<Command> {
         });
     }
 
-    private void start(Part part, HostSetup setup) {
+    private void start(SliceRange part, HostSetup setup) {
         ReplicatedActor<EntityCommand<Command>> actor =
                 ReplicatedActor.of(part.groupOf(entity.typeKey()), () -> entity.host(system, setup));
         boolean hasTurn = part.groups() > 1 && !system.settings().config().getBoolean("uitto.leaders.spread");
@@ -64,7 +64,7 @@ final class HostedType<Command> {
         Raft.get(system).start(hasTurn ? actor.withLeaderInTurn(turn) : actor);
     }
 
-    private void startOthers(Part first) {
+    private void startOthers(SliceRange first) {
         int count = first.groups();
         if (!known.complete(count)) {
             if (known.join() != count) {
@@ -75,7 +75,7 @@ final class HostedType<Command> {
                                 entity.typeKey().name(),
                                 counted(count),
                                 counted(known.join()),
-                                GroupsNote.persistenceId(system, entity.typeKey()));
+                                GroupCountStore.persistenceId(system, entity.typeKey()));
             }
             return;
         }
@@ -92,7 +92,7 @@ final class HostedType<Command> {
                             count);
         }
         for (int number = 1; number < count; number++) {
-            Part part = new Part(number, count);
+            SliceRange part = new SliceRange(number, count);
             start(part, new HostSetup(part, count, known -> {}));
         }
     }

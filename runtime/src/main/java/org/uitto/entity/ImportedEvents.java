@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.AwakeEntities.Awake;
+import org.uitto.entity.ActiveEntityCache.Awake;
 import org.uitto.entity.EntityCommand.Import;
 import org.uitto.entity.EntityEvent.Imported;
 import org.uitto.failure.internal.UserFailures;
@@ -32,7 +32,7 @@ final class ImportedEvents {
      * @param cell null if there is no such entity
      * @param mark null if it was never imported
      */
-    static ImportAnswer standing(@Nullable Cell cell, @Nullable ImportMark mark, Import<?> order) {
+    static ImportAnswer standing(@Nullable EntityRecord cell, @Nullable ImportOffset mark, Import<?> order) {
         if (mark == null) {
             return cell == null
                     ? open(0)
@@ -83,7 +83,7 @@ final class ImportedEvents {
         try {
             for (OldEvent old : order.events()) {
                 for (Object event : old.events()) {
-                    Life<?> life = entity.life();
+                    EntityInstance<?> life = entity.life();
                     if (event instanceof ImportedState snapshot) {
                         check(life, snapshot.state(), allowsSnapshots);
                     }
@@ -96,7 +96,7 @@ final class ImportedEvents {
             return refused(order.after(), String.valueOf(e.getMessage()));
         }
         boolean isThere = entity.cell() != null || !all.isEmpty();
-        if (isThere && (order.isLast() || entity.cell() instanceof TimedCell)) {
+        if (isThere && (order.isLast() || entity.cell() instanceof TimedEntityRecord)) {
             whole.inAddition(state).ifPresent(all::add);
         }
         if (!order.events().isEmpty()) {
@@ -106,7 +106,7 @@ final class ImportedEvents {
         return open(order.upTo());
     }
 
-    private static void check(Life<?> life, Object state, boolean allowsSnapshots) throws Refusal {
+    private static void check(EntityInstance<?> life, Object state, boolean allowsSnapshots) throws Refusal {
         Class<?> expected = life.behavior().stateClass();
         if (!allowsSnapshots) {
             throw new Refusal(
@@ -120,7 +120,7 @@ final class ImportedEvents {
         }
     }
 
-    private static Object after(Life<?> life, Object before, long number, Object event) throws Refusal {
+    private static Object after(EntityInstance<?> life, Object before, long number, Object event) throws Refusal {
         try {
             Object next = life.apply(before, event);
             if (next != null) {

@@ -9,7 +9,7 @@ sealed interface LeaseEvent extends KryoSerializable {
     String lease();
 
     /** The lease belongs to {@code claim} from now on, and to nobody else until {@code timeout} after it was last renewed. */
-    record Granted(String lease, Claim claim, Duration timeout) implements LeaseEvent {}
+    record Granted(String lease, LeaseOwner claim, Duration timeout) implements LeaseEvent {}
 
     /** The lease belongs to nobody. */
     record Released(String lease) implements LeaseEvent {}

@@ -45,14 +45,14 @@ final class LeaseKeeper extends AbstractBehavior<LeaseKeeper.Input> {
             LeaseTimes times,
             ActorRef<LeaseCommand> registry,
             LongSupplier clock,
-            SharedTenure tenure) {}
+            LeaseDeadline tenure) {}
 
     /**
      * The time for which a keeper has the lease.
      *
      * @param untilNanos by its own clock, exclusive
      */
-    record Tenure(Claim claim, long untilNanos) {
+    record Tenure(LeaseOwner claim, long untilNanos) {
         boolean isValidAt(long nowNanos) {
             return untilNanos - nowNanos > 0;
         }
@@ -76,7 +76,7 @@ final class LeaseKeeper extends AbstractBehavior<LeaseKeeper.Input> {
     /** What the registry has answered, or why it has not. */
     private record Answered(
             Optional<Operation> operation,
-            Claim claim,
+            LeaseOwner claim,
             long sentNanos,
             @Nullable LeaseReply reply,
             @Nullable Throwable failure)
@@ -161,8 +161,9 @@ final class LeaseKeeper extends AbstractBehavior<LeaseKeeper.Input> {
         ask(Optional.of(operation), (claim, replyTo) -> new LeaseCommand.Release(setup.lease(), claim, replyTo));
     }
 
-    private void ask(Optional<Operation> operation, BiFunction<Claim, ActorRef<LeaseReply>, LeaseCommand> question) {
-        Claim claim = new Claim(setup.owner(), setup.session(), attempt);
+    private void ask(
+            Optional<Operation> operation, BiFunction<LeaseOwner, ActorRef<LeaseReply>, LeaseCommand> question) {
+        LeaseOwner claim = new LeaseOwner(setup.owner(), setup.session(), attempt);
         long sentNanos = now();
         ActorRef<Input> self = getContext().getSelf();
         AskPattern.<LeaseCommand, LeaseReply>ask(

@@ -10,7 +10,7 @@ public final class LeaseRegistrar implements KryoRegistrar {
 
     @Override
     public void register(KryoRegistrations registrations) {
-        registrations.register(Claim.class, 180);
+        registrations.register(LeaseOwner.class, 180);
         registrations.register(LeaseCommand.Acquire.class, 181);
         registrations.register(LeaseCommand.Renew.class, 182);
         registrations.register(LeaseCommand.Release.class, 183);

@@ -45,7 +45,7 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
      *
      * @param timeout how long after its last renewal it is nobody else's
      */
-    record Tenancy(Claim claim, Duration timeout) implements KryoSerializable {}
+    record Tenancy(LeaseOwner claim, Duration timeout) implements KryoSerializable {}
 
     /** Every lease that was not given back, by its name. */
     @Immutable
@@ -149,7 +149,7 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
     }
 
     /** Its owner takes a lease over from its own earlier attempts; others get it when its time is over. */
-    private boolean mayPass(String lease, Tenancy current, Claim next) {
+    private boolean mayPass(String lease, Tenancy current, LeaseOwner next) {
         return current.claim().owner().equals(next.owner())
                 ? !next.isNoLaterThan(current.claim())
                 : isOver(lease, current);

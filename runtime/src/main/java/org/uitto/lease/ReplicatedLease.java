@@ -35,7 +35,7 @@ import org.uitto.lease.LeaseKeeper.KeeperSetup;
 public final class ReplicatedLease extends Lease {
     private final LeaseSettings settings;
     private final LongSupplier clock = System::nanoTime;
-    private final SharedTenure tenure = new SharedTenure();
+    private final LeaseDeadline tenure = new LeaseDeadline();
     private final Leases leases;
     private final ExtendedActorSystem system;
     private final Scheduler scheduler;

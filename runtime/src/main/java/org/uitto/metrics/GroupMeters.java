@@ -20,23 +20,23 @@ final class GroupMeters {
     private final Meters meters;
     private final Map<NodeId, Meters> peers = new HashMap<>();
     private final LongAdder snapshots = new LongAdder();
-    private final GroupPulse pulse;
+    private final GroupCounters pulse;
     private volatile ReplicaStatus status;
 
     /** Registers them, with the tags that {@code meters} has. */
-    GroupMeters(Meters meters, GroupPulse pulse, ReplicaStatus first) {
+    GroupMeters(Meters meters, GroupCounters pulse, ReplicaStatus first) {
         this.meters = meters;
         this.pulse = pulse;
         this.status = first;
         meters.gauge(
                 "uitto.group.role",
                 null,
-                "What the node is in the group: " + Roles.LEGEND,
-                () -> Roles.code(status.group().role()));
+                "What the node is in the group: " + RoleGauges.LEGEND,
+                () -> RoleGauges.code(status.group().role()));
         gauge(
                 "uitto.group.has.leader",
                 "1 if the node leads the group, or knows who does",
-                group -> Roles.hasLeader(group.group()) ? 1 : 0);
+                group -> RoleGauges.hasLeader(group.group()) ? 1 : 0);
         gauge(
                 "uitto.group.term",
                 "The term that the node knows",

@@ -38,7 +38,11 @@ final class MetricsWatch {
      * @param removed is run once all meters are removed
      */
     static Behavior<Object> create(
-            Operations operations, Optional<NodeMeters> node, GroupBook groups, Duration interval, Runnable removed) {
+            Operations operations,
+            Optional<NodeMeters> node,
+            GroupMeterRegistry groups,
+            Duration interval,
+            Runnable removed) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             ActorRef<Object> self = context.getSelf();
             timers.startTimerWithFixedDelay(Look.INSTANCE, Duration.ZERO, interval);

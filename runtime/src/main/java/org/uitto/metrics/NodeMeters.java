@@ -35,7 +35,7 @@ final class NodeMeters {
     private final Config settings;
     private final ActorSystem system;
     private final Timer commits;
-    private final Optional<RoomLook> journal;
+    private final Optional<DiskUsageProbe> journal;
     private final Runnable endsJournal;
     private volatile boolean isReady;
     private boolean isCertificateKnown;
@@ -84,13 +84,13 @@ final class NodeMeters {
         this.journal = Optional.of(settings.getString("uitto.log.journal"))
                 .filter(plugin -> settings.hasPath(plugin + ".class")
                         && settings.getString(plugin + ".class").equals(SegmentJournal.class.getName()))
-                .map(plugin -> new RoomLook(
+                .map(plugin -> new DiskUsageProbe(
                         node.dispatchers().lookup(DispatcherSelector.blocking()),
                         () -> JournalRoom.of(settings, plugin)));
         this.endsJournal = journal.map(this::ofJournal).orElse(() -> {});
     }
 
-    private Runnable ofJournal(RoomLook room) {
+    private Runnable ofJournal(DiskUsageProbe room) {
         meters.gauge(
                 "uitto.journal.used",
                 "bytes",
@@ -122,7 +122,7 @@ final class NodeMeters {
     }
 
     /** Has a meter tell what {@code pulses} count in all groups. */
-    void count(Pulses pulses) {
+    void count(MetricsObserver pulses) {
         meters.counter(
                 "uitto.node.entries",
                 "How many entries were committed while the node led, in all groups",
@@ -155,7 +155,7 @@ final class NodeMeters {
                         .whenComplete((readiness, failure) -> isReady = failure == null && readiness.isReady());
             }
         }
-        journal.ifPresent(RoomLook::begin);
+        journal.ifPresent(DiskUsageProbe::begin);
         if (!isCertificateKnown && operations.certificates().end().isPresent()) {
             isCertificateKnown = true;
             meters.gauge(

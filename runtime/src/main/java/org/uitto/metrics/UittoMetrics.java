@@ -57,7 +57,8 @@ public final class UittoMetrics implements AutoCloseable {
                         raft.node().map(NodeId::value).orElse("")));
         Optional<NodeMeters> node =
                 isClient ? Optional.empty() : Optional.of(new NodeMeters(meters, system, operations, interval));
-        Pulses pulses = new Pulses(tookNanos -> node.ifPresent(known -> known.committed(tookNanos)), System::nanoTime);
+        MetricsObserver pulses =
+                new MetricsObserver(tookNanos -> node.ifPresent(known -> known.committed(tookNanos)), System::nanoTime);
         node.ifPresent(known -> known.count(pulses));
         CompletableFuture<Boolean> removed = new CompletableFuture<>();
         // Where an application's handlers block all of its threads, the meters go on.
@@ -65,8 +66,12 @@ public final class UittoMetrics implements AutoCloseable {
                 MetricsWatch.create(
                         operations,
                         node,
-                        new GroupBook(
-                                meters.alike(), isClient, pulses, new Roles(operations.expectedVoters()), mostGroups),
+                        new GroupMeterRegistry(
+                                meters.alike(),
+                                isClient,
+                                pulses,
+                                new RoleGauges(operations.expectedVoters()),
+                                mostGroups),
                         interval,
                         () -> removed.complete(true)),
                 "uitto-metrics-" + COUNT.incrementAndGet(),

@@ -53,7 +53,7 @@ public final class ArteryTransport implements PeerTransport {
     private final Map<ReplicaAddress, ActorRef<SnapshotTransfer>> snapshots = new ConcurrentHashMap<>();
     private final Discovery discovery;
     private final LargeMessages messages;
-    private final SnapshotWays ways = new SnapshotWays();
+    private final SnapshotChannelSelector ways = new SnapshotChannelSelector();
 
     /**
      * Describes the search for an existing group that precedes a bootstrap.

@@ -96,8 +96,8 @@ public final class LargeMessages implements Extension {
     private synchronized ActorRef<Object> startedHub() {
         ActorRef<Object> started = hub;
         if (started == null) {
-            Behavior<Object> behavior = PieceHub.create(roomBytes, this::over, this::comes);
-            started = system.systemActorOf(behavior, PieceHub.NAME, DispatcherSelector.fromConfig(dispatcher));
+            Behavior<Object> behavior = ChunkingActor.create(roomBytes, this::over, this::comes);
+            started = system.systemActorOf(behavior, ChunkingActor.NAME, DispatcherSelector.fromConfig(dispatcher));
             hub = started;
         }
         return started;
@@ -118,7 +118,7 @@ public final class LargeMessages implements Extension {
         if (lengthBytes <= wholeBytes || isLocal(to)) {
             to.tell(message);
         } else {
-            hold(new Sending(to.unsafeUpcast(), message, lengthBytes, nextName.getAndDecrement(), false));
+            hold(new QueuedMessage(to.unsafeUpcast(), message, lengthBytes, nextName.getAndDecrement(), false));
         }
     }
 
@@ -141,7 +141,7 @@ public final class LargeMessages implements Extension {
         if ((lengthBytes <= wholeBytes && (waiting.isEmpty() || !waiting.containsKey(to))) || isLocal(to)) {
             to.tell(message);
         } else {
-            hold(new Sending(to.unsafeUpcast(), message, lengthBytes, name, isUrgent));
+            hold(new QueuedMessage(to.unsafeUpcast(), message, lengthBytes, name, isUrgent));
         }
     }
 
@@ -182,7 +182,7 @@ public final class LargeMessages implements Extension {
         return to.path().address().hasLocalScope();
     }
 
-    private void hold(Sending sending) {
+    private void hold(QueuedMessage sending) {
         waiting.merge(sending.to(), 1, Integer::sum);
         if (!sending.isExpendable() || expendableBytes.addAndGet(sending.lengthBytes()) <= roomBytes) {
             startedHub().tell(sending);
@@ -191,7 +191,7 @@ public final class LargeMessages implements Extension {
         }
     }
 
-    private void over(Sending sending) {
+    private void over(QueuedMessage sending) {
         expendableBytes.addAndGet(sending.isExpendable() ? -sending.lengthBytes() : 0);
         waiting.merge(sending.to(), -1, Integer::sum);
         waiting.remove(sending.to(), 0);

@@ -4,7 +4,7 @@ import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What the {@link PieceHub}s of two systems say to each other. */
+/** What the {@link ChunkingActor}s of two systems say to each other. */
 sealed interface PieceMessage extends NoSerializationVerificationNeeded, DeadLetterSuppression {
     /**
      * A part of a message, or the question how far it has come: then without bytes.

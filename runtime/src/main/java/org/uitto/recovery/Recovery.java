@@ -24,7 +24,7 @@ import org.uitto.log.NodeId;
 import org.uitto.platform.Platform;
 import org.uitto.recovery.RecoveryMessage.Order;
 import org.uitto.recovery.RecoveryMessage.Outcome;
-import org.uitto.recovery.internal.NewBeginnings;
+import org.uitto.recovery.internal.RecoveryAgent;
 import org.uitto.replicated.ReplicaStatus;
 
 /**
@@ -50,7 +50,7 @@ public final class Recovery {
         /** When the last command was handled that is in the log at {@code contact} up to {@code lastIndex}. */
         Optional<Instant> lastWritten(GroupId group, String contact, long lastIndex, Duration timeout);
 
-        /** The {@link NewBeginnings} of the node at {@code contact}. */
+        /** The {@link RecoveryAgent} of the node at {@code contact}. */
         ActorSelection newBeginnings(String contact);
 
         /** Sends an order to the node at {@code contact}, and returns its reply. */
@@ -79,7 +79,7 @@ public final class Recovery {
      */
     public CompletionStage<RecoveryPlan> plan(String actor, Collection<NodeId> lost, Duration timeout) {
         return CompletableFuture.supplyAsync(
-                () -> new Survey(access, platform, new GroupId(actor), lost, timeout).plan(false), threads);
+                () -> new SurvivorQuery(access, platform, new GroupId(actor), lost, timeout).plan(false), threads);
     }
 
     /**
@@ -91,7 +91,8 @@ public final class Recovery {
             Collection<String> actors, Collection<NodeId> lost, Duration timeout) {
         List<CompletableFuture<RecoveryPlan>> plans = actors.stream()
                 .map(actor -> CompletableFuture.supplyAsync(
-                        () -> new Survey(access, platform, new GroupId(actor), lost, timeout).plan(true), threads))
+                        () -> new SurvivorQuery(access, platform, new GroupId(actor), lost, timeout).plan(true),
+                        threads))
                 .toList();
         return CompletableFuture.allOf(plans.toArray(CompletableFuture<?>[]::new))
                 .thenApply(done -> withoutStrangers(
@@ -122,10 +123,11 @@ public final class Recovery {
                                 RecoveryOutcome.Result.REFUSED, plan.obstacle().get());
                     }
                     List<NodeId> lost = plan.lost().stream().map(NodeId::new).toList();
-                    RecoveryPlan fresh =
-                            new Survey(access, platform, new GroupId(plan.actor()), lost, SECOND_LOOK).plan(true);
+                    RecoveryPlan fresh = new SurvivorQuery(
+                                    access, platform, new GroupId(plan.actor()), lost, SECOND_LOOK)
+                            .plan(true);
                     return fresh.isAs(plan)
-                            ? new RecoveryCourse(access, platform, fresh, timeout).run()
+                            ? new RecoveryOperation(access, platform, fresh, timeout).run()
                             : new RecoveryOutcome(
                                     RecoveryOutcome.Result.REFUSED,
                                     fresh.obstacle()

@@ -10,9 +10,9 @@ import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.GroupIdentity;
-import org.uitto.recovery.internal.NewBeginnings;
+import org.uitto.recovery.internal.RecoveryAgent;
 
-/** What whoever recovers a group and the {@link NewBeginnings} of a surviving node say to each other. */
+/** What whoever recovers a group and the {@link RecoveryAgent} of a surviving node say to each other. */
 public sealed interface RecoveryMessage extends NoSerializationVerificationNeeded {
     /** What a node is to do. */
     sealed interface Order extends RecoveryMessage {

@@ -11,7 +11,7 @@ import org.uitto.replicated.internal.BehaviorClasses;
 import org.uitto.replicated.internal.GuardedBehavior;
 import org.uitto.replicated.internal.StateGuard;
 import org.uitto.replicated.internal.Step;
-import org.uitto.replicated.internal.ValuesAtRest;
+import org.uitto.replicated.internal.StoredValueCodec;
 
 /**
  * A replicated behavior run by hand, one command after the other on one state, with no group around it: for tests of
@@ -23,10 +23,10 @@ public final class Rehearsal<Command, Event, State> {
     private final State emptyState;
     private final CommandHandler<Command, Event, State> commandHandler;
     private final EventHandler<State, Event> eventHandler;
-    private final @Nullable ValuesAtRest serialization;
+    private final @Nullable StoredValueCodec serialization;
 
     private Rehearsal(ReplicatedBehavior<Command, Event, State> own, @Nullable ActorSystem<?> system) {
-        this.serialization = system == null ? null : new ValuesAtRest(system);
+        this.serialization = system == null ? null : new StoredValueCodec(system);
         this.behavior = GuardedBehavior.withoutSteps(own, StateGuard.exact(system));
         this.emptyState = behavior.emptyState();
         this.commandHandler = behavior.commandHandler();

@@ -139,11 +139,11 @@ public final class SettingsReview {
                 || Set.of("on", "off").contains(example)) {
             read(path, "neither on nor off.", () -> settings.getBoolean(path));
         } else if (!settings.getString(path).equals("off")) {
-            Quantity.of(example).ifPresent(quantity -> measured(path, quantity));
+            SettingUnit.of(example).ifPresent(quantity -> measured(path, quantity));
         }
     }
 
-    private void measured(String path, Quantity quantity) {
+    private void measured(String path, SettingUnit quantity) {
         quantity.problem(settings, defaults, path)
                 .map(problem -> Finding.refused(path, problem))
                 .or(() -> quantity.doubt(settings, defaults, path).map(doubt -> Finding.warning(path, doubt)))
@@ -185,7 +185,7 @@ public final class SettingsReview {
         String folder = path.substring(0, path.lastIndexOf('.')) + ".directory";
         boolean isFolder =
                 known.contains(folder) && String.valueOf(value.unwrapped()).contains("/");
-        return isFolder ? Optional.of(folder) : Nearest.to(path, known);
+        return isFolder ? Optional.of(folder) : NameSuggester.to(path, known);
     }
 
     private Finding misspelled(String path, String meant) {

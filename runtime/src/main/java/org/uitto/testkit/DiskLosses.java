@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.testkit.SimulatedDisk.DiskCopy;
 
 /**
@@ -25,10 +25,10 @@ final class DiskLosses {
     private static final int KEPT = 3;
 
     /** A copy, and the last start that it knows of. */
-    private record Taken(DiskCopy copy, NodeStart start) {}
+    private record Taken(DiskCopy copy, NodeIncarnation start) {}
 
     /** What a node calls its present start, and in which of its lives it has said so. */
-    private record Said(NodeStart start, int life) {}
+    private record Said(NodeIncarnation start, int life) {}
 
     private final World world;
     private final List<NodeId> nodes;
@@ -120,7 +120,7 @@ final class DiskLosses {
     }
 
     /** {@code node} speaks, in this start of it. */
-    void speaks(NodeId node, NodeStart start) {
+    void speaks(NodeId node, NodeIncarnation start) {
         starts.put(node, new Said(start, world.node(node).incarnationNumber()));
     }
 

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.uitto.log.NodeId;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
-import org.uitto.testkit.HauntedNode.Fate;
+import org.uitto.testkit.CrashableNode.Fate;
 import org.uitto.testkit.SimulatedNetwork.Link;
 
 /** Breaks and mends the machines of one run, as is planned, drawn or written in a script, and tells its story of it. */
@@ -28,9 +28,9 @@ final class FaultInjector {
     private final Coverage coverage;
     private final boolean clocksAreTrusted;
     private final DiskLosses losses;
-    private final Dooms dooms;
+    private final PendingCrashes dooms;
     private final Map<Fault, Integer> counts = new EnumMap<>(Fault.class);
-    private final Map<NodeId, HauntedNode> haunted = new HashMap<>();
+    private final Map<NodeId, CrashableNode> haunted = new HashMap<>();
     private final Map<NodeId, DiskConditions> usualDisks = new HashMap<>();
     private Function<NodeId, Fate> fates;
     private Optional<NodeId> latestLeader = Optional.empty();
@@ -54,7 +54,7 @@ final class FaultInjector {
         this.coverage = coverage;
         this.clocksAreTrusted = cluster.goesByLeases();
         this.losses = new DiskLosses(cluster);
-        this.dooms = new Dooms(world);
+        this.dooms = new PendingCrashes(world);
         this.fates = node -> (moment, isYoungLeader, chance) -> dooms.due(node, moment, chance);
     }
 
@@ -100,7 +100,7 @@ final class FaultInjector {
     }
 
     private void perhapsDieBeforeSending(NodeId from, Object message) {
-        HauntedNode sender = haunted.get(from);
+        CrashableNode sender = haunted.get(from);
         if (sender != null && message instanceof PeerEnvelope envelope) {
             losses.speaks(from, envelope.start());
             sender.perhapsDie(
@@ -108,14 +108,14 @@ final class FaultInjector {
         }
     }
 
-    private HauntedNode haunted(NodeId node) {
-        HauntedNode known = haunted.get(node);
-        return known == null ? haunting(node, Sabotage.NONE) : known;
+    private CrashableNode haunted(NodeId node) {
+        CrashableNode known = haunted.get(node);
+        return known == null ? haunting(node, InjectedBug.NONE) : known;
     }
 
     /** What watches the next life of {@code node}, breaks its rules as {@code sabotage} says, and may end it. */
-    HauntedNode haunting(NodeId node, Sabotage sabotage) {
-        HauntedNode next = new HauntedNode(node, sabotage, coverage, fates.apply(node), this);
+    CrashableNode haunting(NodeId node, InjectedBug sabotage) {
+        CrashableNode next = new CrashableNode(node, sabotage, coverage, fates.apply(node), this);
         haunted.put(node, next);
         return next;
     }

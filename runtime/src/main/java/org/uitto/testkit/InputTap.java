@@ -23,7 +23,7 @@ final class InputTap extends BehaviorInterceptor<RaftInput, RaftInput> {
     @Override
     public Behavior<RaftInput> aroundStart(TypedActorContext<RaftInput> context, PreStartTarget<RaftInput> target) {
         Behavior<RaftInput> started = target.start(context);
-        Hushed.hush(context.asJava()); // Nodes name their logger as they start, and have one again.
+        LogSilencer.hush(context.asJava()); // Nodes name their logger as they start, and have one again.
         return started;
     }
 

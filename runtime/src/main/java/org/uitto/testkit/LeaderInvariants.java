@@ -35,7 +35,7 @@ final class LeaderInvariants {
     }
 
     /** {@code node} leads after a decision; {@code now} is its log. */
-    void leads(NodeWitness node, Leader leader, RoleState before, LogView now) {
+    void leads(NodeInvariants node, Leader leader, RoleState before, LogView now) {
         boolean isNew = !(before instanceof Leader);
         reconfigures(node.node(), leader, now);
         judge.require(
@@ -107,7 +107,7 @@ final class LeaderInvariants {
      * A voter by the newest configuration, or by the one before as long as the newest is not known to be committed, or one that
      * is to become a voter.
      */
-    private boolean mayBeElected(NodeWitness node, LogView now, long commitIndex) {
+    private boolean mayBeElected(NodeInvariants node, LogView now, long commitIndex) {
         long newest = now.configurationIndex();
         return isVoter(node.node(), now, newest)
                 || node.configuration().target().contains(node.node())

@@ -29,7 +29,7 @@ public final class Models {
             LinearizabilityVerdict judge(
                     ReplicatedBehavior<? super Command, ?, ?> behavior,
                     UserValues values,
-                    List<Operation<Told<Command>, Reply>> history,
+                    List<Operation<SentCommand<Command>, Reply>> history,
                     long stepLimit) {
                 return new LinearizabilityChecker<>(new Rehearsed<>(Rehearsal.of(behavior), values, part), stepLimit)
                         .check(history);
@@ -47,7 +47,7 @@ public final class Models {
             LinearizabilityVerdict judge(
                     ReplicatedBehavior<? super Command, ?, ?> behavior,
                     UserValues values,
-                    List<Operation<Told<Command>, Reply>> history,
+                    List<Operation<SentCommand<Command>, Reply>> history,
                     long stepLimit) {
                 return new LinearizabilityChecker<>(new UsersModel<>(model, values), stepLimit).check(history);
             }
@@ -64,7 +64,7 @@ public final class Models {
             LinearizabilityVerdict judge(
                     ReplicatedBehavior<? super Command, ?, ?> behavior,
                     UserValues values,
-                    List<Operation<Told<Command>, Reply>> history,
+                    List<Operation<SentCommand<Command>, Reply>> history,
                     long stepLimit) {
                 return new LinearizabilityVerdict.Linearizable();
             }
@@ -74,14 +74,14 @@ public final class Models {
     /** A behavior's own handlers as a model. */
     private record Rehearsed<Command, Event, State>(
             Rehearsal<? super Command, Event, State> rehearsal, UserValues values, Function<? super Command, ?> part)
-            implements SequentialModel<State, Told<Command>, SequentialSemantics.Reply> {
+            implements SequentialModel<State, SentCommand<Command>, SequentialSemantics.Reply> {
         @Override
         public State initial() {
             return rehearsal.emptyState();
         }
 
         @Override
-        public Step<State, SequentialSemantics.Reply> apply(State state, Told<Command> told) {
+        public Step<State, SequentialSemantics.Reply> apply(State state, SentCommand<Command> told) {
             Rehearsal.Outcome<Event, State> outcome;
             try {
                 outcome = rehearsal.handle(state, told.command());
@@ -98,37 +98,37 @@ public final class Models {
         }
 
         @Override
-        public Object part(Told<Command> told) {
+        public Object part(SentCommand<Command> told) {
             return part.apply(told.command());
         }
 
         @Override
-        public boolean isRead(Told<Command> told) {
+        public boolean isRead(SentCommand<Command> told) {
             return false; // Which commands change nothing is known only once they are handled.
         }
     }
 
     /** A user's model. */
     private record UsersModel<State, Command>(SequentialModel<State, Command, Object> model, UserValues values)
-            implements SequentialModel<State, Told<Command>, SequentialSemantics.Reply> {
+            implements SequentialModel<State, SentCommand<Command>, SequentialSemantics.Reply> {
         @Override
         public State initial() {
             return model.initial();
         }
 
         @Override
-        public Step<State, SequentialSemantics.Reply> apply(State state, Told<Command> told) {
+        public Step<State, SequentialSemantics.Reply> apply(State state, SentCommand<Command> told) {
             Step<State, Object> step = model.apply(state, told.command());
             return new Step<>(step.state(), new SequentialSemantics.Reply(step.result(), values));
         }
 
         @Override
-        public Object part(Told<Command> told) {
+        public Object part(SentCommand<Command> told) {
             return model.part(told.command());
         }
 
         @Override
-        public boolean isRead(Told<Command> told) {
+        public boolean isRead(SentCommand<Command> told) {
             return model.isRead(told.command());
         }
     }

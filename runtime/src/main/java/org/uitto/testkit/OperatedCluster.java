@@ -22,10 +22,10 @@ import org.uitto.log.Member;
 import org.uitto.log.NodeId;
 import org.uitto.pieces.PatientAsk;
 import org.uitto.platform.Platform;
-import org.uitto.replicated.internal.EventKeeping;
 import org.uitto.replicated.internal.EventPages;
-import org.uitto.replicated.internal.NearestPages;
-import org.uitto.replicated.internal.NearestPages.PagesSetup;
+import org.uitto.replicated.internal.EventRetention;
+import org.uitto.replicated.internal.LocalFirstEventPages;
+import org.uitto.replicated.internal.LocalFirstEventPages.PagesSetup;
 import org.uitto.replicated.internal.ReplicaInput;
 import org.uitto.role.internal.HistoryCheck;
 import org.uitto.role.internal.RaftSettings;
@@ -130,10 +130,10 @@ final class OperatedCluster {
                         first.isEmpty() ? Configuration.UNKNOWN : Configuration.of(first),
                         () -> platform.currentTimeMillis()
                                 + clockErrors.getOrDefault(node, Duration.ZERO).toMillis(),
-                        new EventKeeping(
+                        new EventRetention(
                                 keepsEvents,
                                 Optional.empty(),
-                                EventKeeping.persistenceId(SimulatedCluster.GROUP, node),
+                                EventRetention.persistenceId(SimulatedCluster.GROUP, node),
                                 Optional.of(others)),
                         keepsEvents ? Optional.of(historyCheck(node)) : Optional.empty()));
     }
@@ -180,7 +180,7 @@ final class OperatedCluster {
 
     /** Returns the real reader of event pages, on the machine {@code from}. */
     EventPages pages(NodeId from, Supplier<List<NodeId>> contacts) {
-        return new NearestPages(new PagesSetup(
+        return new LocalFirstEventPages(new PagesSetup(
                 system(),
                 SimulatedCluster.GROUP,
                 () -> contacts.get().stream().map(NodeId::value).toList(),
@@ -211,7 +211,7 @@ final class OperatedCluster {
 
     /** Spawns an actor that belongs to no machine, and so survives every kill. */
     <T> ActorRef<T> spawn(String name, Behavior<T> behavior) {
-        return system().systemActorOf(Hushed.behavior(behavior), name, Props.empty());
+        return system().systemActorOf(LogSilencer.behavior(behavior), name, Props.empty());
     }
 
     ActorSelection select(ActorRef<?> actor) {

@@ -27,9 +27,9 @@ import org.uitto.backup.Backups;
 import org.uitto.backup.KeeperMessage;
 import org.uitto.backup.Restore;
 import org.uitto.backup.UnusableBackupException;
-import org.uitto.backup.internal.LogKeeper;
+import org.uitto.backup.internal.BackupCluster;
+import org.uitto.backup.internal.BackupSource;
 import org.uitto.backup.internal.LogTail;
-import org.uitto.backup.internal.Reach;
 import org.uitto.concurrent.internal.Stages;
 import org.uitto.history.EventPage;
 import org.uitto.log.Configuration;
@@ -42,8 +42,8 @@ import org.uitto.recovery.Recovery;
 import org.uitto.recovery.RecoveryMessage;
 import org.uitto.recovery.RecoveryOutcome;
 import org.uitto.recovery.RecoveryPlan;
-import org.uitto.recovery.internal.NewBeginnings;
-import org.uitto.recovery.internal.NewBeginnings.BeginningsSetup;
+import org.uitto.recovery.internal.RecoveryAgent;
+import org.uitto.recovery.internal.RecoveryAgent.BeginningsSetup;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.EntryTimes;
 import org.uitto.replicated.internal.ReplicaInput;
@@ -53,7 +53,7 @@ import org.uitto.role.GroupStatus;
  * Runs the production code of {@code backup}, {@code restore}, {@code recover}, {@code members} and {@code status} against an {@link
  * OperatedCluster}. Every method blocks, and the world runs meanwhile. The operator reaches every node that is up.
  */
-final class OperatorCommands implements Reach, Recovery.Access {
+final class OperatorCommands implements BackupCluster, Recovery.Access {
     private static final GroupId GROUP = SimulatedCluster.GROUP;
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
@@ -78,7 +78,7 @@ final class OperatorCommands implements Reach, Recovery.Access {
                     node,
                     nodes.spawn(
                             "keeper-" + node,
-                            LogKeeper.create(
+                            BackupSource.create(
                                     group -> nodes.cluster().replicaOf(node).map(ActorRef::path),
                                     group -> askReplica(node, ReplicaInput.GetStateTrouble::new),
                                     (group, index) -> keptEvents(node, index))));
@@ -86,7 +86,7 @@ final class OperatorCommands implements Reach, Recovery.Access {
                     node,
                     nodes.spawn(
                             "recoverer-" + node,
-                            NewBeginnings.create(new BeginningsSetup(
+                            RecoveryAgent.create(new BeginningsSetup(
                                     node,
                                     (group, change) -> whileStopped(node, change),
                                     group -> askStatus(node)

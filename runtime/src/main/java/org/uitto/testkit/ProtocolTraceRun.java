@@ -43,7 +43,7 @@ public final class ProtocolTraceRun {
     private NodeId latestLeader = NODES.get(0);
     private long leaderCount;
 
-    private ProtocolTraceRun(long seed, int maxEvents, Sabotage sabotage) {
+    private ProtocolTraceRun(long seed, int maxEvents, InjectedBug sabotage) {
         this.world = World.ofSeed(seed);
         this.random = world.random("trace");
         this.maxEvents = maxEvents;
@@ -63,14 +63,14 @@ public final class ProtocolTraceRun {
      * @throws SimulationFailure if the run broke a promise of Raft, or its trace is none that Raft allows
      */
     public static List<String> lines(long seed, int maxEvents) {
-        List<TraceEvent> events = events(seed, maxEvents, Sabotage.NONE);
+        List<TraceEvent> events = events(seed, maxEvents, InjectedBug.NONE);
         TraceSpecification.follow(events);
         return LongStream.range(0, events.size())
                 .mapToObj(number -> events.get((int) number).json(number + 1))
                 .toList();
     }
 
-    static List<TraceEvent> events(long seed, int maxEvents, Sabotage sabotage) {
+    static List<TraceEvent> events(long seed, int maxEvents, InjectedBug sabotage) {
         if (maxEvents < MIN_EVENTS || maxEvents > MAX_EVENTS) {
             throw new IllegalArgumentException(
                     "A trace has " + MIN_EVENTS + " to " + MAX_EVENTS + " events, not " + maxEvents);
@@ -140,7 +140,7 @@ public final class ProtocolTraceRun {
                         .next());
     }
 
-    private RoleObserver watched(NodeId node, Sabotage sabotage) {
+    private RoleObserver watched(NodeId node, InjectedBug sabotage) {
         TracedNode traced = trace.of(node);
         return new NodeObserver() {
             @Override

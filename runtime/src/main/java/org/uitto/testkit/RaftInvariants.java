@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.log.Configuration;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 
 /**
  * Checks at every step of every node of a group what Raft promises (paper Figure 3), and that nothing is said before the
- * disk knows it. It knows more than any node: all of them, and what is on their disks. Each node has a {@link NodeWitness}; what they see of the
+ * disk knows it. It knows more than any node: all of them, and what is on their disks. Each node has a {@link NodeInvariants}; what they see of the
  * group's log comes together in {@link GroupLog}, what they see of leaders in {@link LeaderInvariants}. Here is who can still vouch for what.
  */
 final class RaftInvariants {
@@ -23,10 +23,10 @@ final class RaftInvariants {
     private final GroupLog log;
     private final LeaderInvariants leaders;
     private final ChangeInvariants changes = new ChangeInvariants(this::require, this::hasOnDisk);
-    private final Map<NodeId, NodeWitness> witnesses = new HashMap<>();
+    private final Map<NodeId, NodeInvariants> witnesses = new HashMap<>();
 
     /** The last witnesses of disks that have lost something, until their nodes have caught up. */
-    private final Map<NodeId, NodeWitness> ghosts = new HashMap<>();
+    private final Map<NodeId, NodeInvariants> ghosts = new HashMap<>();
 
     /** Nodes whose disk has lost something since their last start. */
     private final Set<NodeId> lost = new HashSet<>();
@@ -52,9 +52,9 @@ final class RaftInvariants {
     }
 
     /** Watches the next start of {@code node}. */
-    NodeWitness watch(NodeId node) {
-        NodeWitness witness = new NodeWitness(this, log, this::require, node);
-        NodeWitness before = witnesses.put(node, witness);
+    NodeInvariants watch(NodeId node) {
+        NodeInvariants witness = new NodeInvariants(this, log, this::require, node);
+        NodeInvariants before = witnesses.put(node, witness);
         if (before != null && !lost.remove(node)) {
             witness.continues(before);
         }
@@ -63,7 +63,7 @@ final class RaftInvariants {
 
     /** The disk of {@code node}, which is down, has lost something. What it once held may have been counted on. */
     void lost(NodeId node) {
-        NodeWitness before = witnesses.get(node);
+        NodeInvariants before = witnesses.get(node);
         if (before != null) {
             lost.add(node);
             ghosts.putIfAbsent(node, before);
@@ -78,7 +78,7 @@ final class RaftInvariants {
 
     /** {@code node}, which has a say, has read its log back. If that is all that it ever had, nothing that matters was lost. */
     void hasReadBack(NodeId node, LogPosition last) {
-        NodeWitness ghost = ghosts.get(node);
+        NodeInvariants ghost = ghosts.get(node);
         if (ghost != null && !setBack.remove(node) && last.compareTo(ghost.durableLast()) >= 0) {
             ghosts.remove(node);
         }
@@ -91,7 +91,7 @@ final class RaftInvariants {
 
     /** Whether {@code node} had a say on a disk that is lost, and has not caught up since. */
     boolean hasLostSayOf(NodeId node) {
-        NodeWitness ghost = ghosts.get(node);
+        NodeInvariants ghost = ghosts.get(node);
         return ghost != null && ghost.hasSay();
     }
 
@@ -111,7 +111,7 @@ final class RaftInvariants {
         return isRemembered
                 && Stream.concat(
                                 Stream.of(committedConfiguration()),
-                                witnesses.values().stream().map(NodeWitness::configuration))
+                                witnesses.values().stream().map(NodeInvariants::configuration))
                         .allMatch(any -> {
                             Set<NodeId> left = new HashSet<>(any.members().keySet());
                             left.removeAll(without);
@@ -122,7 +122,7 @@ final class RaftInvariants {
 
     /** Whether any node has a say already, and so the group may have had a leader. */
     boolean anyHasSay() {
-        return witnesses.values().stream().anyMatch(NodeWitness::hasSay);
+        return witnesses.values().stream().anyMatch(NodeInvariants::hasSay);
     }
 
     /** Whether a node has lost something of what it may have promised, and has not been readmitted since. */
@@ -131,47 +131,47 @@ final class RaftInvariants {
     }
 
     /** Whether all others have heard of a start of {@code node} after {@code start}, on the same data, and not started anew since. */
-    boolean allRememberLaterThan(NodeId node, NodeStart start) {
+    boolean allRememberLaterThan(NodeId node, NodeIncarnation start) {
         return witnesses.values().stream()
                 .allMatch(witness -> witness.node().equals(node) || witness.hasHeardLaterThan(start));
     }
 
     /** Whether {@code node}, which was started on an old copy of its disk, knows or has known that it had no say. */
     boolean isRecognised(NodeId node) {
-        NodeWitness witness = witnesses.get(node);
+        NodeInvariants witness = witnesses.get(node);
         return witness != null && !lost.contains(node) && witness.wasNewcomer();
     }
 
     /** Whether {@code node} has {@code position} on a disk that counts, or had it on one that did. */
     private boolean vouchesFor(NodeId node, LogPosition position) {
-        NodeWitness witness = witnesses.get(node);
-        NodeWitness ghost = ghosts.get(node);
+        NodeInvariants witness = witnesses.get(node);
+        NodeInvariants ghost = ghosts.get(node);
         return (witness != null && !witness.isNewcomer() && witness.holdsDurably(position))
                 || (ghost != null && ghost.holdsDurably(position));
     }
 
     /** Whether {@code node} has {@code position} on its disk, whether it counts or not, or had it on one that did. */
     boolean hasOnDisk(NodeId node, LogPosition position) {
-        NodeWitness witness = witnesses.get(node);
+        NodeInvariants witness = witnesses.get(node);
         return vouchesFor(node, position) || (witness != null && witness.holdsDurably(position));
     }
 
     /** Whether {@code node} was in a later term than this, and may have replaced what it had. */
     boolean hasGoneOnFrom(long term, NodeId node) {
-        NodeWitness witness = witnesses.get(node);
-        NodeWitness ghost = ghosts.get(node);
+        NodeInvariants witness = witnesses.get(node);
+        NodeInvariants ghost = ghosts.get(node);
         return (witness != null && witness.term() > term) || (ghost != null && ghost.term() > term);
     }
 
     /** The last position on {@code node}'s disk. */
     LogPosition durableLastOf(NodeId node) {
-        NodeWitness witness = witnesses.get(node);
+        NodeInvariants witness = witnesses.get(node);
         return witness == null ? LogPosition.ZERO : witness.durableLast();
     }
 
     /** Who watches {@code node}, which has started. */
     @Nullable
-    NodeWitness witnessOf(NodeId node) {
+    NodeInvariants witnessOf(NodeId node) {
         return witnesses.get(node);
     }
 

@@ -28,15 +28,15 @@ public final class RaftSimulation {
     private static final SimulationConfig PLAIN = config("off");
     private static final SimulationConfig SERIALIZING = config("on");
 
-    private final DrawnPlan plan;
+    private final RandomPlan plan;
     private final World world;
     private final Swarm swarm;
-    private final Sabotage sabotage;
+    private final InjectedBug sabotage;
     private final Coverage coverage = new Coverage();
     private final SimulatedSystem system;
     private final SimulatedCluster cluster;
     private final FaultInjector faults;
-    private final FaultDraws nemesis;
+    private final FaultGenerator nemesis;
     private final ReplicaWatch replicas;
     private final Story story;
     private final History<RegisterModel.Input, String> history;
@@ -116,7 +116,8 @@ public final class RaftSimulation {
             Story story,
             @Nullable Report report) implements Shrinker.Run {}
 
-    private RaftSimulation(DrawnPlan plan, Sabotage sabotage, Function<World, Swarm> shape, FaultDraws.Temper temper) {
+    private RaftSimulation(
+            RandomPlan plan, InjectedBug sabotage, Function<World, Swarm> shape, FaultGenerator.Temper temper) {
         this.plan = plan;
         this.world = plan.world();
         this.swarm = shape.apply(world);
@@ -133,8 +134,8 @@ public final class RaftSimulation {
                 this::watching);
         this.story = new Story(cluster.nodes().stream().map(NodeId::value).toList());
         this.faults = new FaultInjector(cluster, this::start, story, true, coverage);
-        this.nemesis = new FaultDraws(cluster, faults, plan, temper);
-        this.replicas = new ReplicaWatch(cluster, "Raft", new SpoiledStates());
+        this.nemesis = new FaultGenerator(cluster, faults, plan, temper);
+        this.replicas = new ReplicaWatch(cluster, "Raft", new StateCorruptor());
         this.history = new History<>(world::nowNanos);
     }
 
@@ -144,15 +145,15 @@ public final class RaftSimulation {
      * @throws SimulationFailure at the first violation, with the steps that led to it
      */
     public static Report run(long seed) {
-        return run(seed, Sabotage.NONE);
+        return run(seed, InjectedBug.NONE);
     }
 
-    static Report run(long seed, Sabotage sabotage) {
+    static Report run(long seed, InjectedBug sabotage) {
         return drawn(seed, sabotage).run(0);
     }
 
-    private static RaftSimulation drawn(long seed, Sabotage sabotage) {
-        return new RaftSimulation(DrawnPlan.of(seed), sabotage, Swarm::drawn, FaultDraws.Temper.FIERCE);
+    private static RaftSimulation drawn(long seed, InjectedBug sabotage) {
+        return new RaftSimulation(RandomPlan.of(seed), sabotage, Swarm::drawn, FaultGenerator.Temper.FIERCE);
     }
 
     /**
@@ -161,10 +162,10 @@ public final class RaftSimulation {
      * @throws TestKitFailure with the short story of the first violation
      */
     public static Report check(long seed) {
-        return check(seed, Sabotage.NONE);
+        return check(seed, InjectedBug.NONE);
     }
 
-    static Report check(long seed, Sabotage sabotage) {
+    static Report check(long seed, InjectedBug sabotage) {
         Outcome drawn = drawn(seed, sabotage).outcome();
         if (drawn.report() != null) {
             return drawn.report();
@@ -188,10 +189,10 @@ public final class RaftSimulation {
      * @return what happened, if there is none
      */
     public static Story replay(String token) {
-        return replay(token, Sabotage.NONE);
+        return replay(token, InjectedBug.NONE);
     }
 
-    static Story replay(String token, Sabotage sabotage) {
+    static Story replay(String token, InjectedBug sabotage) {
         RunPlan drawn = drawn(RunPlan.seedOf(token), sabotage).outcome().plan();
         Outcome outcome = again(drawn.select(token), sabotage).outcome();
         if (outcome.finding().isPresent()) {
@@ -201,15 +202,15 @@ public final class RaftSimulation {
     }
 
     /** The run of {@code plan}, which another run has drawn, or of a part of it. */
-    private static RaftSimulation again(RunPlan plan, Sabotage sabotage) {
-        return new RaftSimulation(DrawnPlan.again(plan), sabotage, Swarm::drawn, FaultDraws.Temper.FIERCE);
+    private static RaftSimulation again(RunPlan plan, InjectedBug sabotage) {
+        return new RaftSimulation(RandomPlan.again(plan), sabotage, Swarm::drawn, FaultGenerator.Temper.FIERCE);
     }
 
     /** Runs a seed, and then once more what it has drawn. */
     static List<Report> runTwice(long seed) {
-        RaftSimulation drawn = drawn(seed, Sabotage.NONE);
+        RaftSimulation drawn = drawn(seed, InjectedBug.NONE);
         Report report = drawn.run(0);
-        return List.of(report, again(drawn.drawnPlan(), Sabotage.NONE).run(0));
+        return List.of(report, again(drawn.drawnPlan(), InjectedBug.NONE).run(0));
     }
 
     /**
@@ -219,7 +220,7 @@ public final class RaftSimulation {
      */
     static Recorded record(long seed, int operations, Function<World, Swarm> shape) {
         RaftSimulation simulation =
-                new RaftSimulation(DrawnPlan.of(seed), Sabotage.NONE, shape, FaultDraws.Temper.MILD);
+                new RaftSimulation(RandomPlan.of(seed), InjectedBug.NONE, shape, FaultGenerator.Temper.MILD);
         Report report = simulation.run(operations);
         return new Recorded(report, simulation.history.operations());
     }
@@ -250,7 +251,7 @@ public final class RaftSimulation {
             return new Outcome(drawnPlan(), Optional.empty(), story, report);
         } catch (SimulationFailure e) {
             Finding finding = Finding.in(e);
-            story.toAll(world.nowNanos(), Briefly.text(String.valueOf(finding.getMessage())));
+            story.toAll(world.nowNanos(), ValueFormatter.text(String.valueOf(finding.getMessage())));
             return new Outcome(drawnPlan(), Optional.of(finding), story, null);
         }
     }
@@ -272,12 +273,12 @@ public final class RaftSimulation {
             startClient(++number, workload);
         }
         nemesis.begin();
-        Orders orders = new Orders(cluster, plan, story, () -> clientsGoOn);
+        AdminOperations orders = new AdminOperations(cluster, plan, story, () -> clientsGoOn);
         // Orderly changes of leader make the disorderly ones rarer, in which a broken rule shows.
-        if (sabotage == Sabotage.NONE && swarm.handingOver()) {
+        if (sabotage == InjectedBug.NONE && swarm.handingOver()) {
             orders.beginHandOvers();
         }
-        if (sabotage == Sabotage.NONE && !swarm.others().isEmpty()) {
+        if (sabotage == InjectedBug.NONE && !swarm.others().isEmpty()) {
             orders.beginChangesOfMembers(faults.losses());
         }
         if (operations > 0) {

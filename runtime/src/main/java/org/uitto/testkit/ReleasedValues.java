@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.uitto.kryo.Omission;
-import org.uitto.replicated.internal.ValuesAtRest;
+import org.uitto.replicated.internal.StoredValueCodec;
 
 /**
  * Holds your commands, events and states to what their released classes have written: some values rest as bytes in a file of your project, and
@@ -83,7 +83,8 @@ public final class ReleasedValues {
      */
     public void check() {
         Map<String, String> kept = kept();
-        ValuesAtRest rest = new ValuesAtRest(World.ofSeed(1).boot(config).system());
+        StoredValueCodec rest =
+                new StoredValueCodec(World.ofSeed(1).boot(config).system());
         List<String> wrong = new ArrayList<>();
         kept.forEach((name, bytes) ->
                 trouble(rest, name, bytes).ifPresent(words -> wrong.add("\"" + name + "\" of " + file + " " + words)));
@@ -100,22 +101,22 @@ public final class ReleasedValues {
         }
     }
 
-    private Optional<String> trouble(ValuesAtRest rest, String name, String bytes) {
+    private Optional<String> trouble(StoredValueCodec rest, String name, String bytes) {
         Object meant = values.get(name);
         if (meant == null) {
             return Optional.of(
                     "is no value of this test any more. Name it here again; or remove its line, if no log, no"
                             + " snapshot and no node holds such a value.");
         }
-        ValuesAtRest.Read read;
+        StoredValueCodec.Read read;
         try {
             read = rest.read(HexFormat.of().parseHex(bytes));
         } catch (IllegalArgumentException e) {
             return Optional.of("can't be read by today's classes: " + e.getMessage());
         }
         if (!isSame(rest, read.value(), meant)) {
-            return Optional.of("is read by today's classes as " + Briefly.text(read.value()) + ", and not as "
-                    + Briefly.text(meant) + ", which this test means.");
+            return Optional.of("is read by today's classes as " + ValueFormatter.text(read.value()) + ", and not as "
+                    + ValueFormatter.text(meant) + ", which this test means.");
         }
         return read.leftOut().stream().findFirst().map(ReleasedValues::leftOut);
     }
@@ -129,7 +130,7 @@ public final class ReleasedValues {
     }
 
     /** What today's classes make of {@code meant} when it is written and read counts: a reference to an actor comes back as another. */
-    private static boolean isSame(ValuesAtRest rest, Object read, Object meant) {
+    private static boolean isSame(StoredValueCodec rest, Object read, Object meant) {
         Object written = rest.read(rest.write(meant)).value();
         return read.equals(written) || Arrays.equals(rest.write(read), rest.write(written));
     }
@@ -151,7 +152,7 @@ public final class ReleasedValues {
         return kept;
     }
 
-    private void add(Map<String, Object> fresh, ValuesAtRest rest) {
+    private void add(Map<String, Object> fresh, StoredValueCodec rest) {
         StringBuilder lines = new StringBuilder();
         fresh.forEach((name, value) -> lines.append(name)
                 .append(IS)

@@ -24,14 +24,14 @@ final class ReplicaWatch {
     private final World world;
     private final SimulatedCluster cluster;
     private final String name;
-    private final SpoiledStates spoiled;
+    private final StateCorruptor spoiled;
     private final Map<NodeId, ReplicaStatus> latest = new TreeMap<>();
     private final Map<Long, ReplicaStatus> firstAt = new HashMap<>();
     private @Nullable ActorRef<ReplicaStatus> inbox;
     private boolean isWatching;
 
     /** @param spoiled the replicas that may differ for a while */
-    ReplicaWatch(SimulatedCluster cluster, String name, SpoiledStates spoiled) {
+    ReplicaWatch(SimulatedCluster cluster, String name, StateCorruptor spoiled) {
         this.world = cluster.world();
         this.cluster = cluster;
         this.name = name;

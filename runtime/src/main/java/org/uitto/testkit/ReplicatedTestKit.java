@@ -203,11 +203,12 @@ public final class ReplicatedTestKit<Command, Event, State> {
     public TestKitReport check(SequentialSemantics<Command> semantics) {
         long beganAtNanos = System.nanoTime();
         Tally tally = new Tally();
-        List<HandlerExaminer.Applied<Event, State>> earliest = List.of();
+        List<HandlerChecker.Applied<Event, State>> earliest = List.of();
         for (long seed = firstSeed; seed <= lastSeed; seed++) {
-            KitRun.Outcome<Event, State> outcome = run(settings.plan(seed), semantics);
+            TestKitRun.Outcome<Event, State> outcome = run(settings.plan(seed), semantics);
             if (outcome.finding().isPresent()) {
-                KitRun.Outcome<Event, State> shortest = Shrinker.shortest(outcome, smaller -> run(smaller, semantics));
+                TestKitRun.Outcome<Event, State> shortest =
+                        Shrinker.shortest(outcome, smaller -> run(smaller, semantics));
                 throw failure(shortest.finding().orElseThrow(), outcome.plan(), shortest);
             }
             tally.add(outcome);
@@ -258,7 +259,7 @@ public final class ReplicatedTestKit<Command, Event, State> {
      */
     public Story replay(String token, SequentialSemantics<Command> semantics) {
         RunPlan drawn = settings.plan(RunPlan.seedOf(token));
-        KitRun.Outcome<Event, State> outcome = run(drawn.select(token), semantics);
+        TestKitRun.Outcome<Event, State> outcome = run(drawn.select(token), semantics);
         outcome.finding().ifPresent(finding -> {
             throw failure(finding, drawn, outcome);
         });
@@ -271,14 +272,14 @@ public final class ReplicatedTestKit<Command, Event, State> {
      * @throws SimulationFailure if something is wrong
      */
     RaftSimulation.Report report(long seed, SequentialSemantics<Command> semantics) {
-        return new KitRun<>(settings, settings.plan(seed), semantics).report();
+        return new TestKitRun<>(settings, settings.plan(seed), semantics).report();
     }
 
-    private KitRun.Outcome<Event, State> run(RunPlan plan, SequentialSemantics<Command> semantics) {
-        return new KitRun<>(settings, plan, semantics).run();
+    private TestKitRun.Outcome<Event, State> run(RunPlan plan, SequentialSemantics<Command> semantics) {
+        return new TestKitRun<>(settings, plan, semantics).run();
     }
 
-    private TestKitFailure failure(Finding finding, RunPlan drawn, KitRun.Outcome<Event, State> outcome) {
+    private TestKitFailure failure(Finding finding, RunPlan drawn, TestKitRun.Outcome<Event, State> outcome) {
         writeDiagrams(drawn.seed(), outcome.story());
         return failure(finding, drawn, outcome.plan(), outcome.story());
     }
@@ -303,11 +304,11 @@ public final class ReplicatedTestKit<Command, Event, State> {
     }
 
     /** The first seed's events again, now that some time has passed: for handlers that look at a clock of few ticks. */
-    private void applyAgain(List<HandlerExaminer.Applied<Event, State>> applied) {
+    private void applyAgain(List<HandlerChecker.Applied<Event, State>> applied) {
         World world = World.ofSeed(firstSeed);
         UserValues values = new UserValues(world.boot(settings.config()).system());
         List<Finding> found = new ArrayList<>();
-        KitRun.reapply(settings, values, applied, "after all seeds had run", found);
+        TestKitRun.reapply(settings, values, applied, "after all seeds had run", found);
         if (!found.isEmpty()) {
             RunPlan plan = settings.plan(firstSeed);
             throw failure(found.get(0), plan, plan, new Story(List.of()));
@@ -330,7 +331,7 @@ public final class ReplicatedTestKit<Command, Event, State> {
         private String lastFailure = "";
         private final Map<Faults.Kind, Integer> faults = new EnumMap<>(Faults.Kind.class);
 
-        void add(KitRun.Outcome<?, ?> outcome) {
+        void add(TestKitRun.Outcome<?, ?> outcome) {
             seedCount++;
             answeredCount += outcome.answeredCount();
             unknownCount += outcome.unknownCount();

@@ -26,18 +26,18 @@ public final class ScriptedRun<Command> {
 
     private final World world;
     private final List<NodeId> nodes;
-    private final Clientele<Command> clientele;
+    private final SimulatedClients<Command> clientele;
     private final FaultInjector faults;
     private final ReplicaWatch replicas;
-    private final SpoiledStates spoiled;
+    private final StateCorruptor spoiled;
 
     ScriptedRun(
             World world,
             List<NodeId> nodes,
-            Clientele<Command> clientele,
+            SimulatedClients<Command> clientele,
             FaultInjector faults,
             ReplicaWatch replicas,
-            SpoiledStates spoiled) {
+            StateCorruptor spoiled) {
         this.world = world;
         this.nodes = nodes;
         this.clientele = clientele;

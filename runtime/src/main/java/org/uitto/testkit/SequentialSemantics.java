@@ -16,7 +16,7 @@ public abstract class SequentialSemantics<Command> {
     abstract LinearizabilityVerdict judge(
             ReplicatedBehavior<? super Command, ?, ?> behavior,
             UserValues values,
-            List<Operation<Told<Command>, Reply>> history,
+            List<Operation<SentCommand<Command>, Reply>> history,
             long stepLimit);
 
     /** A reply, equal to those that can't be told from it. */
@@ -48,7 +48,7 @@ public abstract class SequentialSemantics<Command> {
 
         @Override
         public String toString() {
-            return Briefly.text(message);
+            return ValueFormatter.text(message);
         }
     }
 }

@@ -39,7 +39,7 @@ final class SimulatedClient {
     /** Key and value, and when this client got to know that it is so no more. */
     private final Map<String, Long> overwritten = new HashMap<>();
 
-    private DrawnPlan plan = DrawnPlan.of(0);
+    private RandomPlan plan = RandomPlan.of(0);
     private Story story = new Story(List.of());
     private int number;
     private int generation;
@@ -79,7 +79,7 @@ final class SimulatedClient {
     }
 
     /** Has it ask when {@code newPlan} says, where it is client {@code newNumber}, and tell {@code newStory} of it. */
-    SimulatedClient following(DrawnPlan newPlan, int newNumber, Story newStory) {
+    SimulatedClient following(RandomPlan newPlan, int newNumber, Story newStory) {
         plan = newPlan;
         number = newNumber;
         story = newStory;
@@ -105,7 +105,7 @@ final class SimulatedClient {
         long waitNanos = plan.waitNanos(number, turnCount, world.nowNanos());
         if (waitNanos == 0) {
             question.run();
-        } else if (waitNanos == DrawnPlan.NEVER) {
+        } else if (waitNanos == RandomPlan.NEVER) {
             goOn();
         } else {
             waits = true;
@@ -116,7 +116,7 @@ final class SimulatedClient {
     private Runnable drawn() {
         RegisterModel.Input input =
                 workload.drawn(random, name, ++turnCount, key -> lastSeen.getOrDefault(key, RegisterModel.ABSENT));
-        asked = Briefly.text(input);
+        asked = ValueFormatter.text(input);
         int level = input instanceof RegisterModel.Get ? (onlyByLease ? BY_LEASE : levels.below(13)) : 0;
         if (level < 5) {
             return () -> ask(input, replyTo -> new RegisterStore.Execute(input, replyTo));

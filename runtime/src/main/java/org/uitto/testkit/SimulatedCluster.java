@@ -34,9 +34,9 @@ import org.uitto.node.NodeHub.HubSetup;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.TransferOutcome;
-import org.uitto.replicated.internal.Comparing;
 import org.uitto.replicated.internal.ComparisonBudget;
-import org.uitto.replicated.internal.EventKeeping;
+import org.uitto.replicated.internal.ConsistencyCheckSetup;
+import org.uitto.replicated.internal.EventRetention;
 import org.uitto.replicated.internal.Proxy;
 import org.uitto.replicated.internal.Proxy.ProxySetup;
 import org.uitto.replicated.internal.ProxyAddress;
@@ -56,7 +56,6 @@ import org.uitto.replicated.internal.ReplicaLocator;
 import org.uitto.replicated.internal.ReplicaSettings;
 import org.uitto.role.internal.AgreedVersion;
 import org.uitto.role.internal.HistoryCheck;
-import org.uitto.role.internal.Participation;
 import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.ChangeMembers;
@@ -65,6 +64,7 @@ import org.uitto.role.internal.RaftInput.PeerCrashed;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 import org.uitto.role.internal.RaftNotice;
 import org.uitto.role.internal.RaftSettings;
+import org.uitto.role.internal.RaftSetup;
 import org.uitto.role.internal.RoleObserver;
 
 /**
@@ -86,7 +86,7 @@ final class SimulatedCluster {
     private final Map<NodeId, ActorRef<ReplicaInput>> replicas = new HashMap<>();
     private final Map<NodeId, ActorRef<RaftInput>> raftActors = new HashMap<>();
     private final Map<NodeId, ActorRef<NodeHub.Message>> hubs = new HashMap<>();
-    private final Map<NodeId, NodeWitness> witnesses = new HashMap<>();
+    private final Map<NodeId, NodeInvariants> witnesses = new HashMap<>();
     private final Map<NodeId, NodeId> misdirected = new HashMap<>();
     private final Map<NodeId, Integer> versions = new HashMap<>();
     private Duration discoveryTime = Duration.ZERO;
@@ -207,7 +207,7 @@ final class SimulatedCluster {
                 new NodeSettings(
                         configuration,
                         () -> TimeUnit.NANOSECONDS.toMillis(clock.nanoTime()),
-                        EventKeeping.OFF,
+                        EventRetention.OFF,
                         Optional.empty()));
     }
 
@@ -220,13 +220,13 @@ final class SimulatedCluster {
     record NodeSettings(
             Configuration firstMembers,
             LongSupplier wallClock,
-            EventKeeping keeping,
+            EventRetention keeping,
             Optional<HistoryCheck> historyCheck) {}
 
     /** Starts a node that is down. {@link RaftInvariants}, which assume a single history, watch it only if it was started another way before. */
     void start(NodeId id, ReplicatedBehavior<?, ?, ?> behavior, NodeSettings own) {
         SimulatedNode node = world.node(id);
-        Optional<NodeWitness> witness = Optional.ofNullable(witnesses.get(id));
+        Optional<NodeInvariants> witness = Optional.ofNullable(witnesses.get(id));
         AgreedVersion version = new AgreedVersion();
         ReplicaSetup setup = new ReplicaSetup(
                 id,
@@ -237,7 +237,7 @@ final class SimulatedCluster {
                 notices -> raftOf(id, own, witness, version, notices),
                 Props.empty(),
                 own.wallClock(),
-                comparesStates ? comparing(id, node) : Comparing.OFF,
+                comparesStates ? comparing(id, node) : ConsistencyCheckSetup.OFF,
                 own.keeping(),
                 version,
                 () -> false);
@@ -275,8 +275,8 @@ final class SimulatedCluster {
         discoveryTime = time;
     }
 
-    private Comparing comparing(NodeId id, SimulatedNode node) {
-        return new Comparing(
+    private ConsistencyCheckSetup comparing(NodeId id, SimulatedNode node) {
+        return new ConsistencyCheckSetup(
                 GROUP,
                 startOf(id, node.incarnationNumber() + 1),
                 (contact, message) -> {
@@ -299,13 +299,13 @@ final class SimulatedCluster {
     private Behavior<RaftInput> raftOf(
             NodeId id,
             NodeSettings own,
-            Optional<NodeWitness> witness,
+            Optional<NodeInvariants> witness,
             AgreedVersion version,
             ActorRef<RaftNotice> notices) {
         SimulatedNode node = world.node(id);
         return Behaviors.setup(context -> {
-            Hushed.hush(context);
-            ActorRef<NodeHub.Message> hub = context.spawn(Hushed.behavior(hubOf(id, node)), "hub");
+            LogSilencer.hush(context);
+            ActorRef<NodeHub.Message> hub = context.spawn(LogSilencer.behavior(hubOf(id, node)), "hub");
             hubs.put(id, hub);
             hub.tell(new NodeHub.Hosted(GROUP, context.getSelf()));
             raftActors.put(id, context.getSelf());
@@ -336,13 +336,13 @@ final class SimulatedCluster {
     private Behavior<RaftInput> raftOf(
             NodeId id,
             NodeSettings own,
-            Optional<NodeWitness> witness,
+            Optional<NodeInvariants> witness,
             AgreedVersion version,
             ActorRef<RaftNotice> notices,
             ActorRef<NodeHub.Message> hub) {
         SimulatedNode node = world.node(id);
         RoleObserver observer = watching.apply(id);
-        Participation participation = new Participation(
+        RaftSetup participation = new RaftSetup(
                 GROUP,
                 id,
                 id.value(),
@@ -356,7 +356,7 @@ final class SimulatedCluster {
                         .orElse(observer)
                         .and(version)
                         .and(own.historyCheck().map(RoleObserver.class::cast).orElse(RoleObserver.NONE))
-                        .and(Hushed.ROLE),
+                        .and(LogSilencer.ROLE),
                 index -> own.historyCheck().map(check -> check.isCopied(index)).orElse(isHistoryCopied));
         Behavior<RaftInput> witnessed = witness.map(each -> InputTap.watched(participation.behavior(), each))
                 .orElseGet(participation::behavior);
@@ -438,7 +438,7 @@ final class SimulatedCluster {
 
     private void carry(NodeId from, NodeId addressee, PeerEnvelope envelope) {
         NodeId to = misdirected.getOrDefault(addressee, addressee);
-        NodeWitness witness = witnesses.get(from);
+        NodeInvariants witness = witnesses.get(from);
         if (witness != null && world.node(from).isUp()) {
             witness.says(envelope.message());
         }

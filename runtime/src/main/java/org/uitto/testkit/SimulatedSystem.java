@@ -62,7 +62,7 @@ public final class SimulatedSystem {
         try {
             ActorSystem<Spawn<?>> system = BlockContext.withBlockContext(
                     new DrainingBlockContext(world),
-                    () -> ActorSystem.create(Hushed.behavior(guardian()), "simulation", setup));
+                    () -> ActorSystem.create(LogSilencer.behavior(guardian()), "simulation", setup));
             Adapter.toClassic(system).eventStream().subscribe(new FailedActors(world), Logging.Error.class);
             world.drain();
             return new SimulatedSystem(system);
@@ -74,7 +74,7 @@ public final class SimulatedSystem {
     /** Takes away the actors of {@code dead} that are in this system. */
     void bury(Incarnation dead) {
         if (Adapter.toClassic(system) instanceof ExtendedActorSystem classic) {
-            CellUndertaker.buryChild(classic.guardian(), dead.actorName());
+            ActorKiller.buryChild(classic.guardian(), dead.actorName());
         }
     }
 
@@ -88,7 +88,7 @@ public final class SimulatedSystem {
     }
 
     private static <T> void spawnIn(ActorContext<Spawn<?>> context, Spawn<T> spawn) {
-        spawn.spawned().accept(context.spawn(Hushed.behavior(spawn.behavior()), spawn.name()));
+        spawn.spawned().accept(context.spawn(LogSilencer.behavior(spawn.behavior()), spawn.name()));
     }
 
     /** Asks the guardian for a child, if it is still {@code wanted} when that is handled. */

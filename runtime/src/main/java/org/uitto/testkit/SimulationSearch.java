@@ -102,7 +102,7 @@ public final class SimulationSearch {
         void check(long seed);
     }
 
-    private record OfRaft(Sabotage sabotage) implements Runs {
+    private record OfRaft(InjectedBug sabotage) implements Runs {
         @Override
         public RaftSimulation.Report run(long seed) {
             return RaftSimulation.run(seed, sabotage);
@@ -153,7 +153,7 @@ public final class SimulationSearch {
      * @param progress is told, on the calling thread, what was searched so far
      */
     public static Result run(Plan plan, Duration every, Consumer<Result> progress) throws InterruptedException {
-        return run(plan, Sabotage.NONE, every, progress);
+        return run(plan, InjectedBug.NONE, every, progress);
     }
 
     /** The same for runs in which an operator makes backups, restores them, recovers, moves and rebuilds the group. */
@@ -162,7 +162,7 @@ public final class SimulationSearch {
         return new SimulationSearch(plan, new OfOperators()).run(every, progress);
     }
 
-    static Result run(Plan plan, Sabotage sabotage, Duration every, Consumer<Result> progress)
+    static Result run(Plan plan, InjectedBug sabotage, Duration every, Consumer<Result> progress)
             throws InterruptedException {
         return new SimulationSearch(plan, new OfRaft(sabotage)).run(every, progress);
     }

@@ -82,12 +82,12 @@ public final class Story {
 
     /** The diagram as text, for a fixed-width font: a column for each lane, a line for each step. */
     public String text() {
-        return new StoryText(this).toString();
+        return new TextDiagram(this).toString();
     }
 
     /** The diagram as an SVG document. */
     public String svg() {
-        return new StorySvg(this).toString();
+        return new SvgDiagram(this).toString();
     }
 
     @Override

@@ -10,7 +10,7 @@ import org.uitto.role.internal.RaftSettings;
 import org.uitto.testkit.SimulatedCluster.SessionBounds;
 
 /**
- * The shape of one run, drawn from its seed: each seed has its own sizes, settings and workload, and {@link FaultDraws} draws its
+ * The shape of one run, drawn from its seed: each seed has its own sizes, settings and workload, and {@link FaultGenerator} draws its
  * own mix of faults.
  *
  * @param nodes the members of the group at first
@@ -45,7 +45,7 @@ record Swarm(
         List<NodeId> nodes =
                 IntStream.rangeClosed(1, nodeCount).mapToObj(Swarm::node).toList();
         RaftSettings drawn = settings(random);
-        // Clocks drift by up to 2 % each way, see FaultDraws.
+        // Clocks drift by up to 2 % each way, see FaultGenerator.
         RaftSettings settings = world.random("leases").chance(0.5)
                 ? drawn.withLease(drawn.electionTimeoutMin().multipliedBy(95).dividedBy(100))
                 : drawn;

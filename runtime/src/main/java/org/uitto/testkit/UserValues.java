@@ -37,7 +37,7 @@ final class UserValues {
     }
 
     Print print(Object value) {
-        return new Print(Briefly.text(value), bytes(value));
+        return new Print(ValueFormatter.text(value), bytes(value));
     }
 
     /** True if the two are equal, or at least have the same bytes. */

@@ -29,7 +29,7 @@ public final class World {
     private final SeededRandom order;
     private final RunQueue runnable = new RunQueue();
     private final TimedQueue timed = new TimedQueue();
-    private final Population population = new Population(this);
+    private final NodeRegistry population = new NodeRegistry(this);
     private final List<Predicate<Throwable>> expected = new ArrayList<>();
     private final SimulatedNetwork network;
     private final SimulatedDisks disks;
@@ -299,7 +299,7 @@ public final class World {
         running = owner;
         depth++;
         steps++;
-        ThreadChance.seed(SeededRandom.mix(seed ^ SeededRandom.mix(steps)));
+        RandomSeeder.seed(SeededRandom.mix(seed ^ SeededRandom.mix(steps)));
         try {
             task.run();
         } catch (Throwable e) {

@@ -18,7 +18,7 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.uitto.tls.internal.Refusals;
+import org.uitto.tls.internal.HandshakeFailureLog;
 import scala.Option;
 import scala.concurrent.ExecutionContext;
 
@@ -42,8 +42,8 @@ public final class NodeKeys implements SSLEngineProvider {
     private final MarkerLoggingAdapter log;
     private final Certificates certificates;
     private final boolean isNode;
-    private final Refusals refusals = new Refusals();
-    private @Nullable Engines engines;
+    private final HandshakeFailureLog refusals = new HandshakeFailureLog();
+    private @Nullable SslEngineFactory engines;
     private long lookedAtNanos = System.nanoTime() - LOOK_AGAIN_NANOS;
     private String trouble = "";
     private String notice = "";
@@ -82,7 +82,7 @@ public final class NodeKeys implements SSLEngineProvider {
     }
 
     /** The engines with the newest keys that could be used; null if there were none yet. */
-    private synchronized @Nullable Engines engines() {
+    private synchronized @Nullable SslEngineFactory engines() {
         long now = System.nanoTime();
         if (now - lookedAtNanos >= LOOK_AGAIN_NANOS) {
             lookedAtNanos = now;
@@ -102,9 +102,9 @@ public final class NodeKeys implements SSLEngineProvider {
     }
 
     private void renew() throws UnusableStore {
-        Engines before = engines;
+        SslEngineFactory before = engines;
         if (before == null || !before.files().areStillAs(settings)) {
-            Engines renewed = Engines.of(settings, log, KeyFiles.read(settings));
+            SslEngineFactory renewed = SslEngineFactory.of(settings, log, KeyFiles.read(settings));
             engines = renewed;
             certificates.show(renewed.files().own());
             if (before != null) {
@@ -125,25 +125,25 @@ public final class NodeKeys implements SSLEngineProvider {
 
     @Override
     public SSLEngine createServerSSLEngine(String hostname, int port) {
-        Engines current = engines();
+        SslEngineFactory current = engines();
         return current == null
                 ? withoutKeys(false)
                 : new WatchedEngine(
                         current.createServerSSLEngine(hostname, port),
                         reason -> refusals.log(
                                 "Someone could not connect to this node",
-                                FailedGreeting.inWords(reason, current.files())));
+                                HandshakeFailure.inWords(reason, current.files())));
     }
 
     @Override
     public SSLEngine createClientSSLEngine(String hostname, int port) {
-        Engines current = engines();
+        SslEngineFactory current = engines();
         if (current == null) {
             return withoutKeys(true);
         }
         String contact = hostname + ":" + port;
         Consumer<Exception> failed = reason -> {
-            String text = FailedGreeting.inWords(reason, current.files());
+            String text = HandshakeFailure.inWords(reason, current.files());
             certificates.failed(contact, text);
             if (isNode) { // A client is told by what it asks for, see Lookout.
                 refusals.log("There is no connection to " + contact, text);

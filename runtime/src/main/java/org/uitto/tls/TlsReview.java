@@ -34,7 +34,7 @@ public final class TlsReview {
         List<Finding> findings = new ArrayList<>();
         try {
             KeyFiles files = KeyFiles.read(settings);
-            Engines.of(settings, NodeKeys.logOf(system), files);
+            SslEngineFactory.of(settings, NodeKeys.logOf(system), files);
             if (!files.isOfATrustedAuthority()) {
                 findings.add(new Finding(
                         NodeKeys.SETTINGS + "." + KeyFiles.KEY_STORE,

@@ -21,7 +21,7 @@ final class CallSpan implements Call {
         this.isRead = isRead;
         this.context = isRead || !span.getSpanContext().isSampled()
                 ? new byte[0]
-                : Travelling.write(Context.root().with(span)).getBytes(StandardCharsets.UTF_8);
+                : TraceContextCarrier.write(Context.root().with(span)).getBytes(StandardCharsets.UTF_8);
     }
 
     @Override

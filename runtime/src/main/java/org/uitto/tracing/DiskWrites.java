@@ -22,18 +22,18 @@ final class DiskWrites {
 
     private final Tracer tracer;
     private final NodeId self;
-    private final GroupTimes times;
+    private final LogProgressObserver times;
 
-    DiskWrites(Tracer tracer, NodeId self, GroupTimes times) {
+    DiskWrites(Tracer tracer, NodeId self, LogProgressObserver times) {
         this.tracer = tracer;
         this.self = self;
         this.times = times;
     }
 
     /** @param entries are on this node's disk */
-    void trace(List<Entry> entries) {
-        Map<Write, List<Entry>> writes = new LinkedHashMap<>();
-        for (Entry entry : entries) {
+    void trace(List<TracedEntry> entries) {
+        Map<Write, List<TracedEntry>> writes = new LinkedHashMap<>();
+        for (TracedEntry entry : entries) {
             OptionalLong durable = times.of(entry.group()).durable(entry.position());
             if (durable.isPresent()) { // Else it is too long ago.
                 writes.computeIfAbsent(new Write(entry.group(), durable.getAsLong()), added -> new ArrayList<>())
@@ -44,11 +44,12 @@ final class DiskWrites {
         writes.forEach((write, together) -> trace(write, together, offsetNanos));
     }
 
-    private void trace(Write write, List<Entry> together, long offsetNanos) {
-        List<Context> contexts =
-                together.stream().map(entry -> Travelling.read(entry.context())).toList();
+    private void trace(Write write, List<TracedEntry> together, long offsetNanos) {
+        List<Context> contexts = together.stream()
+                .map(entry -> TraceContextCarrier.read(entry.context()))
+                .toList();
         for (int i = 0; i < together.size(); i++) {
-            Entry entry = together.get(i);
+            TracedEntry entry = together.get(i);
             OptionalLong appended = times.of(entry.group()).appended(entry.position());
             if (appended.isPresent()) {
                 SpanBuilder span = tracer.spanBuilder("uitto.write")

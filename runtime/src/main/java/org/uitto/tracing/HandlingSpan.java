@@ -21,15 +21,16 @@ final class HandlingSpan implements Handling {
     private final Span span;
     private final Place place;
     private final Tracer tracer;
-    private final GroupTimes times;
-    private final Consumer<Entry> toldCommitted;
+    private final LogProgressObserver times;
+    private final Consumer<TracedEntry> toldCommitted;
     private final long beganNanos;
     /** What to add to monotonic nanoseconds for those since 1970: the same for all spans of the command, so that they keep their order. */
     private final long offsetNanos;
 
     private long index = NO_INDEX;
 
-    HandlingSpan(Span span, Place place, Tracer tracer, GroupTimes times, Consumer<Entry> toldCommitted) {
+    HandlingSpan(
+            Span span, Place place, Tracer tracer, LogProgressObserver times, Consumer<TracedEntry> toldCommitted) {
         this.span = span;
         this.place = place;
         this.tracer = tracer;
@@ -57,15 +58,15 @@ final class HandlingSpan implements Handling {
             span.setStatus(StatusCode.ERROR, outcome);
         }
         if (index != NO_INDEX) {
-            LogTimes log = times.of(place.group());
+            LogTimestamps log = times.of(place.group());
             OptionalLong appended = log.appended(new LogPosition(place.term(), index));
             OptionalLong committed = log.committed(index);
             part("uitto.propose", OptionalLong.of(beganNanos), appended);
             part("uitto.replicate", appended, committed);
             part("uitto.apply", committed, OptionalLong.of(endNanos));
             if (span.getSpanContext().isSampled()) {
-                String context = Travelling.write(Context.root().with(span));
-                toldCommitted.accept(new Entry(place.group(), place.term(), index, context));
+                String context = TraceContextCarrier.write(Context.root().with(span));
+                toldCommitted.accept(new TracedEntry(place.group(), place.term(), index, context));
             }
         }
         span.end(offsetNanos + endNanos, TimeUnit.NANOSECONDS);

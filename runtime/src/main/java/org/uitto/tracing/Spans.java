@@ -12,11 +12,11 @@ import org.uitto.replicated.internal.CommandTracer;
 /** Makes the spans of commands, of those that the sampler wants. */
 final class Spans implements CommandTracer {
     private final Tracer tracer;
-    private final GroupTimes times;
-    private final Consumer<Entry> committed;
+    private final LogProgressObserver times;
+    private final Consumer<TracedEntry> committed;
 
     /** @param committed is told of entries whose writes to disks belong to a trace */
-    Spans(Tracer tracer, GroupTimes times, Consumer<Entry> committed) {
+    Spans(Tracer tracer, LogProgressObserver times, Consumer<TracedEntry> committed) {
         this.tracer = tracer;
         this.times = times;
         this.committed = committed;
@@ -38,7 +38,7 @@ final class Spans implements CommandTracer {
     @Override
     public Handling handled(Place place, byte[] context) {
         Span span = tracer.spanBuilder("uitto.handle")
-                .setParent(Travelling.read(new String(context, StandardCharsets.UTF_8)))
+                .setParent(TraceContextCarrier.read(new String(context, StandardCharsets.UTF_8)))
                 .setSpanKind(SpanKind.SERVER)
                 .setAttribute(Names.GROUP, place.group().value())
                 .startSpan();

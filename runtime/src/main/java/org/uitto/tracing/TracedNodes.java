@@ -34,7 +34,7 @@ final class TracedNodes extends AbstractBehavior<Object> {
      *
      * @param members where nodes would have this actor, this one included
      */
-    record Begin(List<ActorSelection> members, GroupTimes times, DiskWrites writes)
+    record Begin(List<ActorSelection> members, LogProgressObserver times, DiskWrites writes)
             implements NoSerializationVerificationNeeded {}
 
     /** Has the actor rest until it is to begin again. */
@@ -55,7 +55,7 @@ final class TracedNodes extends AbstractBehavior<Object> {
 
     private record Found(ActorSelection node, boolean isThere) implements NoSerializationVerificationNeeded {}
 
-    private record OnDisk(Entry entry) implements NoSerializationVerificationNeeded {}
+    private record OnDisk(TracedEntry entry) implements NoSerializationVerificationNeeded {}
 
     /** What a node says to another that it has just found, so that it is found too. */
     private static final String HERE = "here";
@@ -68,10 +68,10 @@ final class TracedNodes extends AbstractBehavior<Object> {
 
     private final TimerScheduler<Object> timers;
     private final List<ActorSelection> members;
-    private final GroupTimes times;
+    private final LogProgressObserver times;
     private final DiskWrites writes;
     private final Set<ActorSelection> traced = new LinkedHashSet<>();
-    private final List<Entry> onDisk = new ArrayList<>();
+    private final List<TracedEntry> onDisk = new ArrayList<>();
     private StringBuilder news = new StringBuilder();
     private boolean flushScheduled;
 
@@ -84,7 +84,7 @@ final class TracedNodes extends AbstractBehavior<Object> {
         timers.startTimerWithFixedDelay(Look.INSTANCE, Duration.ZERO, LOOK_EVERY);
     }
 
-    /** The actor of {@code system}, at rest if it is new; an {@link Entry} that it is told is committed. */
+    /** The actor of {@code system}, at rest if it is new; an {@link TracedEntry} that it is told is committed. */
     static ActorRef<Object> of(ActorSystem<?> system) {
         return ID.apply(system).actor;
     }
@@ -107,7 +107,7 @@ final class TracedNodes extends AbstractBehavior<Object> {
     @Override
     public Receive<Object> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Entry.class, this::onCommitted)
+                .onMessage(TracedEntry.class, this::onCommitted)
                 .onMessage(String.class, this::onNews)
                 .onMessage(OnDisk.class, this::onDisk)
                 .onMessage(Found.class, this::onFound)
@@ -150,11 +150,11 @@ final class TracedNodes extends AbstractBehavior<Object> {
         if (text.equals(HERE)) {
             return onLook();
         }
-        text.lines().forEach(line -> Entry.ofText(line).ifPresent(this::awaitDisk));
+        text.lines().forEach(line -> TracedEntry.ofText(line).ifPresent(this::awaitDisk));
         return this;
     }
 
-    private Behavior<Object> onCommitted(Entry entry) {
+    private Behavior<Object> onCommitted(TracedEntry entry) {
         awaitDisk(entry);
         if (news.length() > MOST_CHARACTERS) {
             tellNews();
@@ -164,7 +164,7 @@ final class TracedNodes extends AbstractBehavior<Object> {
         return this;
     }
 
-    private void awaitDisk(Entry entry) {
+    private void awaitDisk(TracedEntry entry) {
         ActorRef<Object> self = getContext().getSelf();
         times.find(entry.group())
                 .ifPresent(log -> log.whenDurable(entry.position(), () -> self.tell(new OnDisk(entry))));

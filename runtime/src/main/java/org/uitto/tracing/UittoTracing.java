@@ -34,7 +34,7 @@ public final class UittoTracing implements AutoCloseable {
         Raft raft = Raft.get(system);
         Operations operations = raft.operations();
         Tracer tracer = openTelemetry.getTracer("org.uitto");
-        GroupTimes times = new GroupTimes(System::nanoTime);
+        LogProgressObserver times = new LogProgressObserver(System::nanoTime);
         if (raft.node().isEmpty()) {
             return new UittoTracing(operations.follow(new Spans(tracer, times, entry -> {})));
         }

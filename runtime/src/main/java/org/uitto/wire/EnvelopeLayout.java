@@ -9,33 +9,33 @@ import org.uitto.kryo.KryoLimits;
 import org.uitto.log.GroupId;
 import org.uitto.log.StorageId;
 import org.uitto.log.internal.GroupIdentity;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.store.LogLayout;
 import org.uitto.log.store.NotedNumber;
-import org.uitto.role.internal.Allegiance;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
+import org.uitto.role.internal.SenderInfo;
 
 /**
  * Group, start, contact, message.
  *
- * <p>Version 0.1 writes no {@link Allegiance}, and can read none. That the sender knows more shows in a way that version 0.1 passes over:
+ * <p>Version 0.1 writes no {@link SenderInfo}, and can read none. That the sender knows more shows in a way that version 0.1 passes over:
  * the number of the start takes one byte more than it needs. Only to those who write it so themselves it takes two more, and behind the
  * start follow the identity of the sender's group (8 bytes, 0 if it is not known) and the version that the sender speaks.
  */
 final class EnvelopeLayout {
     /** What is told by how many bytes the number of the start takes beyond what it needs, from 0. */
-    private static final List<Allegiance.Kind> KINDS =
-            List.of(Allegiance.Kind.UNAWARE, Allegiance.Kind.SILENT, Allegiance.Kind.TOLD);
+    private static final List<SenderInfo.Kind> KINDS =
+            List.of(SenderInfo.Kind.UNAWARE, SenderInfo.Kind.SILENT, SenderInfo.Kind.TOLD);
 
     private EnvelopeLayout() {}
 
     static void write(Output output, KryoLimits limits, PeerEnvelope envelope) {
-        Allegiance allegiance = envelope.allegiance();
+        SenderInfo allegiance = envelope.allegiance();
         LogLayout.writeGroup(output, envelope.group());
         LogLayout.writeStorage(output, envelope.start().storage());
         new NotedNumber(envelope.start().incarnation(), KINDS.indexOf(allegiance.kind())).write(output);
         output.writeInt(envelope.start().nonce());
-        if (allegiance.kind() == Allegiance.Kind.TOLD) {
+        if (allegiance.kind() == SenderInfo.Kind.TOLD) {
             output.writeLong(allegiance.group().map(GroupIdentity::value).orElse(0L));
             output.writeVarInt(allegiance.version(), true);
         }
@@ -47,13 +47,14 @@ final class EnvelopeLayout {
         GroupId group = LogLayout.readGroup(input);
         StorageId storage = LogLayout.readStorage(input);
         NotedNumber incarnation = NotedNumber.read(input);
-        Allegiance.Kind kind = kindOf(incarnation.note());
-        NodeStart start = LogLayout.valid(() -> new NodeStart(storage, incarnation.value(), input.readInt()));
-        Allegiance allegiance = switch (kind) {
-            case UNAWARE -> Allegiance.UNAWARE;
-            case SILENT -> Allegiance.SILENT;
+        SenderInfo.Kind kind = kindOf(incarnation.note());
+        NodeIncarnation start =
+                LogLayout.valid(() -> new NodeIncarnation(storage, incarnation.value(), input.readInt()));
+        SenderInfo allegiance = switch (kind) {
+            case UNAWARE -> SenderInfo.UNAWARE;
+            case SILENT -> SenderInfo.SILENT;
             case TOLD ->
-                Allegiance.told(Optional.of(input.readLong())
+                SenderInfo.told(Optional.of(input.readLong())
                                 .filter(value -> value != 0)
                                 .map(GroupIdentity::new))
                         .speaking(input.readVarInt(true));
@@ -62,7 +63,7 @@ final class EnvelopeLayout {
         return new PeerEnvelope(group, start, contact, PeerMessageLayout.read(input, limits), allegiance);
     }
 
-    private static Allegiance.Kind kindOf(int moreBytes) {
+    private static SenderInfo.Kind kindOf(int moreBytes) {
         if (moreBytes >= KINDS.size()) {
             throw new KryoException(
                     "A start whose number takes " + moreBytes

@@ -23,7 +23,7 @@ import org.uitto.core.PeerMessage.TimeoutNow;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.store.LogLayout;
 
 /** Which message (1 byte), term, sender, then its parts in the order of the record. */
@@ -83,7 +83,7 @@ final class PeerMessageLayout {
     }
 
     private static HelloReply readHelloReply(long term, NodeId from, Input input) {
-        NodeStart start = LogLayout.readStart(input);
+        NodeIncarnation start = LogLayout.readStart(input);
         return new HelloReply(term, from, start, LogLayout.readStorage(input), input.readBoolean());
     }
 

@@ -34,12 +34,13 @@ class PlannerTest {
      *
      * @param silent nodes that don't answer: fewer than half of the voters of each group
      */
-    private record Drawn(SortedMap<GroupId, Place> places, Set<NodeId> staying, Set<NodeId> silent, int replicas) {
-        SortedMap<GroupId, Place> planned() {
+    private record Drawn(
+            SortedMap<GroupId, GroupPlacement> places, Set<NodeId> staying, Set<NodeId> silent, int replicas) {
+        SortedMap<GroupId, GroupPlacement> planned() {
             return new Planner(places, staying, replicas).plan();
         }
 
-        Drawn as(SortedMap<GroupId, Place> planned) {
+        Drawn as(SortedMap<GroupId, GroupPlacement> planned) {
             return new Drawn(planned, staying, silent, replicas);
         }
     }
@@ -65,7 +66,7 @@ class PlannerTest {
         answering.removeAll(silent);
         Set<NodeId> staying = some(random, nodes, 3 + random.nextInt(nodes.size() - 2));
         int replicas = 1 + 2 * random.nextInt((staying.size() + 1) / 2);
-        SortedMap<GroupId, Place> places = new TreeMap<>();
+        SortedMap<GroupId, GroupPlacement> places = new TreeMap<>();
         for (int i = random.nextInt(30); i >= 0; i--) {
             Set<NodeId> voters;
             do {
@@ -74,7 +75,8 @@ class PlannerTest {
             List<NodeId> able = voters.stream().filter(answering::contains).toList();
             places.put(
                     new GroupId("group-" + i),
-                    new Place(new TreeSet<>(voters), Optional.of(able.get(random.nextInt(able.size()))), answering));
+                    new GroupPlacement(
+                            new TreeSet<>(voters), Optional.of(able.get(random.nextInt(able.size()))), answering));
         }
         return new Drawn(places, staying, silent, replicas);
     }
@@ -87,15 +89,15 @@ class PlannerTest {
         return drawn.staying().stream().mapToInt(count).summaryStatistics();
     }
 
-    private static Place placeOf(SortedMap<GroupId, Place> places, GroupId group) {
+    private static GroupPlacement placeOf(SortedMap<GroupId, GroupPlacement> places, GroupId group) {
         return Objects.requireNonNull(places.get(group));
     }
 
-    private static int count(SortedMap<GroupId, Place> places, Predicate<Place> wanted) {
+    private static int count(SortedMap<GroupId, GroupPlacement> places, Predicate<GroupPlacement> wanted) {
         return (int) places.values().stream().filter(wanted).count();
     }
 
-    private static int replicas(SortedMap<GroupId, Place> places, NodeId node) {
+    private static int replicas(SortedMap<GroupId, GroupPlacement> places, NodeId node) {
         return count(places, place -> place.voters().contains(node));
     }
 
@@ -104,7 +106,7 @@ class PlannerTest {
         for (int seed = 0; seed < CLUSTERS; seed++) {
             Drawn drawn = draw(seed, 0);
 
-            SortedMap<GroupId, Place> planned = drawn.planned();
+            SortedMap<GroupId, GroupPlacement> planned = drawn.planned();
 
             String about = seed + ": " + drawn + " to " + planned;
             planned.forEach((group, place) -> {
@@ -123,7 +125,7 @@ class PlannerTest {
     void whatIsInBalanceIsLeftAlone() {
         for (int seed = 0; seed < CLUSTERS; seed++) {
             Drawn drawn = draw(seed, seed % 3);
-            SortedMap<GroupId, Place> planned = drawn.planned();
+            SortedMap<GroupId, GroupPlacement> planned = drawn.planned();
 
             assertEquals(planned, drawn.as(planned).planned(), seed + ": " + drawn);
         }
@@ -134,12 +136,14 @@ class PlannerTest {
     void noMoreIsCopiedThanNodesLack() {
         for (int seed = 0; seed < CLUSTERS; seed++) {
             Drawn drawn = draw(seed, 0);
-            SortedMap<GroupId, Place> before = new Planner(drawn.places(), drawn.staying(), drawn.replicas()).plan();
+            SortedMap<GroupId, GroupPlacement> before =
+                    new Planner(drawn.places(), drawn.staying(), drawn.replicas()).plan();
             Set<NodeId> more = new TreeSet<>(nodes(12));
-            SortedMap<GroupId, Place> reachable = new TreeMap<>();
-            before.forEach((group, place) -> reachable.put(group, new Place(place.voters(), place.leader(), more)));
+            SortedMap<GroupId, GroupPlacement> reachable = new TreeMap<>();
+            before.forEach(
+                    (group, place) -> reachable.put(group, new GroupPlacement(place.voters(), place.leader(), more)));
 
-            SortedMap<GroupId, Place> after = new Planner(reachable, more, drawn.replicas()).plan();
+            SortedMap<GroupId, GroupPlacement> after = new Planner(reachable, more, drawn.replicas()).plan();
 
             int copies = 0;
             int lacking = 0;
@@ -160,11 +164,11 @@ class PlannerTest {
         for (int seed = 0; seed < CLUSTERS; seed++) {
             Drawn drawn = draw(seed, 1 + seed % 3);
 
-            SortedMap<GroupId, Place> planned = drawn.planned();
+            SortedMap<GroupId, GroupPlacement> planned = drawn.planned();
 
             String about = seed + ": " + drawn + " to " + planned;
             planned.forEach((group, place) -> {
-                Place before = placeOf(drawn.places(), group);
+                GroupPlacement before = placeOf(drawn.places(), group);
                 assertTrue(isLed(place.voters(), before.hosts()), about);
                 Set<NodeId> coming = new HashSet<>(place.voters());
                 coming.removeAll(before.voters());
@@ -177,8 +181,8 @@ class PlannerTest {
     @Test
     void aGroupWithoutALeaderIsLeftAsItIs() {
         GroupId group = new GroupId("lost");
-        Place lost = new Place(new TreeSet<>(nodes(5)), Optional.empty(), nodes(2));
-        SortedMap<GroupId, Place> places = new TreeMap<>();
+        GroupPlacement lost = new GroupPlacement(new TreeSet<>(nodes(5)), Optional.empty(), nodes(2));
+        SortedMap<GroupId, GroupPlacement> places = new TreeMap<>();
         places.put(group, lost);
 
         assertEquals(places, new Planner(places, nodes(5), 3).plan());
@@ -187,13 +191,13 @@ class PlannerTest {
     @Test
     void whoeverLeavesStaysWhereNobodyElseRunsTheGroup() {
         NodeId[] abc = nodes(3).toArray(NodeId[]::new);
-        SortedMap<GroupId, Place> places = new TreeMap<>();
-        places.put(new GroupId("rare"), new Place(new TreeSet<>(nodes(3)), Optional.of(abc[0]), nodes(3)));
-        places.put(new GroupId("usual"), new Place(new TreeSet<>(nodes(3)), Optional.of(abc[1]), nodes(4)));
+        SortedMap<GroupId, GroupPlacement> places = new TreeMap<>();
+        places.put(new GroupId("rare"), new GroupPlacement(new TreeSet<>(nodes(3)), Optional.of(abc[0]), nodes(3)));
+        places.put(new GroupId("usual"), new GroupPlacement(new TreeSet<>(nodes(3)), Optional.of(abc[1]), nodes(4)));
         Set<NodeId> staying = nodes(4);
         staying.remove(abc[2]);
 
-        SortedMap<GroupId, Place> planned = new Planner(places, staying, 3).plan();
+        SortedMap<GroupId, GroupPlacement> planned = new Planner(places, staying, 3).plan();
 
         assertEquals(
                 new TreeSet<>(Arrays.asList(abc)),

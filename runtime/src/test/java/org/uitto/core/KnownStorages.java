@@ -6,12 +6,12 @@ import java.util.Optional;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.internal.GroupIdentity;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.StorageRecord;
 
 /** On which storages the nodes of a test are: its own, which counts, and what peers have shown. */
 final class KnownStorages implements StorageView {
-    private final Map<NodeId, NodeStart> latest = new HashMap<>();
+    private final Map<NodeId, NodeIncarnation> latest = new HashMap<>();
     private final Map<NodeId, Integer> versions = new HashMap<>();
     private StorageRecord record;
 
@@ -32,8 +32,8 @@ final class KnownStorages implements StorageView {
     }
 
     /** {@code peer} has been heard of in a start on {@code storage}. */
-    NodeStart started(NodeId peer, StorageId storage, long incarnation) {
-        NodeStart start = new NodeStart(storage, incarnation, (int) incarnation);
+    NodeIncarnation started(NodeId peer, StorageId storage, long incarnation) {
+        NodeIncarnation start = new NodeIncarnation(storage, incarnation, (int) incarnation);
         latest.put(peer, start);
         return start;
     }
@@ -54,17 +54,17 @@ final class KnownStorages implements StorageView {
     }
 
     @Override
-    public NodeStart ownStart() {
-        return new NodeStart(record.own(), 1, 1);
+    public NodeIncarnation ownStart() {
+        return new NodeIncarnation(record.own(), 1, 1);
     }
 
     @Override
-    public Optional<NodeStart> latestStart(NodeId peer) {
+    public Optional<NodeIncarnation> latestStart(NodeId peer) {
         return Optional.ofNullable(latest.get(peer));
     }
 
     @Override
-    public boolean hasForgotten(NodeStart start) {
+    public boolean hasForgotten(NodeIncarnation start) {
         return latest.values().stream().anyMatch(known -> known.isForgottenBy(start));
     }
 

@@ -43,7 +43,7 @@ import org.uitto.log.LogMutation.StorageSaved;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.internal.LogWindow;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.StorageRecord;
 import org.uitto.log.internal.TermAndVote;
 
@@ -131,7 +131,7 @@ class NewcomerRulesTest {
     @DisplayName("A15 what was said of an earlier start admits nobody")
     void anAnswerToAnEarlierStartAdmitsNobody() {
         SoloNode node = newcomer(0, log());
-        NodeStart earlier = new NodeStart(NEW, 1, 99);
+        NodeIncarnation earlier = new NodeIncarnation(NEW, 1, 99);
 
         node.on(known(node, B, NEW));
         node.on(new HelloReply(0, C, earlier, NEW, false));
@@ -212,8 +212,8 @@ class NewcomerRulesTest {
     @DisplayName("A15 a peer remembers the first storage it has seen, and tells whoever asks")
     void aPeerRemembersTheFirstStorage() {
         SoloNode node = SoloNode.follower(3, log());
-        NodeStart first = new NodeStart(storageOf(B), 1, 1);
-        NodeStart second = new NodeStart(NEW, 1, 2);
+        NodeIncarnation first = new NodeIncarnation(storageOf(B), 1, 1);
+        NodeIncarnation second = new NodeIncarnation(NEW, 1, 2);
 
         Transition greeted = node.on(new Hello(0, B, first));
         Transition again = node.on(new Hello(0, B, second));
@@ -232,8 +232,8 @@ class NewcomerRulesTest {
         SoloNode node = SoloNode.follower(3, configured(1));
         node.on(new AppendEntries(3, C, at(1, 1), List.of(configuration(at(3, 2), readmitted)), 1));
 
-        Transition greeted = node.on(new Hello(0, B, new NodeStart(NEW, 1, 2)));
-        Transition earlier = node.on(new Hello(0, B, new NodeStart(storageOf(B), 2, 2)));
+        Transition greeted = node.on(new Hello(0, B, new NodeIncarnation(NEW, 1, 2)));
+        Transition earlier = node.on(new Hello(0, B, new NodeIncarnation(storageOf(B), 2, 2)));
 
         assertEquals(storageOf(B), ((HelloReply) saidTo(B, greeted).get(0)).known());
         assertEquals(NEW, ((HelloReply) saidTo(B, earlier).get(0)).known());
@@ -244,7 +244,7 @@ class NewcomerRulesTest {
     void theOnlyStorageThatTheLogNamesMayBeTheFirst() {
         SoloNode node = SoloNode.follower(3, configured(1));
 
-        Transition greeted = node.on(new Hello(0, B, new NodeStart(storageOf(B), 1, 2)));
+        Transition greeted = node.on(new Hello(0, B, new NodeIncarnation(storageOf(B), 1, 2)));
 
         assertEquals(storageOf(B), ((HelloReply) saidTo(B, greeted).get(0)).known());
     }
@@ -256,7 +256,7 @@ class NewcomerRulesTest {
         SoloNode node = SoloNode.follower(3, log());
         node.on(new AppendEntries(3, C, at(0, 0), List.of(configuration(at(3, 1), without)), 1));
 
-        Transition greeted = node.on(new Hello(0, B, new NodeStart(NEW, 1, 2)));
+        Transition greeted = node.on(new Hello(0, B, new NodeIncarnation(NEW, 1, 2)));
 
         assertEquals(List.of(), saidTo(B, greeted));
     }
@@ -294,7 +294,7 @@ class NewcomerRulesTest {
         SoloNode node = SoloNode.follower(3, log());
         node.storages.save(StorageRecord.begun(storageOf(A)).as(StorageRecord.Admission.BY_THE_LOG));
 
-        Transition greeted = node.on(new Hello(0, B, new NodeStart(NEW, 1, 2)));
+        Transition greeted = node.on(new Hello(0, B, new NodeIncarnation(NEW, 1, 2)));
 
         assertEquals(List.of(), saidTo(B, greeted));
     }
@@ -305,7 +305,7 @@ class NewcomerRulesTest {
         SoloNode node = SoloNode.follower(3, log());
         node.storages.started(B, storageOf(B), 4);
 
-        Transition greeted = node.on(new Hello(0, B, new NodeStart(storageOf(B), 3, 1)));
+        Transition greeted = node.on(new Hello(0, B, new NodeIncarnation(storageOf(B), 3, 1)));
 
         HelloReply reply = (HelloReply) saidTo(B, greeted).get(0);
         assertTrue(reply.forgotten());

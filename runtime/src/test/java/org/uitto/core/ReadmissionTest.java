@@ -37,7 +37,7 @@ import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.SnapshotInfo;
 import org.uitto.log.internal.StoredSnapshot;
 
@@ -122,7 +122,7 @@ class ReadmissionTest {
     void aLeaderTakesANewcomerInWhenItGreetsAgain() {
         SoloNode node = leading();
         node.peerBegunAnew(C, NEW);
-        NodeStart start = node.storages.latestStart(C).orElseThrow();
+        NodeIncarnation start = node.storages.latestStart(C).orElseThrow();
         assertEquals(List.of(), node.on(new Hello(4, C, start)).writes(), "nothing of it is stored there");
         assertEquals(List.of(), node.on(stored(4, C, 4)).writes(), "nothing of this term is committed");
         node.on(matched(4, B, 4));

@@ -43,8 +43,8 @@ class DividedTypeTest {
 
     @Test
     void theEntitiesOfTheseTestsAreInDifferentGroups() {
-        assertEquals(0, Part.of(Purse.KEY.slotOf(FIRST), 2).number());
-        assertEquals(1, Part.of(Purse.KEY.slotOf(SECOND), 2).number());
+        assertEquals(0, SliceRange.of(Purse.KEY.slotOf(FIRST), 2).number());
+        assertEquals(1, SliceRange.of(Purse.KEY.slotOf(SECOND), 2).number());
     }
 
     @Test
@@ -121,7 +121,7 @@ class DividedTypeTest {
         Entities unsaid = two.emptyState();
         Entities divided = two.handle(unsaid, question(true)).state();
         Entities some = two.handle(divided, put(FIRST)).state();
-        Part second = new Part(1, 2);
+        SliceRange second = new SliceRange(1, 2);
         var other = Rehearsal.of(Purse.entity().host(KIT.system(), new HostSetup(second, 2, part -> {})));
         Entities others = other.handle(other.emptyState(), put(SECOND)).state();
 

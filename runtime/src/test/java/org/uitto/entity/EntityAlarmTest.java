@@ -43,7 +43,7 @@ class EntityAlarmTest {
     /** What happens at the next ring, and the state after it; the clock is set to its time. */
     private Rehearsal.Outcome<EntityEvent, Entities> ring(
             Rehearsal<EntityCommand<Command>, EntityEvent, Entities> node, Entities state) {
-        Alarm next = state.nextAlarms(1).get(0);
+        NextTimer next = state.nextAlarms(1).get(0);
         now = Math.max(now, next.atMillis());
         return node.handle(state, new EntityCommand.Ring<>(next.entityId(), next.atMillis()));
     }

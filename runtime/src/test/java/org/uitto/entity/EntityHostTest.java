@@ -229,7 +229,7 @@ class EntityHostTest {
                         .build();
             }
         };
-        Life<Purse.Command> life = new Life<>("anna", purse, StateGuard.exact(null));
+        EntityInstance<Purse.Command> life = new EntityInstance<>("anna", purse, StateGuard.exact(null));
         Runnable first = life.greeting(purse.emptyState(), 3).orElseThrow();
         Runnable second = life.greeting(purse.emptyState(), 3).orElseThrow();
         first.run();

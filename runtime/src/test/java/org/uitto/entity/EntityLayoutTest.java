@@ -89,8 +89,8 @@ class EntityLayoutTest {
     /** Two entities in slot {@code 1}, one awake and one at rest. */
     private static Entities two() throws KryoSerializationException {
         return Entities.NONE
-                .with(1, "b", null, new Cell(codec.rest(new Purse.Coins("b", 2, false))))
-                .with(1, "a", null, new Cell(new Purse.Coins("a", 1, false)));
+                .with(1, "b", null, new EntityRecord(codec.rest(new Purse.Coins("b", 2, false))))
+                .with(1, "a", null, new EntityRecord(new Purse.Coins("a", 1, false)));
     }
 
     @Test
@@ -103,7 +103,7 @@ class EntityLayoutTest {
 
     @Test
     void aPartOfATypeSaysWhichItIs() throws KryoSerializationException {
-        Entities third = Entities.none(codec, new Part(2, 3));
+        Entities third = Entities.none(codec, new SliceRange(2, 3));
         String hex = HexFormat.of().formatHex(codec.toBytes(third));
 
         assertEquals("aa05d60203" + "00".repeat(342), hex);
@@ -120,7 +120,8 @@ class EntityLayoutTest {
     @Test
     void timersStandBeforeTheStateOfTheirEntity() throws KryoSerializationException {
         Entities timed = two().with(
-                        1, "a", two().find(1, "a"), new TimedCell(new Purse.Coins("a", 1, false), new long[] {7, 5, 8, 3
+                        1, "a", two().find(1, "a"), new TimedEntityRecord(new Purse.Coins("a", 1, false), new long[] {
+                            7, 5, 8, 3
                         }));
         byte[] bytes = codec.toBytes(timed);
         Entities read = (Entities) codec.fromBytes(227, bytes, 0, bytes.length);
@@ -129,7 +130,7 @@ class EntityLayoutTest {
                 "00800800028261e50102" + "07000000000000000500000000000000" + "08000000000000000300000000000000"
                         + "b8090382610200",
                 HexFormat.of().formatHex(bytes).substring(0, 98));
-        assertEquals(List.of(new Alarm(3, 2, "a")), read.nextAlarms(2));
+        assertEquals(List.of(new NextTimer(3, 2, "a")), read.nextAlarms(2));
         assertEquals(timed, read);
         assertNotEquals(two(), read);
         check.truncations(timed);
@@ -137,9 +138,9 @@ class EntityLayoutTest {
 
     @Test
     void howFarEntitiesWereImportedStandsBehindThem() throws KryoSerializationException {
-        Entities imported = two().withImport(1, "a", new ImportMark("A|", 3, true))
-                .withImport(1, "c", new ImportMark("A|", 4, false))
-                .withImport(2, "d", new ImportMark("B|", 5, false));
+        Entities imported = two().withImport(1, "a", new ImportOffset("A|", 3, true))
+                .withImport(1, "c", new ImportOffset("A|", 4, false))
+                .withImport(2, "d", new ImportOffset("B|", 5, false));
         byte[] bytes = codec.toBytes(imported);
 
         assertEquals(

@@ -19,14 +19,14 @@ class PartTest {
         for (int groups = 1; groups <= 128; groups++) {
             int count = groups;
             int next = 0;
-            for (Part part : IntStream.range(0, groups)
-                    .mapToObj(number -> new Part(number, count))
+            for (SliceRange part : IntStream.range(0, groups)
+                    .mapToObj(number -> new SliceRange(number, count))
                     .toList()) {
                 assertEquals(next, part.firstSlot());
                 next = part.endSlot();
                 assertTrue(next - part.firstSlot() - EntityTypeKey.SLOTS / groups <= 1, part::toString);
                 for (int slot = part.firstSlot(); slot < next; slot++) {
-                    assertEquals(part, Part.of(slot, groups));
+                    assertEquals(part, SliceRange.of(slot, groups));
                     assertTrue(part.has(slot));
                 }
             }
@@ -39,9 +39,9 @@ class PartTest {
         Set<String> names = new HashSet<>();
         for (String type : List.of("Purse", "2-Purse", "-2-Purse", "Purse2", "2", "x".repeat(80))) {
             EntityTypeKey<?> key = new EntityTypeKey<>(type);
-            assertEquals("entities-" + type, new Part(0, 9).groupOf(key));
+            assertEquals("entities-" + type, new SliceRange(0, 9).groupOf(key));
             for (int number = 0; number < 128; number++) {
-                String name = new Part(number, 128).groupOf(key);
+                String name = new SliceRange(number, 128).groupOf(key);
                 assertTrue(names.add(name), name);
                 ReplicatedActor.of(name, () -> new Purse("-")); // Refuses what can be no name.
             }

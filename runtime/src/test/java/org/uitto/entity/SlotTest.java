@@ -51,28 +51,28 @@ class SlotTest {
                 Named.of("ids of one hash", SlotTest::colliding),
                 Named.of("ids of up to 512 characters", i -> "x".repeat(2 * i + 1)),
                 Named.of("ids that differ in a character's high byte", i -> "é" + (char) (i / 2 + i % 2 * 0xd800)));
-        return Stream.of(Named.of("a tree", IdTree.<Cell>empty()), Named.of("a shelf", Shelf.EMPTY))
+        return Stream.of(Named.of("a tree", IdTree.<EntityRecord>empty()), Named.of("a shelf", SliceTable.EMPTY))
                 .flatMap(slot -> ids.stream().map(each -> Arguments.of(slot, each)));
     }
 
     /** Awake, with timers, or at rest: large, small, and with other shapes. */
-    private static Cell anyCell(SplittableRandom random) throws KryoSerializationException {
+    private static EntityRecord anyCell(SplittableRandom random) throws KryoSerializationException {
         return switch (random.nextInt(8)) {
-            case 0 -> new Cell(random.nextLong());
-            case 1 -> Cell.of(CODEC.rest(random.nextLong()), new long[] {1, 2});
-            case 2 -> new Cell(CODEC.rest(new Purse.Changed(random.nextInt())));
-            case 3 -> new Cell(CODEC.rest("x".repeat(random.nextInt(490, 530))));
-            default -> new Cell(CODEC.rest("x".repeat(random.nextInt(300))));
+            case 0 -> new EntityRecord(random.nextLong());
+            case 1 -> EntityRecord.of(CODEC.rest(random.nextLong()), new long[] {1, 2});
+            case 2 -> new EntityRecord(CODEC.rest(new Purse.Changed(random.nextInt())));
+            case 3 -> new EntityRecord(CODEC.rest("x".repeat(random.nextInt(490, 530))));
+            default -> new EntityRecord(CODEC.rest("x".repeat(random.nextInt(300))));
         };
     }
 
-    private static void assertHolds(Map<String, Cell> expected, Slot<Cell> slot) {
+    private static void assertHolds(Map<String, EntityRecord> expected, Slot<EntityRecord> slot) {
         assertEquals(expected.size(), slot.size());
         assertEquals(
                 List.copyOf(expected.keySet()),
                 slot.inOrder().stream().map(Map.Entry::getKey).toList());
-        for (Map.Entry<String, Cell> listed : slot.inOrder()) {
-            Cell cell = Objects.requireNonNull(expected.get(listed.getKey()));
+        for (Map.Entry<String, EntityRecord> listed : slot.inOrder()) {
+            EntityRecord cell = Objects.requireNonNull(expected.get(listed.getKey()));
             assertTrue(cell.isSameAs(listed.getValue()) && cell.isSameAs(slot.find(listed.getKey())));
             RestingValue bytes = listed.getValue().bytesAlone();
             if (bytes != null) {
@@ -83,13 +83,13 @@ class SlotTest {
 
     @ParameterizedTest
     @MethodSource("slotsAndIds")
-    void isAMapThatLeavesEarlierOnesAsTheyWere(Slot<Cell> empty, IntFunction<String> ids)
+    void isAMapThatLeavesEarlierOnesAsTheyWere(Slot<EntityRecord> empty, IntFunction<String> ids)
             throws KryoSerializationException {
         SplittableRandom random = new SplittableRandom(7);
-        Map<String, Cell> expected = new TreeMap<>();
-        Slot<Cell> slot = empty;
-        Map<String, Cell> earlier = Map.of();
-        Slot<Cell> earlierSlot = slot;
+        Map<String, EntityRecord> expected = new TreeMap<>();
+        Slot<EntityRecord> slot = empty;
+        Map<String, EntityRecord> earlier = Map.of();
+        Slot<EntityRecord> earlierSlot = slot;
         for (int i = 0; i < 6_000; i++) {
             String id = ids.apply(random.nextInt(256));
             boolean isThere = expected.containsKey(id);
@@ -98,7 +98,7 @@ class SlotTest {
                 slot = slot.without(id);
                 assertNull(slot.find(id));
             } else {
-                Cell cell = anyCell(random);
+                EntityRecord cell = anyCell(random);
                 expected.put(id, cell);
                 slot = slot.with(id, cell, !isThere);
             }
@@ -118,10 +118,10 @@ class SlotTest {
 
     @Test
     void aSmallEntityAtRestIsNoObjectOnAShelf() throws KryoSerializationException {
-        Cell small = new Cell(CODEC.rest("small"));
-        Cell large = new Cell(CODEC.rest("large".repeat(200)));
+        EntityRecord small = new EntityRecord(CODEC.rest("small"));
+        EntityRecord large = new EntityRecord(CODEC.rest("large".repeat(200)));
 
-        Shelf shelf = Shelf.EMPTY.with("small", small, true).with("large", large, true);
+        SliceTable shelf = SliceTable.EMPTY.with("small", small, true).with("large", large, true);
 
         assertNotSame(small, shelf.find("small"));
         assertSame(large, shelf.find("large"));
@@ -129,23 +129,25 @@ class SlotTest {
 
     @Test
     void cellsWithOtherBytesOrTimersAreNotTheSame() throws KryoSerializationException {
-        Cell cell = new Cell(CODEC.rest("one"));
+        EntityRecord cell = new EntityRecord(CODEC.rest("one"));
 
-        assertTrue(cell.isSameAs(new Cell(CODEC.rest("one"))));
-        assertFalse(cell.isSameAs(new Cell(CODEC.rest("two"))));
+        assertTrue(cell.isSameAs(new EntityRecord(CODEC.rest("one"))));
+        assertFalse(cell.isSameAs(new EntityRecord(CODEC.rest("two"))));
         assertFalse(cell.isSameAs(cell.withTimes(new long[] {1, 2})));
         assertFalse(cell.isSameAs(null));
     }
 
     @Test
     void whatIsFetchedNeedNotBeThere() throws KryoSerializationException {
-        Shelf shelf = Shelf.EMPTY;
+        SliceTable shelf = SliceTable.EMPTY;
         for (int i = 0; i < 256; i++) {
-            shelf = shelf.with(colliding(i), new Cell(CODEC.rest("x".repeat(100))), true);
+            shelf = shelf.with(colliding(i), new EntityRecord(CODEC.rest("x".repeat(100))), true);
         }
         List<String> ids = List.of(colliding(3), "nobody", "");
 
-        assertEquals(0, Shelf.fetch(Collections.nCopies(3, Shelf.EMPTY), ids));
-        assertEquals(Shelf.fetch(List.of(shelf), ids.subList(0, 1)), Shelf.fetch(Collections.nCopies(3, shelf), ids));
+        assertEquals(0, SliceTable.fetch(Collections.nCopies(3, SliceTable.EMPTY), ids));
+        assertEquals(
+                SliceTable.fetch(List.of(shelf), ids.subList(0, 1)),
+                SliceTable.fetch(Collections.nCopies(3, shelf), ids));
     }
 }

@@ -41,7 +41,7 @@ class LeaseKeeperTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final AtomicLong clockNanos = new AtomicLong(-7_000_000_000L); // Passes zero, and may as well overflow.
-    private final SharedTenure tenure = new SharedTenure();
+    private final LeaseDeadline tenure = new LeaseDeadline();
     private final BlockingQueue<Optional<Throwable>> losses = new LinkedBlockingQueue<>();
     private final ActorTestKit kit = ActorTestKit.create(ManualTime.config().withFallback(ConfigFactory.load()));
     private final TestProbe<LeaseCommand> registry = kit.createTestProbe();
@@ -107,7 +107,7 @@ class LeaseKeeperTest {
     void hasALeaseFromWhenItAskedAndNotFromWhenItWasAnswered() throws Exception {
         CompletableFuture<Boolean> outcome = acquire();
         Acquire question = asked(Acquire.class);
-        assertEquals(new Claim("x", 9, 1), question.claim());
+        assertEquals(new LeaseOwner("x", 9, 1), question.claim());
         assertEquals(TIMEOUT, question.timeout());
         clockNanos.addAndGet(Duration.ofSeconds(4).toNanos());
         question.replyTo().tell(new Held());
@@ -142,7 +142,7 @@ class LeaseKeeperTest {
         acquired();
         pass(RENEW_EVERY);
         Renew renewal = asked(Renew.class);
-        assertEquals(new Claim("x", 9, 1), renewal.claim());
+        assertEquals(new LeaseOwner("x", 9, 1), renewal.claim());
         long sentNanos = clockNanos.get();
         pass(Duration.ofSeconds(1));
         renewal.replyTo().tell(new Held());
@@ -207,7 +207,7 @@ class LeaseKeeperTest {
         assertThrows(ExecutionException.class, () -> outcome(outcome));
         assertFalse(has());
         CompletableFuture<Boolean> released = release();
-        assertEquals(new Claim("x", 9, 1), asked(Release.class).claim(), "the registry believes that it has it");
+        assertEquals(new LeaseOwner("x", 9, 1), asked(Release.class).claim(), "the registry believes that it has it");
         assertFalse(released.isDone());
     }
 
@@ -220,13 +220,13 @@ class LeaseKeeperTest {
         assertThrows(ExecutionException.class, () -> outcome(outcome));
 
         Release question = asked(Release.class);
-        assertEquals(new Claim("x", 9, 1), question.claim());
+        assertEquals(new LeaseOwner("x", 9, 1), question.claim());
         question.replyTo().tell(new NotHeld());
 
         assertTrue(outcome(released));
         CompletableFuture<Boolean> again = acquire();
         Acquire second = asked(Acquire.class);
-        assertEquals(new Claim("x", 9, 2), second.claim());
+        assertEquals(new LeaseOwner("x", 9, 2), second.claim());
         second.replyTo().tell(new Held());
         assertTrue(outcome(again));
     }

@@ -29,7 +29,7 @@ class LeaseLayoutTest {
     /** The reference pekko://s@h:1/user/p#1. */
     private static final String REF = "5170656b6b6f3a2f2f7340683a312f757365722f7023b1";
 
-    private static final Claim CLAIM = new Claim("x", 300, 2);
+    private static final LeaseOwner CLAIM = new LeaseOwner("x", 300, 2);
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private static LayoutCheck check;

@@ -36,8 +36,8 @@ import org.uitto.replicated.internal.Lineages;
 class LeaseRegistryTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Claim X = new Claim("x", 1, 1);
-    private static final Claim Y = new Claim("y", 2, 1);
+    private static final LeaseOwner X = new LeaseOwner("x", 1, 1);
+    private static final LeaseOwner Y = new LeaseOwner("y", 2, 1);
 
     private final AtomicLong clockNanos = new AtomicLong(5_000);
     private final AtomicLong timeOfDayMillis = new AtomicLong(1_000);
@@ -80,15 +80,15 @@ class LeaseRegistryTest {
         return reply.toCompletableFuture().get(90, TimeUnit.SECONDS);
     }
 
-    private LeaseReply acquire(Claim claim) throws Exception {
+    private LeaseReply acquire(LeaseOwner claim) throws Exception {
         return ask(replyTo -> new Acquire("lease", claim, TIMEOUT, replyTo));
     }
 
-    private LeaseReply renew(Claim claim) throws Exception {
+    private LeaseReply renew(LeaseOwner claim) throws Exception {
         return ask(replyTo -> new Renew("lease", claim, replyTo));
     }
 
-    private LeaseReply release(Claim claim) throws Exception {
+    private LeaseReply release(LeaseOwner claim) throws Exception {
         return ask(replyTo -> new Release("lease", claim, replyTo));
     }
 
@@ -127,7 +127,7 @@ class LeaseRegistryTest {
 
         assertEquals(new Held(), acquire(Y));
         assertEquals(new NotHeld(), renew(X));
-        assertEquals(new Taken("y"), acquire(new Claim("x", 1, 2)));
+        assertEquals(new Taken("y"), acquire(new LeaseOwner("x", 1, 2)));
     }
 
     @Test
@@ -144,7 +144,7 @@ class LeaseRegistryTest {
 
     @Test
     void whatIsSaidLateOfAnEarlierAttemptHasNoEffect() throws Exception {
-        Claim second = new Claim("x", 1, 2);
+        LeaseOwner second = new LeaseOwner("x", 1, 2);
         acquire(X);
         assertEquals(new Held(), acquire(second));
 
@@ -154,13 +154,15 @@ class LeaseRegistryTest {
 
         assertEquals(new Held(), renew(second));
         assertEquals(
-                new NotHeld(), release(new Claim("x", 1, 3)), "a later attempt gives back what an earlier one has");
+                new NotHeld(),
+                release(new LeaseOwner("x", 1, 3)),
+                "a later attempt gives back what an earlier one has");
         assertEquals(new NotHeld(), renew(second));
     }
 
     @Test
     void anOwnerThatHasStartedAgainTakesItsLeaseOver() throws Exception {
-        Claim restarted = new Claim("x", 7, 1);
+        LeaseOwner restarted = new LeaseOwner("x", 7, 1);
         acquire(X);
 
         assertEquals(new Held(), acquire(restarted));

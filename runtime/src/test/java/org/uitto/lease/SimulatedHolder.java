@@ -11,7 +11,7 @@ import org.uitto.replicated.ReplicatedBehavior;
 /** The parts of a lease for a simulated world, where clocks and actors are the world's. */
 public final class SimulatedHolder {
     private final LongSupplier clock;
-    private final SharedTenure tenure = new SharedTenure();
+    private final LeaseDeadline tenure = new LeaseDeadline();
 
     /** @param clock that of the holder's machine */
     public SimulatedHolder(LongSupplier clock) {

@@ -20,7 +20,7 @@ class GroupPulseTest {
     private final List<Long> commits = new ArrayList<>();
     private final LongAdder nodeEntries = new LongAdder();
     private long nowNanos;
-    private final GroupPulse pulse = new GroupPulse(commits::add, nodeEntries, () -> nowNanos);
+    private final GroupCounters pulse = new GroupCounters(commits::add, nodeEntries, () -> nowNanos);
 
     private void moved(long lastIndex, long commitIndex, long atMillis) {
         nowNanos = TimeUnit.MILLISECONDS.toNanos(atMillis);

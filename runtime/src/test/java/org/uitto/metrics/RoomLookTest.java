@@ -14,7 +14,7 @@ class RoomLookTest {
     @Test
     void aDiskThatHangsHoldsOneThread() {
         JournalRoom room = new JournalRoom(1, 2);
-        RoomLook look = new RoomLook(begun::add, () -> room);
+        DiskUsageProbe look = new DiskUsageProbe(begun::add, () -> room);
 
         look.begin();
         look.begin();

@@ -18,11 +18,11 @@ import org.uitto.core.PeerMessage.Heartbeat;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.node.NodeHub.ClockMessage;
-import org.uitto.role.internal.Allegiance;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
+import org.uitto.role.internal.SenderInfo;
 
 /** Nodes with simulated clocks, which measure each other over a simulated network. */
 class ClockExchangeTest {
@@ -57,10 +57,10 @@ class ClockExchangeTest {
         void hears(Node peer, int version) {
             exchange.onHeard(new PeerEnvelope(
                     new GroupId("g"),
-                    new NodeStart(new StorageId(1), 1, 0),
+                    new NodeIncarnation(new StorageId(1), 1, 0),
                     peer.contact + "~1",
                     new Heartbeat(1, new NodeId("n"), 0, 0, false),
-                    Allegiance.told(Optional.empty()).speaking(version)));
+                    SenderInfo.told(Optional.empty()).speaking(version)));
         }
 
         long error() {

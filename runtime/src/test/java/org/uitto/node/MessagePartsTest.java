@@ -17,7 +17,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.node.GroupDirectory.Groups;
 import org.uitto.node.NodeHub.Merged;
 import org.uitto.node.NodeHub.QuiescentGroup;
@@ -57,7 +57,7 @@ class MessagePartsTest {
 
     @Test
     void eachPartFitsIntoAFrame() {
-        NodeStart start = new NodeStart(new StorageId(-1), Long.MAX_VALUE, -1);
+        NodeIncarnation start = new NodeIncarnation(new StorageId(-1), Long.MAX_VALUE, -1);
         List<PeerEnvelope> envelopes = IntStream.range(0, 3000)
                 .mapToObj(i -> new PeerEnvelope(
                         group(i),

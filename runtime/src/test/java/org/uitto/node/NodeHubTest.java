@@ -27,7 +27,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.node.NodeHub.Hosted;
 import org.uitto.node.NodeHub.HubSetup;
 import org.uitto.node.NodeHub.Merged;
@@ -80,7 +80,7 @@ class NodeHubTest {
 
     private static PeerEnvelope says(String group, String contact, PeerMessage message) {
         return new PeerEnvelope(
-                new GroupId(group), new NodeStart(new StorageId(message.term()), 1, 0), contact, message);
+                new GroupId(group), new NodeIncarnation(new StorageId(message.term()), 1, 0), contact, message);
     }
 
     private TestProbe<RaftInput> hosted(String group) {

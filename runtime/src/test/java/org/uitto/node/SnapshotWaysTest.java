@@ -18,7 +18,7 @@ class SnapshotWaysTest {
     private static final SnapshotInfo FIRST = info(7);
     private static final SnapshotInfo NEXT = info(9);
 
-    private final SnapshotWays ways = new SnapshotWays();
+    private final SnapshotChannelSelector ways = new SnapshotChannelSelector();
 
     private static SnapshotInfo info(long index) {
         return new SnapshotInfo(new LogPosition(1, index), Configuration.UNKNOWN, 1000, 42);

@@ -12,7 +12,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.uitto.pieces.Outgoing.Part;
+import org.uitto.pieces.OutgoingTransfer.Part;
 import org.uitto.pieces.PieceMessage.Heard;
 import org.uitto.pieces.PieceMessage.Piece;
 
@@ -24,7 +24,7 @@ class PiecesOnTheWayTest {
     private static final int UNDER_WAY = 4;
     private static final long SILENCE_NANOS = 1_000;
 
-    private final Arrivals arrivals = new Arrivals(ROOM_BYTES, SILENCE_NANOS);
+    private final Reassembler arrivals = new Reassembler(ROOM_BYTES, SILENCE_NANOS);
     private final List<byte[]> delivered = new ArrayList<>();
 
     @AfterAll
@@ -60,7 +60,7 @@ class PiecesOnTheWayTest {
 
     @Test
     void aSlowWayCarriesNothingTwice() {
-        Outgoing course = new Outgoing(10 * PIECE_BYTES, PIECE_BYTES, UNDER_WAY);
+        OutgoingTransfer course = new OutgoingTransfer(10 * PIECE_BYTES, PIECE_BYTES, UNDER_WAY);
         course.question();
         course.heard(0);
         assertEquals(UNDER_WAY, course.next().size());
@@ -76,7 +76,7 @@ class PiecesOnTheWayTest {
 
     /** Sends {@code whole} over a way of which {@code random} decides what happens there. */
     private void send(ActorRef<Object> from, long number, byte[] whole, Random random) {
-        Outgoing course = new Outgoing(whole.length, PIECE_BYTES, UNDER_WAY);
+        OutgoingTransfer course = new OutgoingTransfer(whole.length, PIECE_BYTES, UNDER_WAY);
         List<Object> way = new ArrayList<>(List.of(piece(from, number, whole, course.question())));
         for (int step = 0; !course.hasArrived(); step++) {
             assertTrue(step < 100_000, "It gets there");
@@ -121,7 +121,7 @@ class PiecesOnTheWayTest {
 
     @Test
     void nothingLeavesBeforeTheOtherSideHasRoom() {
-        Outgoing course = new Outgoing(1_000, PIECE_BYTES, UNDER_WAY);
+        OutgoingTransfer course = new OutgoingTransfer(1_000, PIECE_BYTES, UNDER_WAY);
 
         assertEquals(new Part(0, 0), course.question());
         assertEquals(List.of(), course.next());
@@ -134,7 +134,7 @@ class PiecesOnTheWayTest {
 
     @Test
     void whatWasLostIsSentAgainFromWhereTheOtherSideIs() {
-        Outgoing course = new Outgoing(1_000, PIECE_BYTES, UNDER_WAY);
+        OutgoingTransfer course = new OutgoingTransfer(1_000, PIECE_BYTES, UNDER_WAY);
         course.question();
         course.heard(0);
         course.next();

@@ -17,8 +17,8 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.Transplant;
-import org.uitto.recovery.Findings.Answer;
+import org.uitto.log.internal.LogRewriter;
+import org.uitto.recovery.RecoveryAnalysis.Answer;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
@@ -61,13 +61,13 @@ class FindingsTest {
         return answer(node, role, lastIndex, FIVE, "");
     }
 
-    private static Findings findings(Set<NodeId> lost, Answer... answers) {
-        return new Findings(GROUP, List.of(answers), lost);
+    private static RecoveryAnalysis findings(Set<NodeId> lost, Answer... answers) {
+        return new RecoveryAnalysis(GROUP, List.of(answers), lost);
     }
 
     @Test
     void theLongestLogIsTheOneToBeginWith() {
-        Findings findings =
+        RecoveryAnalysis findings =
                 findings(nodes("c", "d", "e"), answer("a", Role.CANDIDATE, 7), answer("b", Role.PRE_CANDIDATE, 8));
 
         assertEquals(Optional.empty(), findings.obstacle());
@@ -80,7 +80,7 @@ class FindingsTest {
     void whoeverStillReadsItsDataIsWaitedFor() {
         Answer reading = answer("b", Role.RECOVERING, 0);
 
-        Findings findings = findings(nodes("c", "d", "e"), answer("a", Role.CANDIDATE, 7), reading);
+        RecoveryAnalysis findings = findings(nodes("c", "d", "e"), answer("a", Role.CANDIDATE, 7), reading);
         assertTrue(findings.isSettling());
         assertTrue(findings.obstacle().orElseThrow().contains("still reading"));
         assertTrue(findings(nodes("b", "c", "d", "e"), reading)
@@ -116,7 +116,7 @@ class FindingsTest {
                 .obstacle()
                 .orElseThrow()
                 .contains("Its state differs."));
-        Findings findings = findings(nodes("c", "d", "e"), wrong, answer("b", Role.CANDIDATE, 7));
+        RecoveryAnalysis findings = findings(nodes("c", "d", "e"), wrong, answer("b", Role.CANDIDATE, 7));
         assertEquals(Optional.empty(), findings.obstacle());
         assertEquals(new NodeId("b"), findings.survivors().get(0).node());
     }
@@ -137,10 +137,11 @@ class FindingsTest {
     void aRecoveryThatWasInterruptedIsFinished() {
         SortedMap<NodeId, Member> both = new TreeMap<>();
         nodes("a", "b").forEach(node -> both.put(node, Member.at(node + ":1")));
-        Configuration alone = Transplant.beginningWith(new NodeId("a"), StorageId.drawn(7), both);
+        Configuration alone = LogRewriter.beginningWith(new NodeId("a"), StorageId.drawn(7), both);
         Answer begun = answer("a", Role.LEADER, 20_000, alone, "");
 
-        Findings findings = findings(nodes("c", "d", "e"), begun, answer("b", Role.HALTED, 9, FIVE, "Given up"));
+        RecoveryAnalysis findings =
+                findings(nodes("c", "d", "e"), begun, answer("b", Role.HALTED, 9, FIVE, "Given up"));
         assertEquals(
                 List.of(new NodeId("a"), new NodeId("b")),
                 findings.leftUndone().stream().map(Answer::node).toList());
@@ -153,7 +154,7 @@ class FindingsTest {
     @Test
     void aNodeOfAnotherGroupDoesNotCompleteAMajority() {
         String conflict = "another group of this name is running on node a";
-        Findings findings = findings(
+        RecoveryAnalysis findings = findings(
                 nodes("d", "e"),
                 answer("a", Role.CANDIDATE, 7),
                 answer("b", Role.CANDIDATE, 7),

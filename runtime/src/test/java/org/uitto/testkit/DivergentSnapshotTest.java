@@ -25,7 +25,7 @@ import org.uitto.replicated.internal.WatchedBehavior;
 class DivergentSnapshotTest extends ScriptedGroup {
     private static final RegisterModel.Get GET = new RegisterModel.Get("key");
 
-    private final SpoiledStates states = new SpoiledStates();
+    private final StateCorruptor states = new StateCorruptor();
     private final AtomicReference<ActorRef<Object>> reader = new AtomicReference<>();
     private final List<Object> values = new ArrayList<>();
     private final List<String> backupObjections = new ArrayList<>();

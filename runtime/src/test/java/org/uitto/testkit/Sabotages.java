@@ -17,7 +17,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.internal.LogView;
 
 /** Rules broken on purpose, each as some real system has shipped it. */
-enum Sabotages implements Sabotage {
+enum Sabotages implements InjectedBug {
     /** Term and vote stay in memory (scenarios A1 to A3). */
     VOTE_NOT_PERSISTED {
         @Override

@@ -18,7 +18,7 @@ import org.uitto.replicated.internal.WatchedBehavior;
 class SpoiledStateTest extends ScriptedGroup {
     private static final Duration FOUND_WITHIN = Duration.ofSeconds(10);
 
-    private final SpoiledStates states = new SpoiledStates();
+    private final StateCorruptor states = new StateCorruptor();
 
     @BeforeEach
     void compareStates() {

@@ -202,7 +202,7 @@ class WorldTest {
 
     @Test
     void seedsTheRandomNumbersOfItsThread() {
-        assertTrue(ThreadChance.isSettable());
+        assertTrue(RandomSeeder.isSettable());
     }
 
     @Test

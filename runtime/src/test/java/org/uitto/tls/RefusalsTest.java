@@ -8,7 +8,7 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
-import org.uitto.tls.internal.Refusals;
+import org.uitto.tls.internal.HandshakeFailureLog;
 
 class RefusalsTest {
     @Test
@@ -18,7 +18,7 @@ class RefusalsTest {
         said.start();
         log.addAppender(said);
         try {
-            Refusals refusals = new Refusals();
+            HandshakeFailureLog refusals = new HandshakeFailureLog();
             for (String node : List.of("a", "b", "a")) {
                 refusals.log("No connection to " + node, "it has ended");
             }

@@ -17,7 +17,7 @@ class GroupTimesTest {
 
     @Test
     void forgetsGroupsThatHaveEnded() {
-        GroupTimes times = new GroupTimes(System::nanoTime);
+        LogProgressObserver times = new LogProgressObserver(System::nanoTime);
         LogPosition last = new LogPosition(1, 1);
         for (GroupId group : List.of(STAYS, ENDS)) {
             times.accept(new LogMoved(group, new NodeId("a"), last, last, 1));

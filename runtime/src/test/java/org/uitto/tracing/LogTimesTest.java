@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.LogPosition;
-import org.uitto.tracing.LogTimes.Move;
+import org.uitto.tracing.LogTimestamps.Move;
 
 class LogTimesTest {
-    private final LogTimes times = new LogTimes();
+    private final LogTimestamps times = new LogTimestamps();
 
     private static LogPosition at(long term, long index) {
         return new LogPosition(term, index);

@@ -48,7 +48,7 @@ import org.uitto.log.StorageId;
 import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.EntryKind;
 import org.uitto.log.internal.GroupIdentity;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.Payloads;
 import org.uitto.log.internal.SnapshotInfo;
 import org.uitto.log.store.LogLayout;
@@ -61,8 +61,8 @@ import org.uitto.node.NodeHub.QuiescentGroup;
 import org.uitto.node.NodeHub.QuiescentGroups;
 import org.uitto.node.NodeHub.QuiescentGroupsHeard;
 import org.uitto.node.NodeHub.StillQuiescent;
-import org.uitto.role.internal.Allegiance;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
+import org.uitto.role.internal.SenderInfo;
 
 /** What nodes say to each other as bytes. Nodes of other versions read and write these: a layout that changes needs another id. */
 class WireLayoutTest {
@@ -76,7 +76,7 @@ class WireLayoutTest {
     private static final NodeId N1 = new NodeId("n1");
     private static final LogPosition LAST = new LogPosition(4, 300);
 
-    private static final NodeStart START = new NodeStart(new StorageId(0x55), 7, 0x0a0b0c0d);
+    private static final NodeIncarnation START = new NodeIncarnation(new StorageId(0x55), 7, 0x0a0b0c0d);
     private static final String START_BYTES = "5500000000000000" + "07" + "0d0c0b0a";
 
     /** Group "group", the start, contact "n1:7". */
@@ -167,15 +167,15 @@ class WireLayoutTest {
         String rest = "6e313ab7" + "08" + "05" + "6eb1" + "02" + "03" + "01";
 
         check.golden(
-                new PeerEnvelope(group, START, "n1:7", heartbeat, Allegiance.SILENT),
+                new PeerEnvelope(group, START, "n1:7", heartbeat, SenderInfo.SILENT),
                 PEER_ENVELOPE,
                 "67726f75f0" + "5500000000000000" + "8700" + "0d0c0b0a" + rest);
         check.golden(
-                new PeerEnvelope(group, START, "n1:7", heartbeat, Allegiance.told(Optional.of(identity))),
+                new PeerEnvelope(group, START, "n1:7", heartbeat, SenderInfo.told(Optional.of(identity))),
                 PEER_ENVELOPE,
                 "67726f75f0" + "5500000000000000" + "878000" + "0d0c0b0a" + "7700000000000000" + "03" + rest);
         check.golden(
-                new PeerEnvelope(group, START, "n1:7", heartbeat, Allegiance.told(Optional.empty())),
+                new PeerEnvelope(group, START, "n1:7", heartbeat, SenderInfo.told(Optional.empty())),
                 PEER_ENVELOPE,
                 "67726f75f0" + "5500000000000000" + "878000" + "0d0c0b0a" + "0000000000000000" + "03" + rest);
         Input asVersion01 = new Input(HexFormat.of().parseHex("5500000000000000" + "8700" + "0d0c0b0a"));
@@ -185,11 +185,11 @@ class WireLayoutTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 127, 128, 16_383, 16_384, 1L << 40})
     void aStartOfAnyNumberIsReadAsItWasWritten(long incarnation) throws KryoSerializationException {
-        NodeStart start = new NodeStart(new StorageId(0x55), incarnation, 1);
-        for (Allegiance allegiance : List.of(
-                Allegiance.UNAWARE,
-                Allegiance.SILENT,
-                Allegiance.told(Optional.of(new GroupIdentity(-1))).speaking(200))) {
+        NodeIncarnation start = new NodeIncarnation(new StorageId(0x55), incarnation, 1);
+        for (SenderInfo allegiance : List.of(
+                SenderInfo.UNAWARE,
+                SenderInfo.SILENT,
+                SenderInfo.told(Optional.of(new GroupIdentity(-1))).speaking(200))) {
             PeerEnvelope envelope =
                     new PeerEnvelope(new GroupId("g"), start, "n1:7", new HeartbeatReply(5, N1, 3, false), allegiance);
             KryoCodec codec = KryoCodec.get(KIT.system());

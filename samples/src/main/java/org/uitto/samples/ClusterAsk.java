@@ -14,8 +14,8 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.commandline.EnvironmentSettings;
-import org.uitto.tools.commandline.SampleSystem;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
@@ -53,7 +53,7 @@ final class ClusterAsk implements AutoCloseable {
         Duration timeout = Duration.ofMillis((long) (seconds * 1000));
         Config settings = ConfigFactory.parseMap(Map.of("uitto.proxy.give-up-after", timeout), "--timeout")
                 .withFallback(EnvironmentSettings.ofClient(spec, file));
-        return new ClusterAsk(SampleSystem.startClient(settings), timeout);
+        return new ClusterAsk(ActorSystems.startClient(settings), timeout);
     }
 
     /**
@@ -77,6 +77,6 @@ final class ClusterAsk implements AutoCloseable {
 
     @Override
     public void close() {
-        SampleSystem.leave(system);
+        ActorSystems.leave(system);
     }
 }

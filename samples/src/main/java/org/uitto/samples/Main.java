@@ -32,10 +32,10 @@ import org.uitto.tools.operations.StatusCommand;
 import org.uitto.tools.operations.TopCommand;
 import org.uitto.tools.operations.TransferCommand;
 import org.uitto.tools.operations.UpgradeCommand;
+import org.uitto.tools.terminal.BrokenPipeException;
 import org.uitto.tools.terminal.Colours;
 import org.uitto.tools.terminal.LinePrinter;
 import org.uitto.tools.terminal.OneLine;
-import org.uitto.tools.terminal.OutputCut;
 import org.uitto.tools.terminal.StandardOutput;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -140,7 +140,7 @@ public final class Main {
 
     private static int explain(Exception failure, CommandLine command) {
         Throwable cause = failure instanceof CompletionException ? Objects.requireNonNull(failure.getCause()) : failure;
-        if (cause instanceof OutputCut) {
+        if (cause instanceof BrokenPipeException) {
             return ExitCode.FAILED;
         } else if (cause instanceof SettingsRefused) {
             command.getErr().println(cause.getMessage());

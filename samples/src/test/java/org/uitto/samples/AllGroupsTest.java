@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.samples.docs.OneNode;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** {@code all} in place of a group's name. */
 @Tag("thorough")
@@ -41,7 +41,7 @@ class AllGroupsTest {
         try (NodeInThisProcess a = NodeInThisProcess.start(folder)) {
             SampleActor.KV.start(a.system());
             succeeds(a, "kv put key value");
-            ActorSystem<Void> b = SampleSystem.start(
+            ActorSystem<Void> b = ActorSystems.start(
                     ConfigFactory.parseString("uitto { node = b, contact-points = [\"" + a.contact() + "\"] }")
                             .withFallback(OneNode.settings(folder.resolve("b")).withoutPath("uitto.members.a")),
                     Behaviors.empty());
@@ -68,7 +68,7 @@ class AllGroupsTest {
                         succeeds(a, "members remove all b --force"));
                 assertTrue(run(a, "members remove all b").err().startsWith("No group has any of [b] as a member."));
             } finally {
-                SampleSystem.stop(b);
+                ActorSystems.stop(b);
             }
         }
     }

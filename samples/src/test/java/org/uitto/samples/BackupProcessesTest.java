@@ -26,7 +26,7 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.workload.LargeStore;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /**
  * A cluster of three processes is backed up under load, and goes on as one of five. With {@code -Duitto.backup-mib=256} its state is of that size;
@@ -184,7 +184,7 @@ class BackupProcessesTest {
             }
             awaitSettled(client, cluster, "a", 3, written);
             old = status(client, cluster, "a");
-            SampleSystem.stop(client);
+            ActorSystems.stop(client);
         }
 
         try (LocalCluster next = LocalCluster.create(SampleActor.HOARD, OPTIONS.at(() -> NEXT_NODES))) {
@@ -199,7 +199,7 @@ class BackupProcessesTest {
             assertEquals(
                     MIB * 1024 * 1024 / SHELF_BYTES + 1,
                     keep(client, MIB * 1024 * 1024 / SHELF_BYTES, one).join().shelves());
-            SampleSystem.stop(client);
+            ActorSystems.stop(client);
         }
     }
 }

@@ -26,7 +26,7 @@ import org.uitto.samples.accounts.Account.Deposit;
 import org.uitto.samples.accounts.Account.Look;
 import org.uitto.samples.accounts.Account.State;
 import org.uitto.samples.accounts.Teller;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** Accounts in four groups: a fourth and a fifth node come, and one goes, while money is on its way; nodes and disks are real. */
 @Tag("long")
@@ -162,7 +162,7 @@ class BalanceProcessesTest {
                 assertEquals(ACCOUNTS * EACH, sum);
                 assertEquals(ACCOUNTS, joined(sharding.count(Account.KEY, PATIENCE)));
             } finally {
-                SampleSystem.stop(client);
+                ActorSystems.stop(client);
             }
         }
     }

@@ -14,7 +14,7 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.counter.Counter;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** Adds to the counter of a cluster, one at a time, and knows what must be there. */
 public final class CountingClient implements AutoCloseable {
@@ -31,7 +31,7 @@ public final class CountingClient implements AutoCloseable {
     /** A client of {@code cluster}. */
     public CountingClient(LocalCluster cluster) {
         this.cluster = cluster;
-        this.system = SampleSystem.startClient(SampleSystem.load(cluster.clientConfig()));
+        this.system = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
         this.counter = Raft.get(system).ref(Counter.Command.class, Counter.NAME);
     }
 
@@ -104,6 +104,6 @@ public final class CountingClient implements AutoCloseable {
 
     @Override
     public void close() {
-        SampleSystem.stop(system);
+        ActorSystems.stop(system);
     }
 }

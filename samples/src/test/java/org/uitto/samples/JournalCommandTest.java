@@ -24,7 +24,7 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.samples.counter.Counter;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** The commands on the journal of a node that ran. */
 @Timeout(600)
@@ -71,7 +71,7 @@ class JournalCommandTest {
                             Duration.ofMinutes(2),
                             replica -> replica.group().log().durableIndex() > 0);
         } finally {
-            SampleSystem.stop(client);
+            ActorSystems.stop(client);
         }
     }
 

@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.samples.docs.OneNode;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** A cluster of one node with a counter, for commands that are to be answered soon on a busy machine too. */
 record NodeInThisProcess(ActorSystem<Void> system, Path client) implements AutoCloseable {
@@ -44,6 +44,6 @@ record NodeInThisProcess(ActorSystem<Void> system, Path client) implements AutoC
 
     @Override
     public void close() {
-        SampleSystem.stop(system);
+        ActorSystems.stop(system);
     }
 }

@@ -36,7 +36,7 @@ import org.uitto.Raft;
 import org.uitto.backup.Backups.Wanted;
 import org.uitto.backup.KeeperMessage.Extent;
 import org.uitto.backup.KeeperMessage.GetExtent;
-import org.uitto.backup.internal.LogKeeper;
+import org.uitto.backup.internal.BackupSource;
 import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.log.GroupId;
@@ -48,7 +48,7 @@ import org.uitto.recovery.RecoveryMessage.Identify;
 import org.uitto.recovery.RecoveryMessage.Outcome;
 import org.uitto.recovery.RecoveryOutcome;
 import org.uitto.recovery.RecoveryPlan;
-import org.uitto.recovery.internal.NewBeginnings;
+import org.uitto.recovery.internal.RecoveryAgent;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.internal.ReplicaInput.ChangeMembers;
 import org.uitto.samples.docs.OneNode;
@@ -58,7 +58,7 @@ import org.uitto.tls.TlsReview;
 import org.uitto.tls.internal.OperatorAccess;
 import org.uitto.tls.internal.OperatorGateway;
 import org.uitto.tls.internal.OperatorMessage.Authorized;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** With the shipped TLS configuration, nodes reserve backups, membership changes and recovery for operators. */
 @Tag("thorough")
@@ -88,7 +88,7 @@ class OperatorCertificateTest {
     @AfterEach
     void stop() {
         systems.forEach(ActorSystem::terminate);
-        systems.forEach(SampleSystem::stop);
+        systems.forEach(ActorSystems::stop);
     }
 
     private static Config tls(Path stores, String name) {
@@ -100,12 +100,12 @@ class OperatorCertificateTest {
                 """.formatted(stores, name, Certificates.PASSWORD))
                 .withFallback(ConfigFactory.parseFile(
                         Certificates.CONFIG.resolve("tls.conf").toFile()))
-                .withFallback(SampleSystem.load(Certificates.CONFIG.resolve("client.conf")))
+                .withFallback(ActorSystems.load(Certificates.CONFIG.resolve("client.conf")))
                 .resolve();
     }
 
     private ActorSystem<Void> start(String name, String settings) {
-        ActorSystem<Void> system = SampleSystem.start(
+        ActorSystem<Void> system = ActorSystems.start(
                 ConfigFactory.parseString(settings).withFallback(tls(keys, name)), Behaviors.empty());
         systems.add(system);
         return system;
@@ -186,12 +186,12 @@ class OperatorCertificateTest {
         assertTrue(change(a, MembershipChange.NONE.agreeingOn(2)).reason().contains("CN=node lacks"));
 
         CompletableFuture<Extent> plain =
-                askDirectly(client, LogKeeper.NAME, Extent.class, replyTo -> new GetExtent(COUNTER, replyTo));
+                askDirectly(client, BackupSource.NAME, Extent.class, replyTo -> new GetExtent(COUNTER, replyTo));
         CompletableFuture<Extent> unknownToken = askDirectly(
                 client,
                 OperatorGateway.NAME,
                 Extent.class,
-                replyTo -> new Authorized("unknown", "/system/" + LogKeeper.NAME, new GetExtent(COUNTER, replyTo)));
+                replyTo -> new Authorized("unknown", "/system/" + BackupSource.NAME, new GetExtent(COUNTER, replyTo)));
         assertTrue(askDirectly(
                         client,
                         Members.gateName(COUNTER),
@@ -200,7 +200,7 @@ class OperatorCertificateTest {
                 .join()
                 .reason()
                 .contains(NEEDS));
-        assertTrue(askDirectly(client, NewBeginnings.NAME, Outcome.class, replyTo -> new Identify(COUNTER, replyTo))
+        assertTrue(askDirectly(client, RecoveryAgent.NAME, Outcome.class, replyTo -> new Identify(COUNTER, replyTo))
                 .join()
                 .trouble()
                 .contains(NEEDS));
@@ -210,7 +210,7 @@ class OperatorCertificateTest {
         assertFalse(plain.isDone() && !plain.isCompletedExceptionally());
         assertFalse(unknownToken.isDone() && !unknownToken.isCompletedExceptionally());
 
-        SampleSystem.stop(b);
+        ActorSystems.stop(b);
         RecoveryOutcome refused = recover(client);
         assertTrue(refused.reason().contains(NEEDS), refused::toString);
         assertEquals(RecoveryOutcome.Result.DONE, recover(operator).result());
@@ -231,7 +231,7 @@ class OperatorCertificateTest {
     void theSettingIsRefusedWithoutTls() {
         Config settings =
                 ConfigFactory.parseString(OperatorAccess.REQUIRED + " = on").withFallback(OneNode.settings(folder));
-        ActorSystem<Void> node = SampleSystem.start(settings, Behaviors.empty());
+        ActorSystem<Void> node = ActorSystems.start(settings, Behaviors.empty());
         systems.add(node);
 
         assertTrue(assertThrows(InvalidSettings.class, () -> Raft.get(node))

@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** Clients whose commands wait for whoever leads, however long a busy machine takes to elect one. */
 public final class PatientClient {
@@ -19,7 +19,7 @@ public final class PatientClient {
 
     /** One of {@code cluster}, with settings of its {@code own}. */
     public static ActorSystem<Void> of(LocalCluster cluster, Config own) {
-        return SampleSystem.startClient(
-                own.withFallback(PATIENT).withFallback(SampleSystem.load(cluster.clientConfig())));
+        return ActorSystems.startClient(
+                own.withFallback(PATIENT).withFallback(ActorSystems.load(cluster.clientConfig())));
     }
 }

@@ -35,7 +35,7 @@ import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.faults.InducedFaults;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.samples.kv.KeyedStore;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** Two of three processes are destroyed under load, while the third lags behind. */
 @Tag("thorough")
@@ -71,8 +71,8 @@ class RecoverProcessesTest {
                 LocalCluster.create(SampleActor.KV, new LocalCluster.Options(InducedFaults.SETTINGS, List.of()))) {
             cluster.startAll();
             ActorSystem<Void> client =
-                    SampleSystem.startClient(ConfigFactory.parseString("uitto.proxy.give-up-after = 5 s")
-                            .withFallback(SampleSystem.load(cluster.clientConfig())));
+                    ActorSystems.startClient(ConfigFactory.parseString("uitto.proxy.give-up-after = 5 s")
+                            .withFallback(ActorSystems.load(cluster.clientConfig())));
             awaitTrue(() -> run(cluster, "status").exitCode() == 0, cluster);
             awaitTrue(() -> run(cluster, "transfer", "kv", "b").exitCode() == 0, cluster);
             AtomicInteger next = new AtomicInteger();
@@ -114,7 +114,7 @@ class RecoverProcessesTest {
             CommandRun recovery = run(cluster, "recover", "kv", "--lost", "b,c", "--yes");
             assertEquals(0, recovery.exitCode(), recovery.out() + recovery.err());
 
-            SampleSystem.stop(client);
+            ActorSystems.stop(client);
             ActorSystem<Void> patient = PatientClient.of(cluster);
             Map<String, Acknowledged> missing = new TreeMap<>(acknowledged);
             String after = "";
@@ -134,7 +134,7 @@ class RecoverProcessesTest {
                     write.answered().isBefore(last), () -> key + " was named as kept: " + write + ", " + last));
             System.out.println(
                     "Of " + acknowledged.size() + " acknowledged writes " + missing.size() + " are lost, as named.");
-            SampleSystem.stop(patient);
+            ActorSystems.stop(patient);
         }
     }
 

@@ -30,7 +30,7 @@ import org.uitto.Raft;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.samples.kv.KeyedStore;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /**
  * What three nodes of version 0.1 have stored, at commit f7334c7, opens whole, with the settings that they had: a snapshot of a
@@ -178,7 +178,7 @@ class ReleasedDataTest {
                 assertEquals(expectedValue(key), found.value().orElse("none"), key);
             }
         } finally {
-            SampleSystem.stop(client);
+            ActorSystems.stop(client);
         }
     }
 

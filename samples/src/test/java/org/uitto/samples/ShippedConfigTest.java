@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.Raft;
 import org.uitto.log.NodeId;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** The files in {@code config/} run as they stand. */
 class ShippedConfigTest {
@@ -30,13 +30,13 @@ class ShippedConfigTest {
     @ParameterizedTest
     @CsvSource({"a, 7351", "b, 7352", "c, 7353", "d, 7354"})
     void describesANode(String node, int port) {
-        Config settings = SampleSystem.load(FOLDER.resolve("node-" + node + ".conf"));
+        Config settings = ActorSystems.load(FOLDER.resolve("node-" + node + ".conf"));
 
-        ActorSystem<Void> system = SampleSystem.start(ANY_PORT.withFallback(settings), Behaviors.empty());
+        ActorSystem<Void> system = ActorSystems.start(ANY_PORT.withFallback(settings), Behaviors.empty());
         try {
             assertEquals(Optional.of(new NodeId(node)), Raft.get(system).node());
         } finally {
-            SampleSystem.stop(system);
+            ActorSystems.stop(system);
         }
         assertEquals(port, settings.getInt("pekko.remote.artery.canonical.port"));
         assertEquals("data/" + node + "/journal", settings.getString("uitto.journal.directory"));
@@ -45,9 +45,9 @@ class ShippedConfigTest {
 
     @Test
     void describesAClient() {
-        Config settings = SampleSystem.load(FOLDER.resolve("client.conf"));
+        Config settings = ActorSystems.load(FOLDER.resolve("client.conf"));
 
-        SampleSystem.stop(SampleSystem.startClient(settings));
+        ActorSystems.stop(ActorSystems.startClient(settings));
         assertEquals(
                 List.of("127.0.0.1:7351", "127.0.0.1:7352", "127.0.0.1:7353"),
                 settings.getStringList("uitto.contact-points"));
@@ -58,8 +58,8 @@ class ShippedConfigTest {
         String path = "pekko.remote.artery.advanced.maximum-frame-size";
 
         assertEquals(
-                SampleSystem.load(FOLDER.resolve("node-a.conf")).getBytes(path),
-                SampleSystem.load(FOLDER.resolve("client.conf")).getBytes(path));
+                ActorSystems.load(FOLDER.resolve("node-a.conf")).getBytes(path),
+                ActorSystems.load(FOLDER.resolve("client.conf")).getBytes(path));
     }
 
     @ParameterizedTest

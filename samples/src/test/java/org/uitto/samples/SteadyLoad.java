@@ -14,7 +14,7 @@ import org.uitto.laboratory.cluster.ClosedLoop;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.counter.Counter;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** A client that adds to the counter of a cluster without a break, and knows what must be there and how long it had to wait. */
 final class SteadyLoad implements AutoCloseable, ClosedLoop.Listener<Counter.Value> {
@@ -119,6 +119,6 @@ final class SteadyLoad implements AutoCloseable, ClosedLoop.Listener<Counter.Val
 
     @Override
     public void close() {
-        SampleSystem.stop(system);
+        ActorSystems.stop(system);
     }
 }

@@ -27,7 +27,7 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.kv.KeyedStore;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** What users store is shown to operators as text, and can't do anything else; and there may be too much of it. */
 @Timeout(600)
@@ -121,7 +121,7 @@ class UsersTextTest {
             assertTrue(refusal(client, store, 40_000).contains("would have 40000 characters"));
             assertTrue(refusal(client, store, 60 << 20).contains("131072 are allowed (uitto.proxy.max-command-bytes)"));
         } finally {
-            SampleSystem.stop(client);
+            ActorSystems.stop(client);
         }
     }
 

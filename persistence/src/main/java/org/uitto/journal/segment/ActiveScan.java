@@ -28,7 +28,8 @@ final class ActiveScan {
      *
      * @throws JournalDamagedException if something is amiss in what was acknowledged
      */
-    Segment run(DataFile file, long number, SegmentHeader.Begun begun, Optional<SyncedMark> mark) throws IOException {
+    Segment run(DataFile file, long number, SegmentHeader.Begun begun, Optional<SyncCheckpoint> mark)
+            throws IOException {
         Segment segment = new Segment(number, begun.header().sizeBytes());
         scan = new SegmentScan(segment, streams);
         RecordScanner scanner = new RecordScanner(file, number, segment.sizeBytes, begun.checksum());
@@ -73,7 +74,7 @@ final class ActiveScan {
      * Makes what was found durable before anyone is told of it. What the last run wrote and did not sync is written once
      * more first: after a failed fsync the system may take pages for clean that never reached the disk.
      */
-    void makeDurable(DataFile file, Segment segment, Optional<SyncedMark> mark) throws IOException {
+    void makeDurable(DataFile file, Segment segment, Optional<SyncCheckpoint> mark) throws IOException {
         int from = mark.isPresent() && mark.get().segment() == segment.number
                 ? mark.get().end()
                 : 0;

@@ -31,7 +31,7 @@ final class Cleaner {
 
     private final Directory directory;
     private final GroupWriter writer;
-    private final Chores chores;
+    private final BackgroundTasks chores;
     private final SegmentSupply supply;
     private final Consumer<String> warnings;
     private final long slackBytes;
@@ -42,7 +42,7 @@ final class Cleaner {
     Cleaner(
             Directory directory,
             GroupWriter writer,
-            Chores chores,
+            BackgroundTasks chores,
             SegmentSupply supply,
             Consumer<String> warnings,
             int segmentSizeBytes) {
@@ -156,14 +156,14 @@ final class Cleaner {
                 if (left <= 0) {
                     return false;
                 }
-                Run from = segment.runs.get(run);
+                SegmentSlice from = segment.runs.get(run);
                 left -= copyState(from);
                 left = copyEvents(from, left);
             }
             return true;
         }
 
-        private int copyState(Run from) {
+        private int copyState(SegmentSlice from) {
             EventStream stream = from.stream;
             if (stream.stateRun != from) {
                 return 0;
@@ -173,11 +173,11 @@ final class Cleaner {
         }
 
         /** Copies events of the run and goes on to the next run if all are; returns what is left of the step. */
-        private int copyEvents(Run from, int leftBytes) throws IOException {
+        private int copyEvents(SegmentSlice from, int leftBytes) throws IOException {
             EventStream stream = from.stream;
             int left = leftBytes;
             if (stream.liveRuns().contains(from)) {
-                try (RunReader reader = new RunReader(directory, from)) {
+                try (SegmentSliceReader reader = new SegmentSliceReader(directory, from)) {
                     long begin = Math.max(copiedTo, stream.deletedTo()) + 1;
                     RecordTable table = reader.table(begin, Long.MAX_VALUE);
                     for (int row = 0; row < table.count(); row++) {

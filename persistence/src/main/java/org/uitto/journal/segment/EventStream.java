@@ -16,7 +16,7 @@ final class EventStream {
     /** Durable. All up to here is deleted; {@code 0 <= deletedTo <= highest}, never decreases. */
     private long deletedTo;
     /** The runs with live events, one a segment. Their ranges may overlap where events were copied. */
-    private final List<Run> runs = new ArrayList<>(1);
+    private final List<SegmentSlice> runs = new ArrayList<>(1);
 
     /** Writer only. {@code highest} with what is staged and not yet synced. */
     long stagedHighest;
@@ -26,10 +26,10 @@ final class EventStream {
     long refusedFrom;
     /** Writer only. The run in the segment that is written to, or null. */
     @Nullable
-    Run activeRun;
+    SegmentSlice activeRun;
     /** Writer only. The run that holds the STATE record in force; null as long as nothing was deleted. */
     @Nullable
-    Run stateRun;
+    SegmentSlice stateRun;
 
     EventStream(String persistenceId) {
         this.persistenceId = persistenceId;
@@ -52,7 +52,7 @@ final class EventStream {
     }
 
     /** A synced record becomes visible. */
-    synchronized void add(Run run, long first, long last, int offset, int length) {
+    synchronized void add(SegmentSlice run, long first, long last, int offset, int length) {
         // Only the segment that is written to gets records, so its run is the last if it is there at all.
         if (runs.isEmpty() || runs.get(runs.size() - 1) != run) {
             runs.add(run);
@@ -62,7 +62,7 @@ final class EventStream {
     }
 
     /** A run that an index describes becomes visible. */
-    synchronized void adopt(Run run) {
+    synchronized void adopt(SegmentSlice run) {
         if (run.records > 0) {
             runs.add(run);
             raise(run.lastSequenceNr, 0);
@@ -71,12 +71,12 @@ final class EventStream {
     }
 
     /** The events of the run are deleted, or copied elsewhere. */
-    synchronized void drop(Run run) {
+    synchronized void drop(SegmentSlice run) {
         runs.remove(run);
     }
 
     /** The runs with live events, oldest segment first. */
-    synchronized List<Run> liveRuns() {
+    synchronized List<SegmentSlice> liveRuns() {
         return List.copyOf(runs);
     }
 
@@ -86,19 +86,19 @@ final class EventStream {
     }
 
     /** The table of the run has become durable as {@code block}. */
-    synchronized void tableIsDurable(Run run, Run.Block block, int records) {
+    synchronized void tableIsDurable(SegmentSlice run, SegmentSlice.Block block, int records) {
         run.records = records;
         run.block = block;
         run.table = null;
     }
 
     /** Where in the index the table of the run is; null if it is in no index. */
-    synchronized Run.@Nullable Block block(Run run) {
+    synchronized SegmentSlice.@Nullable Block block(SegmentSlice run) {
         return run.block;
     }
 
     /** The table of the run as far as it is in memory, within the bounds; null if it is in the index. */
-    synchronized @Nullable RecordTable tablePart(Run run, long from, long to) {
+    synchronized @Nullable RecordTable tablePart(SegmentSlice run, long from, long to) {
         return run.table == null ? null : run.table.part(from, to);
     }
 }

@@ -22,9 +22,9 @@ final class GroupWriter {
 
     private final Directory directory;
     private final UUID journalId;
-    private final Chores chores;
+    private final BackgroundTasks chores;
     private final SegmentSupply supply;
-    private final MarkFile markFile;
+    private final SyncCheckpointFile markFile;
     private final TreeMap<Long, Segment> segments;
     private final GroupBuffer group = new GroupBuffer(this::writeAlone);
     private final List<Staged> staged = new ArrayList<>();
@@ -37,9 +37,9 @@ final class GroupWriter {
     private boolean deadSpaceGrew = true;
 
     /** A record that becomes visible when its group is synced. What {@code a} and {@code b} are depends on the type. */
-    private record Staged(RecordType type, Run run, long a, long b, int offset, int length) {}
+    private record Staged(RecordType type, SegmentSlice run, long a, long b, int offset, int length) {}
 
-    GroupWriter(Directory directory, Chores chores, SegmentSupply supply, RecoveredJournal recovered) {
+    GroupWriter(Directory directory, BackgroundTasks chores, SegmentSupply supply, RecoveredJournal recovered) {
         this.directory = directory;
         this.journalId = recovered.identity().journalId();
         this.chores = chores;
@@ -101,7 +101,7 @@ final class GroupWriter {
     /** Stages an atomic write whose {@code payload} has {@code payloadBytes} bytes. */
     void putEvents(EventStream stream, long first, long last, Payload payload, int payloadBytes, boolean urgent) {
         int bodyBytes = RecordType.EVENTS.leastBodyBytes() + payloadBytes;
-        Run run = runFor(stream, bodyBytes, urgent);
+        SegmentSlice run = runFor(stream, bodyBytes, urgent);
         put(run, first, last, RecordType.EVENTS, bodyBytes, body -> {
             body.putLong(first).putInt((int) (last - first));
             payload.putInto(body);
@@ -110,7 +110,7 @@ final class GroupWriter {
 
     /** Stages what is to be kept of a stream whose events are deleted up to {@code deletedTo}. */
     void putState(EventStream stream, long highest, long deletedTo) {
-        Run run = runFor(stream, RecordType.STATE.leastBodyBytes(), true);
+        SegmentSlice run = runFor(stream, RecordType.STATE.leastBodyBytes(), true);
         put(
                 run,
                 highest,
@@ -128,7 +128,7 @@ final class GroupWriter {
         segment.isRemoved = true;
     }
 
-    private void put(Run run, long a, long b, RecordType type, int bodyBytes, Payload body) {
+    private void put(SegmentSlice run, long a, long b, RecordType type, int bodyBytes, Payload body) {
         int offset = putRecord(type, run.number, bodyBytes, body);
         staged.add(new Staged(type, run, a, b, offset, group.end() - offset));
     }
@@ -150,11 +150,11 @@ final class GroupWriter {
     }
 
     /** The run of the stream in the segment that has room for a record of it, defined there if it is its first. */
-    private Run runFor(EventStream stream, int bodyBytes, boolean urgent) {
+    private SegmentSlice runFor(EventStream stream, int bodyBytes, boolean urgent) {
         int definitionBytes = RecordFormat.OVERHEAD_BYTES + MOST_UTF8_BYTES * stream.persistenceId.length();
         int recordBytes = RecordFormat.OVERHEAD_BYTES + bodyBytes;
         ensureRoom(recordBytes + (isInActive(stream.activeRun) ? 0 : definitionBytes), definitionBytes, urgent);
-        Run run = stream.activeRun;
+        SegmentSlice run = stream.activeRun;
         if (run != null && isInActive(run)) {
             return run;
         }
@@ -166,7 +166,7 @@ final class GroupWriter {
         return run;
     }
 
-    private boolean isInActive(@Nullable Run run) {
+    private boolean isInActive(@Nullable SegmentSlice run) {
         return run != null && run.segment == active;
     }
 
@@ -252,13 +252,13 @@ final class GroupWriter {
         group.begin(active.number, active.end, active.chain);
     }
 
-    private SyncedMark synced() {
-        return new SyncedMark(active.number, active.end, active.chain);
+    private SyncCheckpoint synced() {
+        return new SyncCheckpoint(active.number, active.end, active.chain);
     }
 
     private void publish() {
         for (Staged record : staged) {
-            Run run = record.run;
+            SegmentSlice run = record.run;
             EventStream stream = run.stream;
             if (record.type == RecordType.EVENTS) {
                 long deletedTo = stream.deletedTo();
@@ -272,13 +272,13 @@ final class GroupWriter {
         staged.clear();
     }
 
-    private void publishState(Run run, long highest, long deletedTo) {
+    private void publishState(SegmentSlice run, long highest, long deletedTo) {
         deadSpaceGrew = true;
         EventStream stream = run.stream;
         long before = stream.deletedTo();
         run.stateHighest = highest;
         run.stateDeletedTo = deletedTo;
-        for (Run held : stream.liveRuns()) {
+        for (SegmentSlice held : stream.liveRuns()) {
             held.segment.liveBytes += held.liveBytes(deletedTo) - held.liveBytes(before);
         }
         stream.raise(highest, deletedTo);
@@ -304,10 +304,10 @@ final class GroupWriter {
         try {
             boolean isOtherIntact = !group.hasWritten()
                     || (takenOver.mark().isPresent()
-                            && Rivals.isIntact(
+                            && ConcurrentWriters.isIntact(
                                     activeFile, active.number, takenOver.mark().get()));
-            if (!isOtherIntact || !Rivals.isIntact(activeFile, active.number, synced())) {
-                Rivals.note(directory);
+            if (!isOtherIntact || !ConcurrentWriters.isIntact(activeFile, active.number, synced())) {
+                ConcurrentWriters.note(directory);
             }
         } catch (IOException e) {
             takenOver.addSuppressed(e);

@@ -27,7 +27,7 @@ final class IndexedEvents {
             return Optional.empty();
         }
         List<RecordTable> tables = new ArrayList<>();
-        for (Run run : segment.runs) {
+        for (SegmentSlice run : segment.runs) {
             Optional<RecordTable> table = SegmentIndex.readTable(directory, run);
             if (table.isEmpty()) {
                 return Optional.empty();
@@ -38,9 +38,9 @@ final class IndexedEvents {
     }
 
     /** The events of the records that begin in the stretch, neighbours put together. */
-    List<JournalFinding.Range> within(SegmentSurvey.Stretch stretch) {
+    List<JournalFinding.Range> within(SegmentVerifier.Stretch stretch) {
         List<JournalFinding.Range> ranges = new ArrayList<>();
-        for (Run run : segment.runs) {
+        for (SegmentSlice run : segment.runs) {
             RecordTable table = tables.get(run.number);
             long first = 0;
             long last = 0;
@@ -63,11 +63,11 @@ final class IndexedEvents {
     }
 
     /** Whether the segment itself, read whole, has just this. */
-    boolean agreesWith(SegmentSurvey survey) {
+    boolean agreesWith(SegmentVerifier survey) {
         if (survey.names.size() != segment.runs.size()) {
             return false;
         }
-        for (Run run : segment.runs) {
+        for (SegmentSlice run : segment.runs) {
             RecordTable found = survey.tables.getOrDefault(run.number, new RecordTable());
             boolean isSame = run.stream.persistenceId.equals(survey.names.get(run.number))
                     && Arrays.equals(bytes(found.part(0, Long.MAX_VALUE)), bytes(tables.get(run.number)));

@@ -41,7 +41,7 @@ public final class JournalInspection implements Closeable {
         Map<String, Long> deletedTo = new HashMap<>();
         LostEvents[] lost = {LostEvents.NONE};
         long[] events = {0};
-        JournalSurvey survey = new JournalSurvey(directory, record -> {
+        JournalVerifier survey = new JournalVerifier(directory, record -> {
             if (record.persistenceId().equals(Optional.of(LostEvents.PERSISTENCE_ID))) {
                 if (record.type() == RecordType.EVENTS) {
                     lost[0] = LostEvents.fromBytes(record.payload());
@@ -77,7 +77,7 @@ public final class JournalInspection implements Closeable {
      * @return what was found on the way, as {@link #verify} has it
      */
     public JournalReport records(RecordConsumer consumer) throws IOException {
-        JournalSurvey survey = new JournalSurvey(directory, found -> {
+        JournalVerifier survey = new JournalVerifier(directory, found -> {
             if (!found.persistenceId().equals(Optional.of(LostEvents.PERSISTENCE_ID))) {
                 consumer.accept(found);
             }

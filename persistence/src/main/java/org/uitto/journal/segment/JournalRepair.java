@@ -100,8 +100,8 @@ public final class JournalRepair implements Closeable {
         directory.lock();
         try {
             if (directory instanceof FileDirectory) {
-                Exchange.resume(folder);
-                Exchange.removeLeftovers(folder);
+                RepairSwap.resume(folder);
+                RepairSwap.removeLeftovers(folder);
             }
             return new JournalRepair(folder, directory, new Salvage(directory));
         } catch (IOException | RuntimeException e) {
@@ -112,7 +112,7 @@ public final class JournalRepair implements Closeable {
 
     /** What there is to do, if {@code discard} are given up. */
     public Plan plan(Set<String> discard) {
-        JournalSurvey survey = salvage.survey;
+        JournalVerifier survey = salvage.survey;
         boolean isDamaged = survey.findings.stream().anyMatch(found -> found.severity() == Severity.DAMAGE);
         Kind kind = survey.findings.isEmpty() ? Kind.NONE : Kind.MEND;
         LostEvents lost = salvage.lost(discard);
@@ -138,7 +138,7 @@ public final class JournalRepair implements Closeable {
      */
     public Optional<Path> run(Set<String> discard, String stamp, UUID journalId) throws IOException {
         Plan plan = plan(discard);
-        Exchange exchange = new Exchange(folder, stamp);
+        RepairSwap exchange = new RepairSwap(folder, stamp);
         return switch (plan.kind()) {
             case NONE -> Optional.empty();
             case MEND -> mend(plan, exchange, journalId);
@@ -154,7 +154,7 @@ public final class JournalRepair implements Closeable {
         };
     }
 
-    private Optional<Path> mend(Plan plan, Exchange exchange, UUID journalId) throws IOException {
+    private Optional<Path> mend(Plan plan, RepairSwap exchange, UUID journalId) throws IOException {
         Set<String> aside = new TreeSet<>();
         for (JournalFinding found : plan.findings()) {
             if (found.severity() == Severity.HARMLESS && found.file().endsWith(".index")) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordScanner {
     private static final int READ_AHEAD_BYTES = 1 << 20;
 
-    private final Window window;
+    private final ReadBuffer window;
     private final long segment;
     private final int sizeBytes;
     private final RecordFormat format = new RecordFormat();
@@ -33,7 +33,7 @@ final class RecordScanner {
 
     /** Begins at {@code offset}, where {@code chain} is the checksum that stands before it. */
     RecordScanner(DataFile file, long segment, int sizeBytes, int offset, int chain) {
-        this.window = new Window(file, READ_AHEAD_BYTES);
+        this.window = new ReadBuffer(file, READ_AHEAD_BYTES);
         this.segment = segment;
         this.sizeBytes = sizeBytes;
         this.chain = chain;

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param segments by number, the active one among them
  * @param active the segment that is written to next
  * @param activeFile its file
- * @param markFile the file of the {@link SyncedMark}
+ * @param markFile the file of the {@link SyncCheckpoint}
  * @param spare the file made ahead for the segment after the active one, if there is one
  */
 record RecoveredJournal(
@@ -21,5 +21,5 @@ record RecoveredJournal(
         TreeMap<Long, Segment> segments,
         Segment active,
         DataFile activeFile,
-        MarkFile markFile,
+        SyncCheckpointFile markFile,
         Optional<DataFile> spare) {}

@@ -21,12 +21,12 @@ import org.uitto.journal.segment.JournalDamagedException.Spot;
 final class Recovery {
     private final Directory directory;
     private final StoreSettings settings;
-    private final Chores chores;
+    private final BackgroundTasks chores;
     private final Consumer<String> warnings;
     private final ConcurrentHashMap<String, EventStream> streams = new ConcurrentHashMap<>();
     private final TreeMap<Long, Segment> segments = new TreeMap<>();
 
-    Recovery(Directory directory, StoreSettings settings, Chores chores, Consumer<String> warnings) {
+    Recovery(Directory directory, StoreSettings settings, BackgroundTasks chores, Consumer<String> warnings) {
         this.directory = directory;
         this.settings = settings;
         this.chores = chores;
@@ -36,7 +36,7 @@ final class Recovery {
     RecoveredJournal run() throws IOException {
         List<String> names = directory.list();
         FileNames.refuseHalfRepaired(directory, names);
-        Rivals.refuse(directory, names);
+        ConcurrentWriters.refuse(directory, names);
         for (String name : names) {
             if (name.endsWith(FileNames.PREPARING)) {
                 directory.delete(name);
@@ -48,9 +48,9 @@ final class Recovery {
         Optional<Identity> found = Identity.read(directory);
         Identity identity = found.isPresent()
                 ? found.get().claimedBy(directory, settings.owner())
-                : new Birth(directory, settings).make();
+                : new JournalInitializer(directory, settings).make();
         DataFile markFile = openMark();
-        Optional<SyncedMark> mark = readMark(markFile);
+        Optional<SyncCheckpoint> mark = readMark(markFile);
         NavigableMap<Long, SegmentHeader.Begun> unread = new TreeMap<>();
         Optional<DataFile> spare = findNewest(unread, mark);
         Map.Entry<Long, SegmentHeader.Begun> newest = unread.firstEntry();
@@ -59,7 +59,7 @@ final class Recovery {
                     new Spot(
                             directory.path() + "/"
                                     + FileNames.segment(
-                                            mark.map(SyncedMark::segment).orElse(1L)),
+                                            mark.map(SyncCheckpoint::segment).orElse(1L)),
                             0),
                     "no segment of the journal is there");
         }
@@ -73,8 +73,8 @@ final class Recovery {
         scan.publish();
         settle(active);
         scan.makeDurable(activeFile, active, mark);
-        MarkFile ownMark = new MarkFile(markFile, runId());
-        ownMark.write(new SyncedMark(active.number, active.end, active.chain));
+        SyncCheckpointFile ownMark = new SyncCheckpointFile(markFile, runId());
+        ownMark.write(new SyncCheckpoint(active.number, active.end, active.chain));
         ownMark.force();
         boolean isSpareGood = spare.isPresent() && suits(spare.get());
         return new RecoveredJournal(
@@ -89,22 +89,22 @@ final class Recovery {
     private DataFile openMark() throws IOException {
         try {
             DataFile file = directory.open(FileNames.SYNCED);
-            if (file.sizeBytes() >= SyncedMark.BYTES) {
+            if (file.sizeBytes() >= SyncCheckpoint.BYTES) {
                 return file;
             }
             file.close();
         } catch (NoSuchFileException e) {
             // Made anew below, as if it were damaged.
         }
-        DataFile file = directory.create(FileNames.SYNCED, SyncedMark.BYTES);
+        DataFile file = directory.create(FileNames.SYNCED, SyncCheckpoint.BYTES);
         directory.force();
         return file;
     }
 
-    private Optional<SyncedMark> readMark(DataFile file) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(SyncedMark.BYTES);
+    private Optional<SyncCheckpoint> readMark(DataFile file) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(SyncCheckpoint.BYTES);
         file.read(bytes, 0);
-        Optional<SyncedMark> mark = SyncedMark.read(bytes.flip());
+        Optional<SyncCheckpoint> mark = SyncCheckpoint.read(bytes.flip());
         if (mark.isEmpty()) {
             warnings.accept(directory.path() + "/" + file.name() + " is missing or not whole, so the end of the journal"
                     + " is judged by its records alone. It was made anew.");
@@ -117,7 +117,7 @@ final class Recovery {
      *
      * @return the file behind it that was made ahead of need
      */
-    private Optional<DataFile> findNewest(NavigableMap<Long, SegmentHeader.Begun> newest, Optional<SyncedMark> mark)
+    private Optional<DataFile> findNewest(NavigableMap<Long, SegmentHeader.Begun> newest, Optional<SyncCheckpoint> mark)
             throws IOException {
         List<Long> numbers = FileNames.segmentNumbers(directory.list());
         DataFile spare = null;
@@ -139,7 +139,7 @@ final class Recovery {
     }
 
     /** The segment behind the newest was made before any that is further on, and would still be there. */
-    private void checkNoneMissing(long newest, Optional<SyncedMark> mark) throws IOException {
+    private void checkNoneMissing(long newest, Optional<SyncCheckpoint> mark) throws IOException {
         List<Long> numbers = FileNames.segmentNumbers(directory.list());
         boolean isBegun = mark.isPresent() && mark.get().segment() > newest;
         boolean isSkipped = numbers.get(numbers.size() - 1) > newest && !numbers.contains(newest + 1);
@@ -288,7 +288,7 @@ final class Recovery {
     /** Works out, now that all is known, what is live and where. */
     private void settle(Segment active) {
         for (Segment segment : segments.values()) {
-            for (Run run : segment.runs) {
+            for (SegmentSlice run : segment.runs) {
                 EventStream stream = run.stream;
                 if (run.stateDeletedTo > 0 && run.stateDeletedTo == stream.deletedTo()) {
                     stream.stateRun = run;

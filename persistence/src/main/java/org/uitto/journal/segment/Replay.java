@@ -76,7 +76,7 @@ public final class Replay implements Closeable {
             return;
         }
         done = Math.max(done, stream.deletedTo());
-        for (Run run : stream.liveRuns()) {
+        for (SegmentSlice run : stream.liveRuns()) {
             Cursor cursor = new Cursor(run);
             if (cursor.firstSequenceNr <= to && cursor.lastSequenceNr > done) {
                 cursors.add(cursor);
@@ -110,14 +110,14 @@ public final class Replay implements Closeable {
 
     /** A place in one run. */
     private final class Cursor {
-        private final Run run;
+        private final SegmentSlice run;
         private final long firstSequenceNr;
         private final long lastSequenceNr;
-        private @Nullable RunReader reader;
+        private @Nullable SegmentSliceReader reader;
         private RecordTable table = new RecordTable();
         private int row;
 
-        Cursor(Run run) {
+        Cursor(SegmentSlice run) {
             this.run = run;
             synchronized (run.stream) {
                 firstSequenceNr = run.firstSequenceNr;
@@ -138,7 +138,7 @@ public final class Replay implements Closeable {
 
         void open() throws IOException {
             if (reader == null) {
-                RunReader opened = new RunReader(directory, run);
+                SegmentSliceReader opened = new SegmentSliceReader(directory, run);
                 try {
                     table = opened.table(done + 1, to);
                 } catch (IOException | RuntimeException e) {

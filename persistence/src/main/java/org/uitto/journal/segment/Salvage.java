@@ -13,15 +13,15 @@ import org.uitto.journal.segment.JournalFinding.Range;
 
 /** All that can be read of a journal, damaged as it may be: where each event is, and which are lost. Changes nothing. */
 final class Salvage {
-    private final Map<Long, Map<String, Run>> runs = new HashMap<>();
+    private final Map<Long, Map<String, SegmentSlice>> runs = new HashMap<>();
     private LostEvents lostBefore = LostEvents.NONE;
 
-    final JournalSurvey survey;
+    final JournalVerifier survey;
     /** What can be read of each persistence id; the runs have tables in memory, 24 bytes a record. */
     final TreeMap<String, EventStream> streams = new TreeMap<>();
 
     Salvage(Directory directory) throws IOException {
-        survey = new JournalSurvey(directory, this::take);
+        survey = new JournalVerifier(directory, this::take);
         survey.run();
         survey.states.forEach(this::takeState);
     }
@@ -34,8 +34,9 @@ final class Salvage {
             }
         } else if (found.persistenceId().isPresent() && found.type() == RecordType.EVENTS) {
             EventStream stream = streams.computeIfAbsent(owner, EventStream::new);
-            Run run = runs.computeIfAbsent(found.segment(), any -> new HashMap<>())
-                    .computeIfAbsent(owner, any -> new Run(stream, new Segment(found.segment(), 0), found.number()));
+            SegmentSlice run = runs.computeIfAbsent(found.segment(), any -> new HashMap<>())
+                    .computeIfAbsent(
+                            owner, any -> new SegmentSlice(stream, new Segment(found.segment(), 0), found.number()));
             int length = RecordFormat.EVENTS_PAYLOAD + found.payload().remaining() + RecordFormat.CHAIN_BYTES;
             stream.add(run, found.firstSequenceNr(), found.lastSequenceNr(), found.offset(), length);
         } else if (found.type() == RecordType.STATE) {
@@ -88,7 +89,7 @@ final class Salvage {
         List<long[]> held = new ArrayList<>();
         if (stream != null) {
             from = Math.max(from, stream.deletedTo() + 1);
-            for (Run run : stream.liveRuns()) {
+            for (SegmentSlice run : stream.liveRuns()) {
                 RecordTable table = stream.tablePart(run, from, range.lastSequenceNr());
                 for (int row = 0; table != null && row < table.count(); row++) {
                     held.add(new long[] {table.first(row), table.last(row)});

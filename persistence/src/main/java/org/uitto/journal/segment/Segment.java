@@ -7,7 +7,7 @@ import java.util.List;
 final class Segment {
     final long number;
     final int sizeBytes;
-    final List<Run> runs = new ArrayList<>();
+    final List<SegmentSlice> runs = new ArrayList<>();
 
     /** The offset behind the last synced record. */
     int end;
@@ -56,8 +56,8 @@ final class Segment {
         return isWrittenOver;
     }
 
-    Run newRun(EventStream stream) {
-        Run run = new Run(stream, this, runs.size());
+    SegmentSlice newRun(EventStream stream) {
+        SegmentSlice run = new SegmentSlice(stream, this, runs.size());
         runs.add(run);
         return run;
     }

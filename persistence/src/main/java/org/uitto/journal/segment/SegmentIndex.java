@@ -28,19 +28,19 @@ final class SegmentIndex {
     static void write(Directory directory, UUID journalId, Segment segment) throws IOException {
         List<RecordTable> tables = new ArrayList<>();
         long boundBytes = SegmentHeader.BYTES + TRAILER_BYTES;
-        for (Run run : segment.runs) {
+        for (SegmentSlice run : segment.runs) {
             RecordTable table = run.stream.tablePart(run, 0, Long.MAX_VALUE);
             tables.add(table == null ? new RecordTable() : table);
             boundBytes +=
                     tables.get(tables.size() - 1).boundBytes() + ENTRY_BYTES + 3L * run.stream.persistenceId.length();
         }
         ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(boundBytes));
-        List<Run.Block> blocks = new ArrayList<>();
+        List<SegmentSlice.Block> blocks = new ArrayList<>();
         for (RecordTable table : tables) {
             int start = bytes.position();
             table.put(bytes);
             int length = bytes.position() - start;
-            blocks.add(new Run.Block(start, length, RecordFormat.crc32c(bytes.slice(start, length))));
+            blocks.add(new SegmentSlice.Block(start, length, RecordFormat.crc32c(bytes.slice(start, length))));
         }
         putSummary(bytes, journalId, segment, tables, blocks);
         bytes.flip();
@@ -49,21 +49,25 @@ final class SegmentIndex {
             file.force();
         }
         for (int i = 0; i < blocks.size(); i++) {
-            Run run = segment.runs.get(i);
+            SegmentSlice run = segment.runs.get(i);
             run.stream.tableIsDurable(run, blocks.get(i), tables.get(i).count());
         }
     }
 
     private static void putSummary(
-            ByteBuffer bytes, UUID journalId, Segment segment, List<RecordTable> tables, List<Run.Block> blocks) {
+            ByteBuffer bytes,
+            UUID journalId,
+            Segment segment,
+            List<RecordTable> tables,
+            List<SegmentSlice.Block> blocks) {
         int start = bytes.position();
         bytes.putInt(MAGIC).putInt(SegmentHeader.FORMAT_VERSION);
         bytes.putLong(journalId.getMostSignificantBits()).putLong(journalId.getLeastSignificantBits());
         bytes.putLong(segment.number).putInt(segment.end).putInt(segment.chain);
         bytes.putInt(segment.overheadBytes).putInt(segment.runs.size());
         for (int i = 0; i < blocks.size(); i++) {
-            Run run = segment.runs.get(i);
-            Run.Block block = blocks.get(i);
+            SegmentSlice run = segment.runs.get(i);
+            SegmentSlice.Block block = blocks.get(i);
             byte[] name = run.stream.persistenceId.getBytes(StandardCharsets.UTF_8);
             bytes.putInt(name.length).put(name);
             bytes.putLong(run.firstSequenceNr).putLong(run.lastSequenceNr).putLong(run.recordBytes);
@@ -120,21 +124,21 @@ final class SegmentIndex {
         for (int left = summary.getInt(); left > 0; left--) {
             byte[] name = new byte[summary.getInt()];
             summary.get(name);
-            Run run = segment.newRun(streams.apply(new String(name, StandardCharsets.UTF_8)));
+            SegmentSlice run = segment.newRun(streams.apply(new String(name, StandardCharsets.UTF_8)));
             run.firstSequenceNr = summary.getLong();
             run.lastSequenceNr = summary.getLong();
             run.recordBytes = summary.getLong();
             run.records = summary.getInt();
             run.stateHighest = summary.getLong();
             run.stateDeletedTo = summary.getLong();
-            run.block = new Run.Block(summary.getInt(), summary.getInt(), summary.getInt());
+            run.block = new SegmentSlice.Block(summary.getInt(), summary.getInt(), summary.getInt());
         }
         return true;
     }
 
     /** The table of a run, or empty if the index does not have it whole. */
-    static Optional<RecordTable> readTable(Directory directory, Run run) throws IOException {
-        Run.Block block = run.stream.block(run);
+    static Optional<RecordTable> readTable(Directory directory, SegmentSlice run) throws IOException {
+        SegmentSlice.Block block = run.stream.block(run);
         if (block == null) {
             return Optional.empty();
         }

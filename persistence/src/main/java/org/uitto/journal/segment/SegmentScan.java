@@ -17,7 +17,7 @@ final class SegmentScan {
     private final List<Long> removed = new ArrayList<>();
     private final List<Segment> roster = new ArrayList<>();
 
-    private record Found(Run run, long first, long last, int offset, int length) {}
+    private record Found(SegmentSlice run, long first, long last, int offset, int length) {}
 
     SegmentScan(Segment segment, Map<String, EventStream> streams) {
         this.segment = segment;
@@ -44,7 +44,7 @@ final class SegmentScan {
                         scanner.length()));
             case STATE -> {
                 ByteBuffer body = scanner.body();
-                Run run = segment.runs.get(scanner.number());
+                SegmentSlice run = segment.runs.get(scanner.number());
                 run.stateHighest = Math.max(run.stateHighest, body.getLong());
                 run.stateDeletedTo = Math.max(run.stateDeletedTo, body.getLong());
             }
@@ -76,7 +76,7 @@ final class SegmentScan {
         for (Found found : events) {
             found.run.stream.add(found.run, found.first, found.last, found.offset, found.length);
         }
-        for (Run run : segment.runs) {
+        for (SegmentSlice run : segment.runs) {
             run.stream.raise(run.stateHighest, run.stateDeletedTo);
         }
     }

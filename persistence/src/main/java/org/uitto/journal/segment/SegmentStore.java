@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class SegmentStore implements Closeable {
     private final Directory directory;
     private final ConcurrentHashMap<String, EventStream> streams;
-    private final Chores chores;
+    private final BackgroundTasks chores;
     private final SegmentSupply supply;
     private final GroupWriter writer;
     private final Cleaner cleaner;
@@ -29,7 +29,7 @@ public final class SegmentStore implements Closeable {
     private SegmentStore(
             Directory directory,
             StoreSettings settings,
-            Chores chores,
+            BackgroundTasks chores,
             Consumer<String> warnings,
             RecoveredJournal recovered) {
         this.directory = directory;
@@ -56,7 +56,7 @@ public final class SegmentStore implements Closeable {
             throws IOException {
         directory.lock();
         try {
-            Chores queue = new Chores(chores, warnings);
+            BackgroundTasks queue = new BackgroundTasks(chores, warnings);
             RecoveredJournal recovered = new Recovery(directory, settings, queue, warnings).run();
             SegmentStore store = new SegmentStore(directory, settings, queue, warnings, recovered);
             store.readLost();
@@ -78,7 +78,7 @@ public final class SegmentStore implements Closeable {
         try {
             List<String> names = directory.list();
             FileNames.refuseHalfRepaired(directory, names);
-            Rivals.refuse(directory, names);
+            ConcurrentWriters.refuse(directory, names);
             Identity.read(directory);
         } catch (IOException | RuntimeException e) {
             directory.close();

@@ -21,7 +21,7 @@ final class SegmentSupply implements Closeable {
 
     private final Directory directory;
     private final StoreSettings settings;
-    private final Chores chores;
+    private final BackgroundTasks chores;
     private final Consumer<String> warnings;
     /** Files to be written over; for chores, or once they are done. */
     private final Deque<Kept> kept = new ArrayDeque<>();
@@ -37,7 +37,7 @@ final class SegmentSupply implements Closeable {
     /** A file that holds nothing that is needed; {@code end} is how far it was written to. */
     private record Kept(String name, int end) {}
 
-    SegmentSupply(Directory directory, StoreSettings settings, Chores chores, Consumer<String> warnings) {
+    SegmentSupply(Directory directory, StoreSettings settings, BackgroundTasks chores, Consumer<String> warnings) {
         this.directory = directory;
         this.settings = settings;
         this.chores = chores;

@@ -29,7 +29,7 @@ final class Tail {
     private final DataFile file;
     private final long segment;
     private final int sizeBytes;
-    private final Window window;
+    private final ReadBuffer window;
     private final RecordFormat format = new RecordFormat();
 
     Tail(Directory directory, DataFile file, long segment) throws IOException {
@@ -37,7 +37,7 @@ final class Tail {
         this.file = file;
         this.segment = segment;
         this.sizeBytes = Math.toIntExact(file.sizeBytes());
-        this.window = new Window(file, READ_BYTES);
+        this.window = new ReadBuffer(file, READ_BYTES);
     }
 
     /**
@@ -47,7 +47,7 @@ final class Tail {
      * @param group where the group of that record begins
      * @throws JournalDamagedException if what is there had been acknowledged
      */
-    void cut(int end, int group, Optional<SyncedMark> mark, Consumer<String> warnings) throws IOException {
+    void cut(int end, int group, Optional<SyncCheckpoint> mark, Consumer<String> warnings) throws IOException {
         if (end == 0 && mark.isPresent() && mark.get().segment() >= segment) {
             throw damaged(end, "the header of the segment is damaged, and events in it were acknowledged");
         }

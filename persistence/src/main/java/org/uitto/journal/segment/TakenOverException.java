@@ -7,16 +7,16 @@ import java.util.Optional;
 final class TakenOverException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    private final transient Optional<SyncedMark> mark;
+    private final transient Optional<SyncCheckpoint> mark;
 
     /** @param mark the other's, if it is whole */
-    TakenOverException(Optional<SyncedMark> mark) {
+    TakenOverException(Optional<SyncCheckpoint> mark) {
         super("another process has opened the journal too");
         this.mark = mark;
     }
 
     /** How far the other has synced the journal, if its mark is whole. */
-    Optional<SyncedMark> mark() {
+    Optional<SyncCheckpoint> mark() {
         return mark;
     }
 }

@@ -11,7 +11,7 @@
  *       the file of a segment that is no longer needed if there is one, the others are sealed and never change.
  *   <li>{@code 0000000000000001.index}: what a sealed segment holds. Only a shortcut.
  *   <li>{@code synced}: how far the journal was once synced, and in which run of it: evidence, and how a writer notices that
- *       another one has opened the journal, see {@code MarkFile}.
+ *       another one has opened the journal, see {@code SyncCheckpointFile}.
  *   <li>{@code identity}: id, owner and format version of the journal.
  *   <li>{@code lock}: held by the process that has the journal open, and says who that is: {@link org.uitto.folder.FolderLock}.
  *   <li>{@code two-writers}: there only if two processes have written at once and one may have written over the other's.

@@ -4,7 +4,7 @@ import org.uitto.log.Configuration;
 
 /** What an entry is for. The code is part of the durable format and never changes its meaning. */
 public enum EntryKind {
-    /** Written by a new leader so that it can commit what went before (paper §8), or for its {@link Remarks}. Changes no state. */
+    /** Written by a new leader so that it can commit what went before (paper §8), or for its {@link EntryMetadata}. Changes no state. */
     NO_OP((byte) 0),
     /** A command's events and what goes with them, opaque to the log. */
     EVENTS((byte) 1),

@@ -70,14 +70,14 @@ public record GroupIdentity(long value) {
         byte[] content = ByteBuffer.allocate(Long.BYTES).putLong(value).array();
         return Payloads.single(
                 EntryKind.NO_OP,
-                Remarks.NONE.with(Remarks.GROUP_IDENTITY, content).toBytes());
+                EntryMetadata.NONE.with(EntryMetadata.GROUP_IDENTITY, content).toBytes());
     }
 
     /** What the body of an entry of kind {@link EntryKind#NO_OP} says; empty if it says nothing of this, or nothing that this version reads. */
     static Optional<GroupIdentity> ofEntry(byte[] body) {
         try {
-            return Remarks.ofBytes(body, 0, body.length)
-                    .get(Remarks.GROUP_IDENTITY)
+            return EntryMetadata.ofBytes(body, 0, body.length)
+                    .get(EntryMetadata.GROUP_IDENTITY)
                     .flatMap(GroupIdentity::ofBytes);
         } catch (IllegalArgumentException e) {
             return Optional.empty();

@@ -10,7 +10,7 @@ import org.uitto.log.Lineage.History;
 import org.uitto.log.LogPosition;
 
 /**
- * Reads a {@link Lineage} from the {@link Remarks} in a log, and encodes it for snapshots and messages.
+ * Reads a {@link Lineage} from the {@link EntryMetadata} in a log, and encodes it for snapshots and messages.
  *
  * <p>Layout of a history: id (4 bytes), first term, first index, skipped count, start time (8 bytes each). A lineage is a sequence of these.
  */
@@ -32,19 +32,19 @@ public final class LineageFormat {
 
     /** Returns the body of the no-op entry with which a restore or recovery begins {@code history}. */
     static byte[] firstEntry(History history) {
-        return Remarks.NONE
-                .with(Remarks.HISTORY_START, toBytes(new Lineage(List.of(history))))
+        return EntryMetadata.NONE
+                .with(EntryMetadata.HISTORY_START, toBytes(new Lineage(List.of(history))))
                 .toBytes();
     }
 
     /** Returns the lineage after the no-op entry at {@code position}; {@code before} itself unless the entry names another history. */
-    public static Lineage after(Lineage before, LogPosition position, Remarks entry) {
-        Optional<byte[]> start = entry.get(Remarks.HISTORY_START);
+    public static Lineage after(Lineage before, LogPosition position, EntryMetadata entry) {
+        Optional<byte[]> start = entry.get(EntryMetadata.HISTORY_START);
         if (start.isPresent()) {
             return extended(before, ofBytes(start.get()).current());
         }
-        int id = entry.get(Remarks.GROUP_IDENTITY)
-                .or(() -> entry.get(Remarks.FORMER_IDENTITY))
+        int id = entry.get(EntryMetadata.GROUP_IDENTITY)
+                .or(() -> entry.get(EntryMetadata.FORMER_IDENTITY))
                 .flatMap(GroupIdentity::ofBytes)
                 .map(LineageFormat::idOf)
                 .orElse(before.currentId());

@@ -91,7 +91,8 @@ public final class DataAtRest implements AutoCloseable {
     public static boolean isThere(ActorSystem<?> system, GroupId group, NodeId node, Duration patience) {
         ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
         org.apache.pekko.actor.ActorRef past = classic.systemActorOf(
-                PastWrites.props(LogStore.persistenceId(group, node, 1)), "uitto-past-" + COUNT.incrementAndGet());
+                HighestSequenceNrReader.props(LogStore.persistenceId(group, node, 1)),
+                "uitto-past-" + COUNT.incrementAndGet());
         try {
             return (Long) Platform.of(system).join(Patterns.ask(past, "how many", patience)) > 0;
         } catch (CompletionException e) {

@@ -13,7 +13,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.Payloads;
 import org.uitto.log.internal.SnapshotInfo;
 
@@ -56,16 +56,16 @@ public final class LogLayout {
     }
 
     /** Storage (8 bytes), incarnation, nonce (4 bytes). */
-    public static void writeStart(Output output, NodeStart start) {
+    public static void writeStart(Output output, NodeIncarnation start) {
         writeStorage(output, start.storage());
         output.writeVarLong(start.incarnation(), true);
         output.writeInt(start.nonce());
     }
 
     /** What {@link #writeStart} wrote. */
-    public static NodeStart readStart(Input input) {
+    public static NodeIncarnation readStart(Input input) {
         StorageId storage = readStorage(input);
-        return valid(() -> new NodeStart(storage, input.readVarLong(true), input.readInt()));
+        return valid(() -> new NodeIncarnation(storage, input.readVarLong(true), input.readInt()));
     }
 
     /** 8 bytes. */

@@ -3,7 +3,7 @@ package org.uitto.log.store;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.uitto.log.LogPosition;
 import org.uitto.log.internal.LogWindow;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.StorageRecord;
 import org.uitto.log.internal.TermAndVote;
 
@@ -15,7 +15,8 @@ public sealed interface LogNotice extends NoSerializationVerificationNeeded {
      * @param log handed over: the store keeps no reference to it
      * @param start names this start, already durable
      */
-    record Recovered(LogWindow log, TermAndVote saved, StorageRecord storage, NodeStart start) implements LogNotice {}
+    record Recovered(LogWindow log, TermAndVote saved, StorageRecord storage, NodeIncarnation start)
+            implements LogNotice {}
 
     /**
      * Every write up to a number is durable.

@@ -33,7 +33,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.internal.LogWindow;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.StorageRecord;
 import org.uitto.log.internal.StoredSnapshot;
 import org.uitto.log.store.LogNotice.LogFailed;
@@ -80,13 +80,13 @@ public final class LogStore extends AbstractPersistentActor {
     private long replayedTo;
 
     // What is durable.
-    private final JournalExtent extent = new JournalExtent();
-    private final LogFacts durable = new LogFacts();
+    private final JournalRetention extent = new JournalRetention();
+    private final LogMetadata durable = new LogMetadata();
 
     // What gathers while a write is under way.
     private List<LogMutation> gathered = new ArrayList<>();
     private long gatheredNumber;
-    private LogFacts newest = new LogFacts();
+    private LogMetadata newest = new LogMetadata();
     private long deletedTo;
     private int eventsUnderWay;
 
@@ -249,7 +249,7 @@ public final class LogStore extends AbstractPersistentActor {
         }
         StorageRecord known = durable.storage();
         StorageRecord own = known == null ? StorageRecord.begun(StorageId.drawn(chance.getAsLong())) : known;
-        NodeStart start = new NodeStart(own.own(), incarnation() + 1, (int) chance.getAsLong());
+        NodeIncarnation start = new NodeIncarnation(own.own(), incarnation() + 1, (int) chance.getAsLong());
         List<LogMutation> mutations = new ArrayList<>(List.of(new Started(start.incarnation(), start.nonce())));
         if (known == null) {
             mutations.add(new StorageSaved(own));
@@ -316,7 +316,7 @@ public final class LogStore extends AbstractPersistentActor {
 
     private void writeGathered() {
         long number = gatheredNumber;
-        List<LogMutations> events = Portions.of(gathered, limits);
+        List<LogMutations> events = MutationSplitter.of(gathered, limits);
         gathered = new ArrayList<>();
         eventsUnderWay = events.size();
         persistAllAsync(events, written -> {

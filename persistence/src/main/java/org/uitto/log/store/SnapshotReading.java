@@ -55,10 +55,10 @@ final class SnapshotReading {
                 snapshot.info() + " in " + place + ", can't be read back: " + cause.getMessage(),
                 cause,
                 DamagedSnapshot.isIn(cause)));
-        readOn(snapshot, new ArrivingBytes(snapshot.info(), setup.bufferBytes()), 1, unreadable);
+        readOn(snapshot, new IncomingSnapshot(snapshot.info(), setup.bufferBytes()), 1, unreadable);
     }
 
-    private void readOn(StoredSnapshot snapshot, ArrivingBytes bytes, int part, Consumer<Throwable> unreadable) {
+    private void readOn(StoredSnapshot snapshot, IncomingSnapshot bytes, int part, Consumer<Throwable> unreadable) {
         if (part > snapshot.partCount()) {
             if (bytes.areRight()) {
                 owner.tell(new Loaded(snapshot, bytes.keptBy(storage)));

@@ -63,7 +63,7 @@ sealed interface SnapshotTask {
     /** One of another node, which is asked for chunk after chunk. */
     final class Fetching implements SnapshotTask {
         final StoredSnapshot target;
-        final ArrivingBytes arrived;
+        final IncomingSnapshot arrived;
 
         /** Who is asked. Another node that has the same snapshot may take its place. */
         NodeId source;
@@ -74,7 +74,7 @@ sealed interface SnapshotTask {
         Fetching(StoredSnapshot target, NodeId source, int bufferBytes) {
             this.target = target;
             this.source = source;
-            this.arrived = new ArrivingBytes(target.info(), bufferBytes);
+            this.arrived = new IncomingSnapshot(target.info(), bufferBytes);
         }
 
         @Override

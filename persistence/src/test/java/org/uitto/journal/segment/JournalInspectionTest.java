@@ -130,7 +130,7 @@ final class JournalInspectionTest {
         if (numbers.isEmpty()) {
             return (int) file.sizeBytes();
         }
-        SegmentSurvey survey = new SegmentSurvey(disk, file, numbers.get(0), record -> {});
+        SegmentVerifier survey = new SegmentVerifier(disk, file, numbers.get(0), record -> {});
         survey.readOn(Integer.MAX_VALUE, (end, chain) -> {});
         return survey.end;
     }

@@ -30,7 +30,7 @@ final class SegmentSupplyTest {
     private final ExecutorService executor = Executors.newSingleThreadExecutor();
     private final List<String> warnings = new ArrayList<>();
     private final SimulatedDirectory disk = new SimulatedDirectory();
-    private final Chores chores = new Chores(executor, warnings::add);
+    private final BackgroundTasks chores = new BackgroundTasks(executor, warnings::add);
     private final SegmentSupply supply = new SegmentSupply(
             disk, new StoreSettings("", UUID.randomUUID(), SEGMENT_BYTES, RESERVE_BYTES), chores, warnings::add);
 
@@ -81,8 +81,8 @@ final class SegmentSupplyTest {
         Segment removed = full(1, SEGMENT_BYTES);
         supply.takeBack(removed);
 
-        Run run = new Run(new EventStream("a"), removed, 0);
-        assertThrows(NoSuchFileException.class, () -> new RunReader(disk, run).close());
+        SegmentSlice run = new SegmentSlice(new EventStream("a"), removed, 0);
+        assertThrows(NoSuchFileException.class, () -> new SegmentSliceReader(disk, run).close());
     }
 
     @Test

@@ -24,14 +24,14 @@ class LineageTest {
     private static Lineage after(Lineage before, EntryBatch entry) {
         Lineage[] after = {before};
         entry.payloads()
-                .forEach((kind, array, offset, length) ->
-                        after[0] = LineageFormat.after(before, entry.first(), Remarks.ofBytes(array, offset, length)));
+                .forEach((kind, array, offset, length) -> after[0] =
+                        LineageFormat.after(before, entry.first(), EntryMetadata.ofBytes(array, offset, length)));
         return after[0];
     }
 
     private static EntryBatch start(int historyId, long backupIndex, long nowMillis) {
-        long term = Transplant.termBehind(1, nowMillis);
-        return Transplant.starting(new LogPosition(1, backupIndex), term, identity(historyId), 10, nowMillis)
+        long term = LogRewriter.termBehind(1, nowMillis);
+        return LogRewriter.starting(new LogPosition(1, backupIndex), term, identity(historyId), 10, nowMillis)
                 .batches()
                 .get(0);
     }
@@ -50,7 +50,7 @@ class LineageTest {
 
     @Test
     void aRecoverySharesOnlyTheEntriesThatWereKnownToBeCommitted() {
-        EntryBatch start = Transplant.starting(new LogPosition(1, 8), 5, 1_000, identity(222), 10, NOW_MILLIS)
+        EntryBatch start = LogRewriter.starting(new LogPosition(1, 8), 5, 1_000, identity(222), 10, NOW_MILLIS)
                 .batches()
                 .get(0);
 
@@ -99,7 +99,7 @@ class LineageTest {
     void aRestoreKeepsTheLineageOfTheInheritedEntries() {
         EntryBatch start = start(222, 8, NOW_MILLIS);
 
-        Lineage inherited = after(after(Lineage.UNKNOWN, Transplant.cleaned(FIRST_ENTRY)), Transplant.cleaned(start));
+        Lineage inherited = after(after(Lineage.UNKNOWN, LogRewriter.cleaned(FIRST_ENTRY)), LogRewriter.cleaned(start));
 
         assertEquals(after(ORIGINAL, start), inherited);
     }
@@ -115,7 +115,7 @@ class LineageTest {
 
     @Test
     void aRestoreHasAHigherTermEvenIfItsClockIsBehind() {
-        assertEquals(NOW_MILLIS + 1_000, Transplant.termBehind(NOW_MILLIS, 0));
+        assertEquals(NOW_MILLIS + 1_000, LogRewriter.termBehind(NOW_MILLIS, 0));
     }
 
     @Test

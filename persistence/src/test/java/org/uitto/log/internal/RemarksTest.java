@@ -14,20 +14,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RemarksTest {
     private static final HexFormat HEX = HexFormat.of();
 
-    private static Remarks read(String hex) {
+    private static EntryMetadata read(String hex) {
         byte[] bytes = HEX.parseHex("ff" + hex + "ff");
-        return Remarks.ofBytes(bytes, 1, bytes.length - 2);
+        return EntryMetadata.ofBytes(bytes, 1, bytes.length - 2);
     }
 
     @Test
     void noRemarkTakesNoBytes() {
-        assertEquals(0, Remarks.NONE.toBytes().length);
-        assertEquals(Optional.empty(), read("").get(Remarks.CLASS_SHAPES));
+        assertEquals(0, EntryMetadata.NONE.toBytes().length);
+        assertEquals(Optional.empty(), read("").get(EntryMetadata.CLASS_SHAPES));
     }
 
     @Test
     void eachRemarkHasItsTagAndItsLength() {
-        Remarks remarks = Remarks.NONE
+        EntryMetadata remarks = EntryMetadata.NONE
                 .with(3, new byte[] {7, 8})
                 .with(2, new byte[] {1})
                 .with(1, new byte[0])
@@ -40,10 +40,11 @@ class RemarksTest {
     void remarksOfUnknownTagsArePassedOverAndKept() {
         String written = "020000000109" + "ff00000003010203";
 
-        Remarks remarks = read(written);
+        EntryMetadata remarks = read(written);
 
-        assertArrayEquals(new byte[] {9}, remarks.get(Remarks.CLASS_SHAPES).orElseThrow());
-        assertEquals(Optional.empty(), remarks.get(Remarks.GROUP_IDENTITY));
+        assertArrayEquals(
+                new byte[] {9}, remarks.get(EntryMetadata.CLASS_SHAPES).orElseThrow());
+        assertEquals(Optional.empty(), remarks.get(EntryMetadata.GROUP_IDENTITY));
         assertEquals(written, HEX.formatHex(remarks.toBytes()));
     }
 
@@ -55,7 +56,7 @@ class RemarksTest {
 
     @Test
     void aTagFitsIntoAByte() {
-        assertThrows(IllegalArgumentException.class, () -> Remarks.NONE.with(0, new byte[0]));
-        assertThrows(IllegalArgumentException.class, () -> Remarks.NONE.with(256, new byte[0]));
+        assertThrows(IllegalArgumentException.class, () -> EntryMetadata.NONE.with(0, new byte[0]));
+        assertThrows(IllegalArgumentException.class, () -> EntryMetadata.NONE.with(256, new byte[0]));
     }
 }

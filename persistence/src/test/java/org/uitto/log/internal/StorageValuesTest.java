@@ -95,21 +95,21 @@ class StorageValuesTest {
     @Test
     @DisplayName("K1 a later start of the same data, and one that it has forgotten")
     void startsAreTold() {
-        NodeStart first = new NodeStart(ONE, 1, 10);
-        NodeStart second = new NodeStart(ONE, 2, 20);
-        NodeStart secondAgain = new NodeStart(ONE, 2, 21);
+        NodeIncarnation first = new NodeIncarnation(ONE, 1, 10);
+        NodeIncarnation second = new NodeIncarnation(ONE, 2, 20);
+        NodeIncarnation secondAgain = new NodeIncarnation(ONE, 2, 21);
 
         assertTrue(second.isLaterThan(first));
         assertFalse(first.isLaterThan(second));
         assertFalse(second.isLaterThan(secondAgain));
-        assertFalse(new NodeStart(TWO, 3, 0).isLaterThan(first), "of other data");
+        assertFalse(new NodeIncarnation(TWO, 3, 0).isLaterThan(first), "of other data");
 
         assertTrue(second.isForgottenBy(secondAgain), "the same start cannot happen twice");
         assertTrue(second.isForgottenBy(first));
         assertFalse(first.isForgottenBy(second));
         assertFalse(second.isForgottenBy(second));
-        assertFalse(second.isForgottenBy(new NodeStart(TWO, 1, 0)), "other data knows nothing of it");
-        assertThrows(IllegalArgumentException.class, () -> new NodeStart(ONE, 0, 0));
+        assertFalse(second.isForgottenBy(new NodeIncarnation(TWO, 1, 0)), "other data knows nothing of it");
+        assertThrows(IllegalArgumentException.class, () -> new NodeIncarnation(ONE, 0, 0));
     }
 
     @Test

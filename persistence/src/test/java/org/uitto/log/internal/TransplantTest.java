@@ -18,8 +18,8 @@ class TransplantTest {
         EntryBatch before = new EntryBatch(new LogPosition(2, 1), Payloads.single(EntryKind.EVENTS, EVENT));
         log.apply(new EntriesAppended(LogPosition.ZERO, List.of(before)));
 
-        long term = Transplant.termBehind(log.last().term(), 1_700_000_000_000L);
-        EntriesAppended skipped = Transplant.skipping(log.last(), term, 25_001);
+        long term = LogRewriter.termBehind(log.last().term(), 1_700_000_000_000L);
+        EntriesAppended skipped = LogRewriter.skipping(log.last(), term, 25_001);
         log.apply(skipped);
 
         assertEquals(new LogPosition(term, 25_002), log.last());
@@ -33,8 +33,8 @@ class TransplantTest {
 
     @Test
     void asMuchIsLeftOutAsThereWasWithinBounds() {
-        assertEquals(10_000, Transplant.indexesToSkip(new LogPosition(1, 3)));
-        assertEquals(70_000, Transplant.indexesToSkip(new LogPosition(1, 70_000)));
-        assertEquals(1_000_000, Transplant.indexesToSkip(new LogPosition(1, 1L << 40)));
+        assertEquals(10_000, LogRewriter.indexesToSkip(new LogPosition(1, 3)));
+        assertEquals(70_000, LogRewriter.indexesToSkip(new LogPosition(1, 70_000)));
+        assertEquals(1_000_000, LogRewriter.indexesToSkip(new LogPosition(1, 1L << 40)));
     }
 }

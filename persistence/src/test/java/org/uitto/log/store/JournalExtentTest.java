@@ -38,7 +38,7 @@ class JournalExtentTest {
     @MethodSource("seeds")
     void letsGoOfExactlyTheEventsThatHoldNoLiveEntry(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        JournalExtent extent = new JournalExtent();
+        JournalRetention extent = new JournalRetention();
         LogWindow log = new LogWindow();
         Map<Long, Long> storedAt = new HashMap<>();
         long compactedAt = 0;

@@ -42,7 +42,7 @@ import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.EntryKind;
 import org.uitto.log.internal.LogView;
 import org.uitto.log.internal.LogWindow;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.Payloads;
 import org.uitto.log.internal.SnapshotInfo;
 import org.uitto.log.internal.StorageRecord;
@@ -141,7 +141,7 @@ class LogStoreTest {
     @DisplayName("K1 counts each start, on disk before anything else is said")
     void countsEachStart() {
         for (long start = 1; start <= 5; start++) {
-            NodeStart recovered = recoverOnce().start();
+            NodeIncarnation recovered = recoverOnce().start();
             assertEquals(start, recovered.incarnation());
             LogMutations event = (LogMutations) script.events().get((int) start - 1);
             assertEquals(

@@ -19,7 +19,7 @@ public final class LogTail {
 
     /** What {@code wanted} finds in the newest entries of the log at {@code contact}, which ends at {@code lastIndex}. Blocks. */
     public static <T> Optional<T> find(
-            Reach reach,
+            BackupCluster reach,
             GroupId group,
             String contact,
             long lastIndex,

@@ -176,7 +176,7 @@ public final class EntityImport {
     private CompletionStage<ImportOutcome> run(boolean isLast) {
         OldJournal journal = new OldJournal(system, readJournal, plan);
         OldSnapshots snapshots = new OldSnapshots(system, plan.snapshotStore);
-        return failingBare(Recipients.of(system, typeKey)
+        return failingBare(ImportTarget.of(system, typeKey)
                 .thenCompose(
                         recipients -> new ImportRun(system, journal, snapshots, recipients, plan, isLast).start()));
     }
@@ -186,7 +186,7 @@ public final class EntityImport {
      * were translated wrongly.
      */
     public CompletionStage<Done> forget(String entityId) {
-        return failingBare(Recipients.of(system, typeKey)
+        return failingBare(ImportTarget.of(system, typeKey)
                 .thenCompose(recipients ->
                         recipients.ask(entityId, replyTo -> new EntityCommand.ForgetImport<>(entityId, replyTo)))
                 .thenApply(forgotten -> Done.getInstance()));
@@ -199,7 +199,7 @@ public final class EntityImport {
             if (failure == null) {
                 bare.complete(result);
             } else {
-                Throwable cause = Recipients.causeOf(failure);
+                Throwable cause = ImportTarget.causeOf(failure);
                 bare.completeExceptionally(
                         cause instanceof RunFailedException && cause.getCause() != null ? cause.getCause() : cause);
             }

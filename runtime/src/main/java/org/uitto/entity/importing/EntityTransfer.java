@@ -47,8 +47,8 @@ final class EntityTransfer {
             if (position.refusal().isPresent()) {
                 return requireNothingNew(position.refusal().get());
             }
-            return events(OldHistory.Start.AT_KNOWN_EVENT)
-                    .exceptionallyCompose(failure -> Recipients.causeOf(failure)
+            return events(SourceReader.Start.AT_KNOWN_EVENT)
+                    .exceptionallyCompose(failure -> ImportTarget.causeOf(failure)
                                     instanceof MissingEventsException missing
                             ? run.snapshots().latest(persistenceId).thenCompose(found -> withoutEvents(missing, found))
                             : CompletableFuture.failedStage(failure));
@@ -57,18 +57,18 @@ final class EntityTransfer {
 
     private CompletionStage<Done> withoutEvents(MissingEventsException missing, Optional<SelectedSnapshot> snapshot) {
         long covered = snapshot.map(found -> found.metadata().sequenceNr()).orElse(-1L);
-        OldHistory.Start next = run.plan().hasGaps ? OldHistory.Start.ANYWHERE : OldHistory.Start.AFTER_SNAPSHOT;
+        SourceReader.Start next = run.plan().hasGaps ? SourceReader.Start.ANYWHERE : SourceReader.Start.AFTER_SNAPSHOT;
         if (covered > imported) {
             return state(covered, snapshot.orElseThrow().snapshot()).thenCompose(done -> events(next));
         } else if (covered == imported && covered > 0) {
             return events(next);
         } else if (covered == 0 && imported == 0) {
-            throw new LeftOutException("Its snapshot was saved before its first event and cannot be imported."
+            throw new EntitySkippedException("Its snapshot was saved before its first event and cannot be imported."
                     + " Have the old application persist an event and save another snapshot.");
         }
         Optional<String> store = run.snapshots().plugin();
         if (!run.plan().hasGaps) {
-            throw new LeftOutException(missing.getMessage() + " "
+            throw new EntitySkippedException(missing.getMessage() + " "
                     + store.map(plugin -> plugin + " has no snapshot that replaces the missing events.")
                             .orElse("To import its snapshot, name the old snapshot store with withSnapshotStore."));
         } else if (store.isEmpty()) {
@@ -84,7 +84,7 @@ final class EntityTransfer {
         try {
             KryoCodec.get(run.system()).toBytes(state);
         } catch (KryoSerializationException e) {
-            throw new LeftOutException(
+            throw new EntitySkippedException(
                     "Its snapshot, a " + state.state().getClass().getName()
                             + ", cannot be stored. Convert it with withSnapshotAdapter or translatingSnapshots. "
                             + e.getMessage());
@@ -92,8 +92,8 @@ final class EntityTransfer {
         return send(new Batch(imported, List.of(new OldEvent(sequenceNr, List.of(state))), false));
     }
 
-    private CompletionStage<Done> events(OldHistory.Start start) {
-        OldHistory history = new OldHistory(run.system(), translator, entityId, imported, start);
+    private CompletionStage<Done> events(SourceReader.Start start) {
+        SourceReader history = new SourceReader(run.system(), translator, entityId, imported, start);
         return Stages.of(
                 run.system(),
                 run.journal()
@@ -139,7 +139,7 @@ final class EntityTransfer {
     private CompletionStage<Done> send(Batch batch) {
         return ask(batch).thenApply(answer -> {
             if (answer.upTo() != batch.upTo()) {
-                throw new LeftOutException(answer.refusal().orElse("Another import brings it at the same time."));
+                throw new EntitySkippedException(answer.refusal().orElse("Another import brings it at the same time."));
             }
             imported = answer.upTo();
             return Done.getInstance();
@@ -159,7 +159,7 @@ final class EntityTransfer {
     private CompletionStage<Done> requireNothingNew(String refusal) {
         long known = imported;
         if (known == 0) {
-            throw new LeftOutException(refusal);
+            throw new EntitySkippedException(refusal);
         }
         return Stages.of(
                         run.system(),
@@ -176,7 +176,7 @@ final class EntityTransfer {
                                         snapshot -> snapshot.metadata().sequenceNr())))
                 .thenApply(last -> {
                     if (last.orElse(known) > known) {
-                        throw new LeftOutException(refusal);
+                        throw new EntitySkippedException(refusal);
                     }
                     return Done.getInstance();
                 });

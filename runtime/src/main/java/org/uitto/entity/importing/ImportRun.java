@@ -19,7 +19,7 @@ record ImportRun(
         ActorSystem<?> system,
         OldJournal journal,
         OldSnapshots snapshots,
-        Recipients recipients,
+        ImportTarget recipients,
         ImportPlan plan,
         boolean isLast) {
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
@@ -49,17 +49,17 @@ record ImportRun(
                 .handle((done, failure) -> {
                     if (failure == null) {
                         tally.complete();
-                    } else if (Recipients.causeOf(failure) instanceof RunFailedException fatal) {
+                    } else if (ImportTarget.causeOf(failure) instanceof RunFailedException fatal) {
                         throw fatal;
                     } else {
-                        tally.leftOut(plan.source + entityId, reason(Recipients.causeOf(failure)));
+                        tally.leftOut(plan.source + entityId, reason(ImportTarget.causeOf(failure)));
                     }
                     return Done.getInstance();
                 });
     }
 
     private static String reason(Throwable cause) {
-        return cause instanceof LeftOutException || cause instanceof MissingEventsException
+        return cause instanceof EntitySkippedException || cause instanceof MissingEventsException
                 ? String.valueOf(cause.getMessage())
                 : cause.toString();
     }

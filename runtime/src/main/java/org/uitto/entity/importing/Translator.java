@@ -30,7 +30,7 @@ final class Translator {
         Object payload = stored.payload() instanceof Tagged tagged ? tagged.payload() : stored.payload();
         if (plan.eventAdapter == null && !stored.manifest().isEmpty()) {
             if (!mayBeAdapted) {
-                throw new LeftOutException(
+                throw new EntitySkippedException(
                         "Event " + stored.sequenceNr() + " was written by an event adapter, with manifest \""
                                 + stored.manifest() + "\", and none was applied. " + PASS_ADAPTER);
             }
@@ -52,7 +52,7 @@ final class Translator {
     /** Returns the state that a stored snapshot becomes. */
     Object state(Object snapshot) {
         if (plan.translation != null && plan.snapshotTranslation == null) {
-            throw new LeftOutException("It needs its snapshot, but only events are translated. Pass a function to"
+            throw new EntitySkippedException("It needs its snapshot, but only events are translated. Pass a function to"
                     + " translatingSnapshots; it may return the state unchanged.");
         }
         Object state = plan.snapshotAdapter == null ? snapshot : plan.snapshotAdapter.apply(snapshot);
@@ -60,7 +60,7 @@ final class Translator {
             state = plan.snapshotTranslation.apply(state);
         }
         if (state == null) {
-            throw new LeftOutException("Its snapshot was converted to null, which is not a valid state.");
+            throw new EntitySkippedException("Its snapshot was converted to null, which is not a valid state.");
         }
         return state;
     }

@@ -3,7 +3,7 @@
  * door.
  *
  * <p>{@code EntityIds} lists the entities and {@code EntityTransfer} imports each: {@code OldJournal} and {@code OldSnapshots} read,
- * {@code OldHistory} forms batches and {@code Recipients} sends them. Each entity stores how far it was imported. Needs {@code
+ * {@code SourceReader} forms batches and {@code ImportTarget} sends them. Each entity stores how far it was imported. Needs {@code
  * pekko-persistence-query} on the class path, and {@code pekko-persistence-typed} for typed adapters; {@code uitto-runtime} brings neither.
  */
 @NullMarked

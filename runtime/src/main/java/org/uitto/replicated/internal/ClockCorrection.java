@@ -10,9 +10,9 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.internal.EntryKind;
+import org.uitto.log.internal.EntryMetadata;
 import org.uitto.log.internal.Payloads;
 import org.uitto.log.internal.ProtocolVersion;
-import org.uitto.log.internal.Remarks;
 import org.uitto.replicated.internal.Replica.ReplicaSetup;
 import org.uitto.replicated.internal.ReplicaInput.ContinueClockCorrection;
 
@@ -29,7 +29,7 @@ final class ClockCorrection<Command> {
 
     private final ReplicaSetup setup;
     private final @Nullable HostingBehavior host;
-    private final CommandDoor<Command, ?, ?> door;
+    private final CommandEndpoint<Command, ?, ?> door;
     private final BooleanSupplier holdsCommands;
     private final ActorContext<ReplicaInput> context;
     private final TimerScheduler<ReplicaInput> scheduler;
@@ -42,7 +42,7 @@ final class ClockCorrection<Command> {
     ClockCorrection(
             ReplicaSetup setup,
             @Nullable HostingBehavior host,
-            CommandDoor<Command, ?, ?> door,
+            CommandEndpoint<Command, ?, ?> door,
             BooleanSupplier holdsCommands,
             ActorContext<ReplicaInput> context,
             TimerScheduler<ReplicaInput> scheduler) {
@@ -55,8 +55,8 @@ final class ClockCorrection<Command> {
     }
 
     /** Returns the time to which an entry with these remarks sets the group's time back, if it does. */
-    static Optional<Long> timeIn(Remarks remarks) {
-        return remarks.get(Remarks.TIME_SET_BACK)
+    static Optional<Long> timeIn(EntryMetadata remarks) {
+        return remarks.get(EntryMetadata.TIME_SET_BACK)
                 .map(bytes -> ByteBuffer.wrap(bytes).getLong());
     }
 
@@ -104,7 +104,9 @@ final class ClockCorrection<Command> {
                 door.proposeOwn(
                         Payloads.single(
                                 EntryKind.NO_OP,
-                                Remarks.NONE.with(Remarks.TIME_SET_BACK, time).toBytes()),
+                                EntryMetadata.NONE
+                                        .with(EntryMetadata.TIME_SET_BACK, time)
+                                        .toBytes()),
                         term);
             }
         }

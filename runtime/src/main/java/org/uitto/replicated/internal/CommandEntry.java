@@ -57,7 +57,7 @@ record CommandEntry(
         return new CommandKey(session, number);
     }
 
-    /** What its leader says behind the reply of the classes of its events, see {@link LogShapes}. */
+    /** What its leader says behind the reply of the classes of its events, see {@link TermSchemas}. */
     ClassShapes shapesBehindReply(ValueCodec codec) throws CodecException {
         return reply.isEmpty() ? ClassShapes.NONE : codec.shapesBehind(reply.get());
     }

@@ -82,7 +82,7 @@ final class CommandPacker {
 
     /** Does what {@link #serialized(ArrayDeque)} does, with commands of up to {@code most}; one that is too large for a message goes alone. */
     Optional<Packed> serialized(ArrayDeque<PendingCommand> waiting, SizeLimit most) {
-        RestingBuffer.reset(buffer);
+        BufferTrimmer.reset(buffer);
         codec.takeShapes();
         home.beginRun();
         codec.beginRun();

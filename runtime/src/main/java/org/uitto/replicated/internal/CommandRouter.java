@@ -134,7 +134,7 @@ public final class CommandRouter {
                                 system.executionContext());
             }
         }
-        failed.forEach(message -> Unsent.failed(message, reason));
+        failed.forEach(message -> SendFailure.failed(message, reason));
         return next != null;
     }
 
@@ -177,7 +177,7 @@ public final class CommandRouter {
         if (count == 0) {
             onHeld.run();
         } else if (count >= maxHeld) {
-            Unsent.failed(
+            SendFailure.failed(
                     message,
                     new ReplicationException.Overloaded(
                             "The router of " + name + " holds back " + count + " commands already (" + MAX_HELD + ")"));

@@ -28,7 +28,7 @@ public final class CommandTracing implements Extension {
      */
     public static Runnable begin(ActorSystem<?> system, CommandTracer tracer) {
         CommandTracing tracing = of(system);
-        CommandTracer harmless = new HarmlessTracer(tracer, system.log());
+        CommandTracer harmless = new FailSafeTracer(tracer, system.log());
         if (!tracing.replace(CommandTracer.NONE, harmless)) {
             throw new IllegalStateException(
                     "The commands of " + system.name() + " are traced already: end that first, or do without this");

@@ -34,7 +34,7 @@ final class Commands {
     private final ActorRef<ProxyInput> returnAddress;
     private final Backoff sessionRequest;
     private final LargeMessages messages;
-    private final Patience patience;
+    private final RetryTimeouts patience;
     private SizeLimit largest;
     private Optional<ActorRef<ReplicaInput>> latestLeader = Optional.empty();
 
@@ -64,7 +64,7 @@ final class Commands {
         this.returnAddress = returnAddress;
         this.sessionRequest = new Backoff(settings.suspectAfter());
         this.messages = messages;
-        this.patience = new Patience(() -> messages.isComing(returnAddress)
+        this.patience = new RetryTimeouts(() -> messages.isComing(returnAddress)
                 || latestLeader
                         .filter(leader -> messages.waitingFor(leader) > 0)
                         .isPresent());
@@ -72,7 +72,7 @@ final class Commands {
     }
 
     /** How long answers are waited for. */
-    Patience patience() {
+    RetryTimeouts patience() {
         return patience;
     }
 

@@ -26,7 +26,7 @@ public sealed interface ComparisonMessage {
     /**
      * Where a replica is, and of which start.
      *
-     * @param contact see {@link Comparing#contact()}
+     * @param contact see {@link ConsistencyCheckSetup#contact()}
      */
     record Whereabouts(NodeId node, String contact) {}
 

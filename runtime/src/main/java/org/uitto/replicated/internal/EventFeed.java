@@ -42,9 +42,10 @@ final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     /** What an {@link EventFeed} is given. */
-    record FeedSetup(ActorRef<RaftInput> raft, EventKeeping keeping, LongSupplier clock, Supplier<PageOrigin> origin) {
+    record FeedSetup(
+            ActorRef<RaftInput> raft, EventRetention keeping, LongSupplier clock, Supplier<PageOrigin> origin) {
         /** Creates the setup for a replica that does not know its lineage. */
-        FeedSetup(ActorRef<RaftInput> raft, EventKeeping keeping, LongSupplier clock) {
+        FeedSetup(ActorRef<RaftInput> raft, EventRetention keeping, LongSupplier clock) {
             this(raft, keeping, clock, () -> PageOrigin.UNKNOWN);
         }
     }

@@ -43,7 +43,7 @@ final class EventHistory {
 
     private final ActorContext<Input> context;
     private final TimerScheduler<Input> timers;
-    private final EventKeeping keeping;
+    private final EventRetention keeping;
     private final LongSupplier clock;
     private final Log log;
     private final ActorRef<HistoryNotice> notices;
@@ -70,7 +70,7 @@ final class EventHistory {
     EventHistory(
             ActorContext<Input> context,
             TimerScheduler<Input> timers,
-            EventKeeping keeping,
+            EventRetention keeping,
             LongSupplier clock,
             Log log) {
         this.context = context;

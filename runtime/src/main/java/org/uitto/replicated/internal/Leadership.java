@@ -18,8 +18,8 @@ import org.uitto.failure.internal.UserFailures;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.log.internal.EntryKind;
+import org.uitto.log.internal.EntryMetadata;
 import org.uitto.log.internal.Payloads;
-import org.uitto.log.internal.Remarks;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
@@ -60,7 +60,7 @@ final class Leadership<Command, Event, State> {
             ReplicaSettings settings,
             Sessions sessions,
             LongSupplier appliedIndex,
-            AnswerSheet answers,
+            ReplyBatcher answers,
             LongSupplier clock,
             Logger log,
             ValueLimits limits) {
@@ -70,7 +70,7 @@ final class Leadership<Command, Event, State> {
                 ReplicaSettings settings,
                 Sessions sessions,
                 LongSupplier appliedIndex,
-                AnswerSheet answers,
+                ReplyBatcher answers,
                 LongSupplier clock,
                 Logger log) {
             this(codec, settings, sessions, appliedIndex, answers, clock, log, new ValueLimits(settings));
@@ -86,8 +86,8 @@ final class Leadership<Command, Event, State> {
     private final @Nullable HostingBehavior host;
     private final @Nullable StateGuard guard;
     private final LeadershipSetup setup;
-    private final AnswerSheet answers;
-    private final Repeats repeats;
+    private final ReplyBatcher answers;
+    private final Deduplicator repeats;
     private final EffectSteps<Event, State> steps;
     private final RejectionLog rejections;
     private final TransitionCheck roundTrips;
@@ -107,14 +107,17 @@ final class Leadership<Command, Event, State> {
 
     // What the commands of the present batch want of Raft.
     private Payloads.Builder proposals = new Payloads.Builder();
-    /** The shapes that this term's log has noted, see {@link LogShapes}. */
+    /** The shapes that this term's log has noted, see {@link TermSchemas}. */
     private ClassShapes notedShapes = ClassShapes.NONE;
 
     private boolean asksForConfirmation;
 
     /** @param ahead what the log held beyond what is committed when this leadership began */
     Leadership(
-            long term, Ahead<State> ahead, ReplicatedBehavior<Command, Event, State> behavior, LeadershipSetup setup) {
+            long term,
+            SpeculativeState<State> ahead,
+            ReplicatedBehavior<Command, Event, State> behavior,
+            LeadershipSetup setup) {
         this.term = term;
         this.speculative = ahead.state();
         this.timeMillis = ahead.timeMillis();
@@ -124,7 +127,7 @@ final class Leadership<Command, Event, State> {
         this.guard = behavior instanceof GuardedBehavior<?, ?, ?> guarded ? guarded.guard() : null;
         this.setup = setup;
         this.answers = setup.answers();
-        this.repeats = new Repeats(ahead, setup.sessions(), answers, this::keysUnderWay, this::ownerOf);
+        this.repeats = new Deduplicator(ahead, setup.sessions(), answers, this::keysUnderWay, this::ownerOf);
         this.steps = new EffectSteps<>(setup.codec(), setup.limits(), setup.log());
         this.roundTrips = new TransitionCheck(setup.codec().system(), false, () -> timeMillis);
         this.rejections = new RejectionLog(setup::log);
@@ -203,7 +206,7 @@ final class Leadership<Command, Event, State> {
     }
 
     /** What it knows of commands that are sent again. */
-    Repeats repeats() {
+    Deduplicator repeats() {
         return repeats;
     }
 
@@ -356,13 +359,13 @@ final class Leadership<Command, Event, State> {
             if (replyBytes.isEmpty()) {
                 proposals.add(
                         EntryKind.NO_OP,
-                        Remarks.NONE
-                                .with(Remarks.CLASS_SHAPES, shapes.toBytes())
+                        EntryMetadata.NONE
+                                .with(EntryMetadata.CLASS_SHAPES, shapes.toBytes())
                                 .toBytes());
             }
         }
         proposals.add(EntryKind.EVENTS, entry.getBuffer(), 0, lengthBytes);
-        RestingBuffer.reset(entry);
+        BufferTrimmer.reset(entry);
         speculative = after;
         Answer answer = origin.isLocal() && reply.isPresent()
                 ? new RepliedHere(origin.number(), Answer.ANY_ATTEMPT, reply.get())
@@ -383,7 +386,7 @@ final class Leadership<Command, Event, State> {
     }
 
     private CommandEntry writeEntry(Origin origin, List<Event> events, Optional<byte[]> reply) throws CodecException {
-        RestingBuffer.reset(entry);
+        BufferTrimmer.reset(entry);
         boolean isReplyLarge = setup.limits().arePiecesTaken()
                 && reply.filter(ReplyWindow::isLarge).isPresent();
         CommandEntry command = CommandEntry.of(origin, timeMillis, reply, isReplyLarge);

@@ -13,7 +13,7 @@ final class PendingCommand {
     private static final long LEFT_SESSION = -1;
 
     private final Object command;
-    private final Asker asker;
+    private final ReplyHandler asker;
     private final long acceptedAtNanos;
 
     private long number = NO_NUMBER;
@@ -29,7 +29,7 @@ final class PendingCommand {
      * @param asker who waits for what becomes of it
      * @param acceptedAtNanos when the proxy took it, on its monotonic clock
      */
-    PendingCommand(Object command, Asker asker, long acceptedAtNanos) {
+    PendingCommand(Object command, ReplyHandler asker, long acceptedAtNanos) {
         this.command = command;
         this.asker = asker;
         this.acceptedAtNanos = acceptedAtNanos;
@@ -66,7 +66,7 @@ final class PendingCommand {
         return command;
     }
 
-    Asker asker() {
+    ReplyHandler asker() {
         return asker;
     }
 

@@ -67,7 +67,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     private final Reads reads;
     private final RejectionLog rejections;
     /** Streams with answers that they have not been told. */
-    private final List<Asker.Stream> answered = new ArrayList<>();
+    private final List<ReplyHandler.Stream> answered = new ArrayList<>();
 
     private final FollowedHistory history = new FollowedHistory();
     private final ReadTokens tokens;
@@ -110,13 +110,13 @@ public final class Proxy extends AbstractBehavior<Object> {
                 .onMessageEquals(Flush.INSTANCE, this::onFlush)
                 .onMessage(LeaderIs.class, this::onLeaderIs)
                 .onMessage(SessionOpened.class, this::onSessionOpened)
-                .onMessage(Read.class, read -> onRead(read, Asker.of(read.command())))
+                .onMessage(Read.class, read -> onRead(read, ReplyHandler.of(read.command())))
                 .onMessage(StreamedCommands.class, this::onStreamedCommands)
                 .onMessage(ReadAnswers.class, this::onReadAnswers)
                 .onMessage(ReadIndexIs.class, this::onReadIndex)
                 .onMessage(GetToken.class, this::onGetToken)
                 .onMessage(SessionUnknown.class, this::onSessionUnknown)
-                .onMessage(FollowedCommand.class, this::onFollowedCommand)
+                .onMessage(TracedCommand.class, this::onFollowedCommand)
                 .onMessageEquals(Tick.INSTANCE, this::onTick)
                 .onMessageEquals(AskAround.INSTANCE, this::onAskAround)
                 .onMessageEquals(GracePeriodOver.INSTANCE, this::onGracePeriodOver)
@@ -124,33 +124,33 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private static boolean isCommand(Object message) {
-        return !(message instanceof ProxyInput) && !(message instanceof Read) && !(message instanceof FollowedCommand);
+        return !(message instanceof ProxyInput) && !(message instanceof Read) && !(message instanceof TracedCommand);
     }
 
     private Behavior<Object> onCommand(Object command) {
-        return onCommand(command, Asker.of(command));
+        return onCommand(command, ReplyHandler.of(command));
     }
 
-    private Behavior<Object> onCommand(Object command, Asker asker) {
+    private Behavior<Object> onCommand(Object command, ReplyHandler asker) {
         accept(command, asker);
         scheduleFlush();
         return this;
     }
 
-    private Behavior<Object> onFollowedCommand(FollowedCommand followed) {
+    private Behavior<Object> onFollowedCommand(TracedCommand followed) {
         return followed.command() instanceof Read read
-                ? onRead(read, followed.with(Asker.of(read.command())))
-                : onCommand(followed.command(), followed.with(Asker.of(followed.command())));
+                ? onRead(read, followed.with(ReplyHandler.of(read.command())))
+                : onCommand(followed.command(), followed.with(ReplyHandler.of(followed.command())));
     }
 
-    private void accept(Object command, Asker asker) {
+    private void accept(Object command, ReplyHandler asker) {
         if (hasRoomFor(asker)) {
             commands.add(new PendingCommand(command, asker, now()));
         }
     }
 
     private Behavior<Object> onStreamedCommands(StreamedCommands run) {
-        Asker.Stream stream = new Asker.Stream(run.stream(), answered::add);
+        ReplyHandler.Stream stream = new ReplyHandler.Stream(run.stream(), answered::add);
         long ticket = run.firstTicket();
         for (Object command : run.commands()) {
             accept(command, stream.command(ticket++));
@@ -161,11 +161,11 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private void tellStreams() {
-        answered.forEach(Asker.Stream::flush);
+        answered.forEach(ReplyHandler.Stream::flush);
         answered.clear();
     }
 
-    private boolean hasRoomFor(Asker asker) {
+    private boolean hasRoomFor(ReplyHandler asker) {
         int held = commands.waitingCount() + reads.waitingCount();
         if (held >= settings.maxWaitingCommands()) {
             Overloads.of(getContext(), setup.group()).run();
@@ -175,7 +175,7 @@ public final class Proxy extends AbstractBehavior<Object> {
         return held < settings.maxWaitingCommands();
     }
 
-    private Behavior<Object> onRead(Read read, Asker asker) {
+    private Behavior<Object> onRead(Read read, ReplyHandler asker) {
         if (hasRoomFor(asker)) {
             reads.add(read.consistency(), new PendingCommand(read.command(), asker, now()));
             scheduleFlush();

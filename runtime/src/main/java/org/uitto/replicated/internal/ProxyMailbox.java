@@ -102,7 +102,7 @@ public class ProxyMailbox implements MailboxType, ProducesMessageQueue<MessageQu
                         new ReplicationException.Overloaded(receiver.path().name() + " has " + capacity
                                 + " commands that it has not looked at yet (" + MAX_WAITING_COMMANDS + ")");
                 call.ifPresent(followed -> followed.ended(Optional.of(reason)));
-                Asker.of(command(message)).failed(reason);
+                ReplyHandler.of(command(message)).failed(reason);
                 return;
             }
             commands.incrementAndGet();
@@ -110,7 +110,7 @@ public class ProxyMailbox implements MailboxType, ProducesMessageQueue<MessageQu
                     receiver,
                     call.isEmpty()
                             ? envelope
-                            : envelope.copy(new FollowedCommand(message, call.get()), envelope.sender()));
+                            : envelope.copy(new TracedCommand(message, call.get()), envelope.sender()));
         }
 
         @Override
@@ -120,7 +120,7 @@ public class ProxyMailbox implements MailboxType, ProducesMessageQueue<MessageQu
                 return first;
             }
             Envelope next = others.dequeue();
-            if (next != null && isAwaited(FollowedCommand.sent(next.message()))) {
+            if (next != null && isAwaited(TracedCommand.sent(next.message()))) {
                 commands.decrementAndGet();
             }
             return next;

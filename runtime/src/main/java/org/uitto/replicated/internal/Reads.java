@@ -37,7 +37,7 @@ final class Reads {
     private final ProxySettings settings;
     private final CommandPacker packer;
     private final ActorRef<ProxyInput> returnAddress;
-    private final Patience patience;
+    private final RetryTimeouts patience;
     private final Predicate<ActorRef<ReplicaInput>> isAnswering;
 
     private final Backoff indexRequest;
@@ -60,7 +60,7 @@ final class Reads {
             ProxySettings settings,
             CommandPacker packer,
             ActorRef<ProxyInput> returnAddress,
-            Patience patience,
+            RetryTimeouts patience,
             Predicate<ActorRef<ReplicaInput>> isAnswering) {
         this.locator = locator;
         this.settings = settings;
@@ -266,7 +266,7 @@ final class Reads {
         long lateNanos = nowNanos
                 - reads.batch().sentAtNanos()
                 - Backoff.nanosAfter(settings.suspectAfter(), reads.batch().sendings());
-        return lateNanos >= Patience.MOST_NANOS || (lateNanos >= 0 && !isAnswering.test(reads.replica()));
+        return lateNanos >= RetryTimeouts.MOST_NANOS || (lateNanos >= 0 && !isAnswering.test(reads.replica()));
     }
 
     private void again(SentReads lost) {

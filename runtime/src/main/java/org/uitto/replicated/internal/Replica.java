@@ -104,8 +104,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             Function<ActorRef<RaftNotice>, Behavior<RaftInput>> raft,
             Props raftProps,
             LongSupplier clock,
-            Comparing comparing,
-            EventKeeping keeping,
+            ConsistencyCheckSetup comparing,
+            EventRetention keeping,
             AgreedVersion version,
             BooleanSupplier isLeftOut) {
         /** Creates the setup for a member of a group that stays at the first protocol version. */
@@ -117,8 +117,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 Function<ActorRef<RaftNotice>, Behavior<RaftInput>> raft,
                 Props raftProps,
                 LongSupplier clock,
-                Comparing comparing,
-                EventKeeping keeping) {
+                ConsistencyCheckSetup comparing,
+                EventRetention keeping) {
             this(
                     self,
                     settings,
@@ -138,18 +138,18 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     private final Runnable leaves;
     private final ReplicatedBehavior<Command, Event, State> behavior;
     private final ValueCodec codec;
-    private final AnswerSheet answers;
+    private final ReplyBatcher answers;
     private final ValueLimits limits;
     private final ActorRef<RaftInput> raft;
     private final LeaderRequests requests;
-    private final GivingWay givingWay;
-    private final CommandDoor<Command, Event, State> door;
+    private final OutdatedLeaderTransfer givingWay;
+    private final CommandEndpoint<Command, Event, State> door;
 
     // Committed.
-    private final Applied<Event, State> applied;
+    private final CommittedState<Event, State> applied;
     private final ReplicaLineage lineage;
-    private final ReadDoor<Command, Event, State> reads;
-    private final EventDoor events;
+    private final ReadEndpoint<Command, Event, State> reads;
+    private final EventEndpoint events;
     private final SnapshotTaking snapshots;
     private final RunningTimers<Command, State> timers;
     private final Signals<State> signals;
@@ -169,8 +169,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         this.leaves = leaves;
         this.behavior = GuardedBehavior.of(own, StateGuard.sampling(context.getSystem()));
         this.codec = new ValueCodec(context.getSystem());
-        this.applied =
-                new Applied<>(Inside.emptyState(behavior), Inside.eventHandler(behavior), codec, this::tellOmission);
+        this.applied = new CommittedState<>(
+                Inside.emptyState(behavior), Inside.eventHandler(behavior), codec, this::tellOmission);
         if (behavior instanceof HostingBehavior host) {
             host.goBy(setup.clock());
             host.useVersion(setup.version());
@@ -184,7 +184,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         this.signals = new Signals<>(Inside.signalHandler(behavior), timers, applied, context.getLog());
         Runnable overloaded = Overloads.of(context, setup.comparing().group().value());
         this.limits = new ValueLimits(setup.settings(), LargeMessages.get(context.getSystem()));
-        this.answers = new AnswerSheet(
+        this.answers = new ReplyBatcher(
                 setup.settings().maxAnswerBytes(),
                 gathered -> new Answers(gathered, applied.index()),
                 overloaded,
@@ -193,7 +193,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         ActorRef<GroupStatus> raftStatus = context.messageAdapter(GroupStatus.class, FromRaftStatus::new);
         this.raft = context.spawn(setup.raft().apply(notices), PeerTransport.RAFT, setup.raftProps());
         CommandTracing tracing = CommandTracing.of(context.getSystem());
-        this.door = new CommandDoor<>(setup, raft, codec, answers, this::holdsCommands, tracing, limits);
+        this.door = new CommandEndpoint<>(setup, raft, codec, answers, this::holdsCommands, tracing, limits);
         this.clockCorrection = new ClockCorrection<>(
                 setup,
                 behavior instanceof HostingBehavior host ? host : null,
@@ -202,12 +202,12 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 context,
                 scheduler);
         this.lineage = new ReplicaLineage(applied, setup.version(), this::giveLineage);
-        this.events = new EventDoor(context, raft, applied, setup.keeping(), setup.clock(), lineage);
+        this.events = new EventEndpoint(context, raft, applied, setup.keeping(), setup.clock(), lineage);
         this.snapshots = new SnapshotTaking(
                 setup.self(), setup.settings(), applied, context, events::kept, raft::tell, setup.clock());
         this.requests =
                 new LeaderRequests(setup.self(), context.getSelf(), raft, OperatorAccess.get(context.getSystem()));
-        this.givingWay = new GivingWay(setup.self(), applied, raft, context);
+        this.givingWay = new OutdatedLeaderTransfer(setup.self(), applied, raft, context);
         this.repair = new StateRepair(
                 new ComparisonMessage.Whereabouts(
                         setup.self(), setup.comparing().contact()),
@@ -215,7 +215,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 snapshots,
                 context,
                 raft::tell);
-        this.reads = new ReadDoor<>(
+        this.reads = new ReadEndpoint<>(
                 new WaitingReads<>(
                         applied,
                         Inside.commandHandler(behavior),
@@ -563,7 +563,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     @Override
     public Behavior<ReplicaInput> onLeadershipGained(LeadershipGained gained) {
-        Ahead<State> ahead;
+        SpeculativeState<State> ahead;
         try {
             ahead = applied.ahead(gained.uncommitted());
         } catch (Throwable e) {

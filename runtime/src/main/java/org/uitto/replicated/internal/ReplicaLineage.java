@@ -10,7 +10,7 @@ import org.uitto.role.internal.AgreedVersion;
  * start, a later history may still follow in the log. It is confirmed once the replica has applied an entry of a leader's term.
  */
 final class ReplicaLineage {
-    private final Applied<?, ?> applied;
+    private final CommittedState<?, ?> applied;
     private final AgreedVersion version;
     private final Consumer<Lineage> behavior;
     private Lineage givenToBehavior = Lineage.UNKNOWN;
@@ -18,7 +18,7 @@ final class ReplicaLineage {
     private volatile Lineage lineage = Lineage.UNKNOWN;
     private volatile boolean isCurrent;
 
-    ReplicaLineage(Applied<?, ?> applied, AgreedVersion version, Consumer<Lineage> behavior) {
+    ReplicaLineage(CommittedState<?, ?> applied, AgreedVersion version, Consumer<Lineage> behavior) {
         this.applied = applied;
         this.version = version;
         this.behavior = behavior;

@@ -102,7 +102,7 @@ final class SentBatch {
     }
 
     /** All that were not answered before and may take {@code limitNanos} since the proxy took them, which are over. */
-    List<PendingCommand> takeLate(Patience patience, long limitNanos, long nowNanos) {
+    List<PendingCommand> takeLate(RetryTimeouts patience, long limitNanos, long nowNanos) {
         return patience.isOver(oldestAcceptedAtNanos, limitNanos, nowNanos)
                 ? takeIf(command -> patience.isOver(command.acceptedAtNanos(), limitNanos, nowNanos))
                 : List.of();

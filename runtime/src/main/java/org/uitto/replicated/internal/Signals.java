@@ -15,7 +15,7 @@ import org.uitto.replicated.SignalHandler;
 final class Signals<State> {
     private final SignalHandler<State> handler;
     private final RunningTimers<?, State> timers;
-    private final Applied<?, State> applied;
+    private final CommittedState<?, State> applied;
     private final Logger log;
 
     /** What the log ended with when the replica started; null before that is known, and once all of it is applied. */
@@ -31,7 +31,11 @@ final class Signals<State> {
      * @param timers hear the same as the behavior, after it
      * @param applied where the committed state is
      */
-    Signals(SignalHandler<State> handler, RunningTimers<?, State> timers, Applied<?, State> applied, Logger log) {
+    Signals(
+            SignalHandler<State> handler,
+            RunningTimers<?, State> timers,
+            CommittedState<?, State> applied,
+            Logger log) {
         this.handler = handler;
         this.timers = timers;
         this.applied = applied;

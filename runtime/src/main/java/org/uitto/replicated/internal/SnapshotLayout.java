@@ -12,7 +12,7 @@ import java.util.function.Function;
 import org.apache.pekko.util.ByteString;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
-import org.uitto.log.internal.Remarks;
+import org.uitto.log.internal.EntryMetadata;
 import org.uitto.log.internal.SnapshotSum;
 import org.uitto.log.store.SnapshotBytes;
 import org.uitto.log.store.SnapshotDraft;
@@ -21,7 +21,7 @@ import org.uitto.replicated.internal.ValueCodec.WrittenBy;
 
 /**
  * What is applied as the bytes of a snapshot: the {@link Sessions}; the state as any value is written by {@link ValueCodec}, with serializer,
- * manifest and length (4 bytes) before it; {@link Remarks}. A state from 2 GiB on has the length -1, and its real one (8 bytes) behind the
+ * manifest and length (4 bytes) before it; {@link EntryMetadata}. A state from 2 GiB on has the length -1, and its real one (8 bytes) behind the
  * remarks. Not thread-safe.
  */
 final class SnapshotLayout {
@@ -44,7 +44,7 @@ final class SnapshotLayout {
      * @param isOfAnySize whether the state may be larger than a message
      * @param remarks what is to be noted, given the shapes of the state's classes
      */
-    void write(Content content, boolean isOfAnySize, Function<ClassShapes, Remarks> remarks, SnapshotDraft draft)
+    void write(Content content, boolean isOfAnySize, Function<ClassShapes, EntryMetadata> remarks, SnapshotDraft draft)
             throws CodecException {
         int frontBytes = front(content, 0).length;
         draft.leaveRoom(frontBytes);
@@ -100,7 +100,7 @@ final class SnapshotLayout {
         byte[] remarks = read(bytes, begin + stateBytes, (int) remarksBytes);
         try {
             return new Opened(
-                    sessions, Remarks.ofBytes(remarks, 0, remarks.length), writer, bytes.from(begin), stateBytes);
+                    sessions, EntryMetadata.ofBytes(remarks, 0, remarks.length), writer, bytes.from(begin), stateBytes);
         } catch (IllegalArgumentException e) {
             throw new CodecException(String.valueOf(e.getMessage()), e);
         }
@@ -115,7 +115,7 @@ final class SnapshotLayout {
     }
 
     /** A snapshot of which only the state is yet to be read. */
-    record Opened(Sessions sessions, Remarks remarks, WrittenBy writer, InputStream state, long stateBytes) {}
+    record Opened(Sessions sessions, EntryMetadata remarks, WrittenBy writer, InputStream state, long stateBytes) {}
 
     /**
      * Reads the state, once.
@@ -124,7 +124,7 @@ final class SnapshotLayout {
      * @throws UncheckedIOException if the disk fails
      */
     Object stateOf(Opened opened, Consumer<Omission> omissions) throws CodecException {
-        byte[] shapes = opened.remarks().get(Remarks.CLASS_SHAPES).orElse(new byte[0]);
+        byte[] shapes = opened.remarks().get(EntryMetadata.CLASS_SHAPES).orElse(new byte[0]);
         ClassShapes writtenAs = codec.shapes(shapes, 0, shapes.length);
         return codec.readInPieces(opened.writer(), opened.state(), opened.stateBytes(), writtenAs, omissions);
     }

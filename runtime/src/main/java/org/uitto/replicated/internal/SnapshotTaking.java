@@ -12,8 +12,8 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
+import org.uitto.log.internal.EntryMetadata;
 import org.uitto.log.internal.LineageFormat;
-import org.uitto.log.internal.Remarks;
 import org.uitto.log.store.SnapshotDraft;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.internal.ReplicaInput.SnapshotDrafted;
@@ -45,7 +45,7 @@ final class SnapshotTaking {
 
     private final NodeId self;
     private final ReplicaSettings settings;
-    private final Applied<?, ?> applied;
+    private final CommittedState<?, ?> applied;
     private final ActorContext<ReplicaInput> context;
     private final LongFunction<CompletableFuture<Void>> dispensable;
     private final Consumer<SnapshotTaken> raft;
@@ -74,7 +74,7 @@ final class SnapshotTaking {
     SnapshotTaking(
             NodeId self,
             ReplicaSettings settings,
-            Applied<?, ?> applied,
+            CommittedState<?, ?> applied,
             ActorContext<ReplicaInput> context,
             LongFunction<CompletableFuture<Void>> dispensable,
             Consumer<SnapshotTaken> raft,
@@ -220,14 +220,14 @@ final class SnapshotTaking {
     private Runnable writing(SnapshotDraft draft) {
         SnapshotLayout layout = new SnapshotLayout(new ValueCodec(context.getSystem()));
         SnapshotLayout.Content content = applied.content();
-        Remarks ofLog = remarksOnLog();
+        EntryMetadata ofLog = remarksOnLog();
         boolean anySize = isOfAnySize;
         return () -> {
             try {
                 layout.write(
                         content,
                         anySize,
-                        shapes -> shapes.isEmpty() ? ofLog : ofLog.with(Remarks.CLASS_SHAPES, shapes.toBytes()),
+                        shapes -> shapes.isEmpty() ? ofLog : ofLog.with(EntryMetadata.CLASS_SHAPES, shapes.toBytes()),
                         draft);
             } catch (CodecException e) {
                 throw new CompletionException(e);
@@ -235,18 +235,20 @@ final class SnapshotTaking {
         };
     }
 
-    private Remarks remarksOnLog() {
-        Remarks remarks =
-                Remarks.NONE.with(Remarks.SESSION_OWNERS, applied.sessions().ownersToBytes());
+    private EntryMetadata remarksOnLog() {
+        EntryMetadata remarks = EntryMetadata.NONE.with(
+                EntryMetadata.SESSION_OWNERS, applied.sessions().ownersToBytes());
         if (applied.lineage().isKnown()) {
-            remarks = remarks.with(Remarks.LINEAGE, LineageFormat.toBytes(applied.lineage()));
+            remarks = remarks.with(EntryMetadata.LINEAGE, LineageFormat.toBytes(applied.lineage()));
         }
         if (applied.shapes().isWhole()) {
-            remarks = remarks.with(Remarks.LOG_SHAPES, applied.shapes().toBytes())
-                    .with(Remarks.EARLIER_LOG_SHAPES, applied.earlierShapes().toBytes());
+            remarks = remarks.with(EntryMetadata.LOG_SHAPES, applied.shapes().toBytes())
+                    .with(
+                            EntryMetadata.EARLIER_LOG_SHAPES,
+                            applied.earlierShapes().toBytes());
         }
         byte[] omissions = applied.gaps().toBytes();
-        return omissions.length > 0 ? remarks.with(Remarks.OMISSIONS, omissions) : remarks;
+        return omissions.length > 0 ? remarks.with(EntryMetadata.OMISSIONS, omissions) : remarks;
     }
 
     /** Of what is applied now, made aside: the same on all replicas. */

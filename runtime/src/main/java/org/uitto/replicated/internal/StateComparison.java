@@ -23,8 +23,8 @@ import org.uitto.log.Configuration;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.EntryKind;
+import org.uitto.log.internal.EntryMetadata;
 import org.uitto.log.internal.Payloads;
-import org.uitto.log.internal.Remarks;
 import org.uitto.replicated.internal.ComparisonMessage.Closes;
 import org.uitto.replicated.internal.ComparisonMessage.HasItsTurn;
 import org.uitto.replicated.internal.ComparisonMessage.Judged;
@@ -63,7 +63,7 @@ final class StateComparison {
      * @param verification of the state that this replica has restored
      */
     record ComparisonSetup(
-            Comparing comparing,
+            ConsistencyCheckSetup comparing,
             Supplier<String> shape,
             Runnable askStatus,
             ObjLongConsumer<Payloads> propose,
@@ -73,7 +73,7 @@ final class StateComparison {
     private final Whereabouts self;
     private final ComparisonSetup setup;
     private final ComparisonBudget budget;
-    private final Applied<?, ?> applied;
+    private final CommittedState<?, ?> applied;
     private final ActorContext<ReplicaInput> context;
 
     /** Up to here the log is from before this start: what was to be compared there has long been. */
@@ -99,7 +99,8 @@ final class StateComparison {
     private final List<StateIs> early = new ArrayList<>();
 
     /** Nothing is compared before this node leads, or another that does. */
-    StateComparison(NodeId self, ComparisonSetup setup, Applied<?, ?> applied, ActorContext<ReplicaInput> context) {
+    StateComparison(
+            NodeId self, ComparisonSetup setup, CommittedState<?, ?> applied, ActorContext<ReplicaInput> context) {
         this.self = new Whereabouts(self, setup.comparing().contact());
         this.setup = setup;
         this.budget = setup.comparing().budget();
@@ -222,7 +223,9 @@ final class StateComparison {
     private byte[] remark() {
         Output output = new Output(64, -1);
         ComparisonLayout.writeWhereabouts(output, self);
-        return Remarks.NONE.with(Remarks.STATE_COMPARISON, output.toBytes()).toBytes();
+        return EntryMetadata.NONE
+                .with(EntryMetadata.STATE_COMPARISON, output.toBytes())
+                .toBytes();
     }
 
     /** The state is that after an entry that changes nothing, and may say that it is to be compared here. */
@@ -237,8 +240,8 @@ final class StateComparison {
     /** Who wants to compare here, if this says so. One that is not understood is none: no remark may ever stop a replica. */
     private static Optional<Whereabouts> proposer(byte[] array, int offset, int length) {
         try {
-            return Remarks.ofBytes(array, offset, length)
-                    .get(Remarks.STATE_COMPARISON)
+            return EntryMetadata.ofBytes(array, offset, length)
+                    .get(EntryMetadata.STATE_COMPARISON)
                     .map(remark -> ComparisonLayout.readWhereabouts(new Input(remark)));
         } catch (IllegalArgumentException | KryoException e) {
             return Optional.empty();

@@ -67,7 +67,7 @@ public final class StateGuard {
     }
 
     private final long limit;
-    private final @Nullable ValuesAtRest serialization;
+    private final @Nullable StoredValueCodec serialization;
     private final @Nullable KryoCodec kryo;
     private final Map<Class<?>, Integer> callCounts = new HashMap<>();
     private final Map<Class<?>, Integer> batchCounts = new HashMap<>();
@@ -86,7 +86,7 @@ public final class StateGuard {
     private StateGuard(long limit, @Nullable ActorSystem<?> system, @Nullable KryoCodec kryo) {
         this.limit = limit;
         this.kryo = kryo;
-        this.serialization = system == null ? null : new ValuesAtRest(system);
+        this.serialization = system == null ? null : new StoredValueCodec(system);
     }
 
     /** Returns the guard of a single replicated actor. */

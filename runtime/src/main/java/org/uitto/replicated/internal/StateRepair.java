@@ -33,7 +33,7 @@ final class StateRepair {
     private static final int MOST_DOUBLINGS = 9;
 
     private final Whereabouts self;
-    private final Comparing comparing;
+    private final ConsistencyCheckSetup comparing;
     private final SnapshotTaking snapshots;
     private final ActorContext<ReplicaInput> context;
     private final Consumer<RaftInput> raft;
@@ -62,7 +62,7 @@ final class StateRepair {
 
     StateRepair(
             Whereabouts self,
-            Comparing comparing,
+            ConsistencyCheckSetup comparing,
             SnapshotTaking snapshots,
             ActorContext<ReplicaInput> context,
             Consumer<RaftInput> raft) {

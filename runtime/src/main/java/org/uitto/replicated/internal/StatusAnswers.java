@@ -15,20 +15,20 @@ import org.uitto.role.GroupStatus;
 final class StatusAnswers<Event, State> {
     private final ActorContext<ReplicaInput> context;
     private final Runnable askRaft;
-    private final Applied<Event, State> applied;
+    private final CommittedState<Event, State> applied;
     private final SnapshotTaking snapshots;
     private final StateRepair repair;
-    private final GivingWay givingWay;
+    private final OutdatedLeaderTransfer givingWay;
     private final List<GetReplicaStatus> asked = new ArrayList<>();
 
     /** @param askRaft has Raft say how it stands, which is then told to {@link #onRaftStatus} */
     StatusAnswers(
             ActorContext<ReplicaInput> context,
             Runnable askRaft,
-            Applied<Event, State> applied,
+            CommittedState<Event, State> applied,
             SnapshotTaking snapshots,
             StateRepair repair,
-            GivingWay givingWay) {
+            OutdatedLeaderTransfer givingWay) {
         this.context = context;
         this.askRaft = askRaft;
         this.applied = applied;
@@ -45,7 +45,7 @@ final class StatusAnswers<Event, State> {
 
     /** What its classes have no place for is in no snapshot of this replica either. */
     void tellStateTrouble(GetStateTrouble question) {
-        Gaps gaps = applied.gaps();
+        SkippedData gaps = applied.gaps();
         question.replyTo()
                 .tell(repair.objectionToBackup()
                         .orElse(gaps.isEmpty() ? "" : "Its classes have no place for " + gaps + ". Update them."));
@@ -68,7 +68,7 @@ final class StatusAnswers<Event, State> {
     }
 
     private ReplicaStatus status(GroupStatus group, String digest) {
-        Gaps gaps = applied.gaps();
+        SkippedData gaps = applied.gaps();
         return new ReplicaStatus(
                 group.trouble()
                         .or(repair::trouble)

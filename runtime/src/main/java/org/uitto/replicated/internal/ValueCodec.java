@@ -52,7 +52,7 @@ final class ValueCodec {
     private final Serialization serialization;
     private final KryoSerializer kryo;
     private final LargeObjects largeObjects;
-    private final RepeatedString manifests = new RepeatedString();
+    private final StringCache manifests = new StringCache();
     private final Output buffer = new Output(1024, -1);
     private final Input alone = new Input();
     private final ShapeReader shapeReader;
@@ -120,14 +120,14 @@ final class ValueCodec {
 
     /** Does what {@link #write(List)} does, unless one of them is larger than {@code limit}. */
     byte[] write(List<?> values, SizeLimit limit) throws CodecException {
-        RestingBuffer.reset(buffer);
+        BufferTrimmer.reset(buffer);
         appended = ClassShapes.NONE;
         for (Object value : values) {
             append(value, buffer, limit);
         }
         takeShapes().write(buffer);
         byte[] bytes = buffer.toBytes();
-        RestingBuffer.reset(buffer);
+        BufferTrimmer.reset(buffer);
         return bytes;
     }
 

@@ -11,7 +11,7 @@ import org.uitto.replicated.internal.ValueCodec.CodecException;
  * How large events and replies may be: what a message can carry, and more once all members take messages in pieces; a reply only if whoever gets it
  * does so too. Not thread-safe.
  */
-final class ValueLimits implements AnswerSheet.Way {
+final class ValueLimits implements ReplyBatcher.Way {
     private final SizeLimit eventLimit;
     private final SizeLimit answerLimit;
     private final Optional<LargeMessages> messages;

@@ -33,13 +33,13 @@ final class WaitingReads<Command, Event, State> {
 
     private record Waiting(ReadBatch batch, long sinceMillis) {}
 
-    private final Applied<Event, State> applied;
+    private final CommittedState<Event, State> applied;
     private final CommandHandler<Command, Event, State> commandHandler;
     private final ValueCodec codec;
     private final ReplicaSettings settings;
     private final ValueLimits limits;
     private final LongSupplier clock;
-    private final AnswerSheet answers;
+    private final ReplyBatcher answers;
     private final PriorityQueue<Waiting> waiting =
             new PriorityQueue<>(Comparator.comparingLong(read -> read.batch().minIndex()));
     private int waitingCount;
@@ -49,7 +49,7 @@ final class WaitingReads<Command, Event, State> {
      * @param overloaded is run for each read that is refused for overload
      */
     WaitingReads(
-            Applied<Event, State> applied,
+            CommittedState<Event, State> applied,
             CommandHandler<Command, Event, State> commandHandler,
             ValueCodec codec,
             ReplicaSettings settings,
@@ -62,7 +62,7 @@ final class WaitingReads<Command, Event, State> {
         this.settings = settings;
         this.limits = limits;
         this.clock = clock;
-        this.answers = new AnswerSheet(
+        this.answers = new ReplyBatcher(
                 settings.maxAnswerBytes(),
                 gathered -> new ReadAnswers(gathered, applied.index()),
                 overloaded,

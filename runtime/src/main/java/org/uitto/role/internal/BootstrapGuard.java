@@ -56,7 +56,7 @@ final class BootstrapGuard {
                 && !node.given.configuration().isMember(message.from())) {
             onExistingGroup(envelope);
         }
-        if (!Strangers.isGreeting(message) || !isClosed()) {
+        if (!ForeignGroupFilter.isGreeting(message) || !isClosed()) {
             return false;
         }
         if (!ForeignNodes.isNotice(envelope)) {

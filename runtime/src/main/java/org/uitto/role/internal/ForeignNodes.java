@@ -10,7 +10,7 @@ import org.uitto.core.PeerMessage.HelloReply;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.internal.GroupIdentity;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
@@ -47,7 +47,7 @@ public final class ForeignNodes {
      * Creates a notice. It is a {@link HelloReply} about the sender's own start, which the rules of every version ignore. The field for a
      * storage carries the weight plus one.
      */
-    static PeerMessage notice(NodeId self, NodeStart ownStart, int weight) {
+    static PeerMessage notice(NodeId self, NodeIncarnation ownStart, int weight) {
         return new HelloReply(0, self, ownStart, new StorageId(weight + 1L), false);
     }
 
@@ -73,7 +73,7 @@ public final class ForeignNodes {
         int weight = before == null ? 0 : before.weight();
         if (isNotice(envelope)) {
             weight = (int) (((HelloReply) envelope.message()).known().value() - 1);
-        } else if (Strangers.isLeaders(envelope.message())
+        } else if (ForeignGroupFilter.isLeaders(envelope.message())
                 && envelope.allegiance().version() < ProtocolVersion.THIRD) {
             weight = UNKNOWN_WEIGHT;
         }

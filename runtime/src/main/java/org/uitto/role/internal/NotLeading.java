@@ -19,7 +19,7 @@ import org.uitto.role.internal.RaftInput.TransferReply;
  * of them hear the election timer, each to its own end.
  */
 abstract sealed class NotLeading<S extends RoleState, R extends Rules<S>> extends RoleBehavior<S, R>
-        permits NewcomerBehavior, FollowerBehavior, PreCandidateBehavior, CandidateBehavior {
+        permits RejoiningBehavior, FollowerBehavior, PreCandidateBehavior, CandidateBehavior {
     NotLeading(RoleContext node, Class<S> role, S state) {
         super(node, role, state);
     }

@@ -23,7 +23,7 @@ final class OutdatedException extends IllegalStateException {
     }
 
     /** Why the node that {@code given} is of can't go by {@code configuration}; empty if it can. */
-    static Optional<OutdatedException> of(Participation given, Configuration configuration) {
+    static Optional<OutdatedException> of(RaftSetup given, Configuration configuration) {
         int spoken = given.settings().version();
         return configuration.version() <= spoken
                 ? Optional.empty()

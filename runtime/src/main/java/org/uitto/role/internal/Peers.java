@@ -8,20 +8,20 @@ import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.internal.GroupIdentity;
 import org.uitto.log.internal.LogView;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.StorageRecord;
+import org.uitto.role.internal.PeerIncarnations.SenderStart;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
-import org.uitto.role.internal.Storages.SenderStart;
 
 /** The other nodes of a group as one node hears them: of which group, in which start, on which storage; and the way to them. Not thread-safe. */
 final class Peers {
     /** After this many maximum election timeouts of silence, a node of another group counts as stopped. */
     private static final int EXPIRY_TIMEOUTS = 4;
 
-    private final Participation given;
+    private final RaftSetup given;
     private final Supplier<Logger> say;
-    private final Strangers strangers;
-    private final Storages storages;
+    private final ForeignGroupFilter strangers;
+    private final PeerIncarnations storages;
     private final LogView log;
     private final ForeignNodes foreignNodes;
     private final long expiryNanos;
@@ -32,27 +32,28 @@ final class Peers {
     private long followedAtNanos;
 
     /** Nobody was heard yet by a node with this record and log, in this start. */
-    Peers(Participation given, Supplier<Logger> say, StorageRecord record, NodeStart ownStart, LogView log) {
+    Peers(RaftSetup given, Supplier<Logger> say, StorageRecord record, NodeIncarnation ownStart, LogView log) {
         this.given = given;
         this.say = say;
         this.log = log;
         long longestTimeoutNanos = given.settings().electionTimeoutMax().toNanos();
         this.expiryNanos = EXPIRY_TIMEOUTS * longestTimeoutNanos;
-        this.strangers = new Strangers();
+        this.strangers = new ForeignGroupFilter();
         this.foreignNodes = new ForeignNodes(expiryNanos);
         // Who has nothing else to say greets when its election timer runs out.
-        this.storages = new Storages(record, ownStart, given.random()::nextLong, strangers, 2 * longestTimeoutNanos);
+        this.storages =
+                new PeerIncarnations(record, ownStart, given.random()::nextLong, strangers, 2 * longestTimeoutNanos);
     }
 
     /** Who is on which storage. */
-    Storages storages() {
+    PeerIncarnations storages() {
         return storages;
     }
 
     /** Has a message leave; whether it arrives is another matter. */
     void send(Outbound outbound) {
         given.observer().onSent(outbound.to(), outbound.message());
-        Allegiance allegiance = strangers
+        SenderInfo allegiance = strangers
                 .towards(outbound.to(), group())
                 .speaking(given.settings().version());
         given.transport()
@@ -63,7 +64,7 @@ final class Peers {
     }
 
     /** Whose {@code envelope}, which has come now, is. */
-    Strangers.Speaker speakerOf(PeerEnvelope envelope) {
+    ForeignGroupFilter.Speaker speakerOf(PeerEnvelope envelope) {
         NodeId peer = envelope.message().from();
         StorageId storage = envelope.start().storage();
         boolean isGivenUp = storages.record().hasGivenUp(storage);
@@ -71,19 +72,20 @@ final class Peers {
         // this group for its own.
         boolean isFenced = isGivenUp && (storages.record().hasFenced(storage) || hasNoIdentity(envelope));
         strangers.noteStorage(peer, storage, isFenced);
-        Strangers.Speaker origin = strangers.speakerOf(envelope, group().isPresent() ? group() : follow(envelope));
+        ForeignGroupFilter.Speaker origin =
+                strangers.speakerOf(envelope, group().isPresent() ? group() : follow(envelope));
         Optional<GroupIdentity> known = group().or(() -> log.identityAt(Long.MAX_VALUE));
         if (strangers.isSuccessors(envelope, known, storages.ownStart().storage())) {
-            return Strangers.Speaker.STRANGER;
+            return ForeignGroupFilter.Speaker.STRANGER;
         }
         boolean isLost = isFenced
-                || Strangers.isPredecessors(envelope, group())
-                || (isGivenUp && origin != Strangers.Speaker.STRANGER);
-        return isLost ? Strangers.ofLost(envelope) : origin;
+                || ForeignGroupFilter.isPredecessors(envelope, group())
+                || (isGivenUp && origin != ForeignGroupFilter.Speaker.STRANGER);
+        return isLost ? ForeignGroupFilter.ofLost(envelope) : origin;
     }
 
     private static boolean hasNoIdentity(PeerEnvelope envelope) {
-        return envelope.allegiance().kind() == Allegiance.Kind.TOLD
+        return envelope.allegiance().kind() == SenderInfo.Kind.TOLD
                 && envelope.allegiance().group().isEmpty();
     }
 
@@ -91,7 +93,9 @@ final class Peers {
     private Optional<GroupIdentity> follow(PeerEnvelope envelope) {
         Optional<GroupIdentity> sender = envelope.allegiance().group();
         boolean isFree = followed.isEmpty() || (log.last().index() == 0 && nowNanos() - followedAtNanos >= expiryNanos);
-        if (sender.isPresent() && Strangers.isLeaders(envelope.message()) && (isFree || sender.equals(followed))) {
+        if (sender.isPresent()
+                && ForeignGroupFilter.isLeaders(envelope.message())
+                && (isFree || sender.equals(followed))) {
             followed = sender;
             followedAtNanos = nowNanos();
         }
@@ -109,7 +113,7 @@ final class Peers {
                 || group().isEmpty()
                 || other.equals(group())
                 || storages.record().hasFenced(envelope.start().storage())
-                || Strangers.isPredecessors(envelope, group())
+                || ForeignGroupFilter.isPredecessors(envelope, group())
                 || !foreignNodes.add(envelope, other.get(), nowNanos())) {
             return false;
         }
@@ -140,10 +144,10 @@ final class Peers {
     }
 
     private void sendNotice(NodeId to, String address, int weight) {
-        given.transport().sendTo(to, address, notice(weight, Allegiance.told(group())));
+        given.transport().sendTo(to, address, notice(weight, SenderInfo.told(group())));
     }
 
-    private PeerEnvelope notice(int weight, Allegiance allegiance) {
+    private PeerEnvelope notice(int weight, SenderInfo allegiance) {
         return new PeerEnvelope(
                 given.group(),
                 storages.ownStart(),
@@ -154,12 +158,12 @@ final class Peers {
 
     /** Asks other nodes whether the group exists. The query is a notice without an identity, which version 0.1 can read too. */
     void discover() {
-        given.transport().discover(notice(0, Allegiance.SILENT));
+        given.transport().discover(notice(0, SenderInfo.SILENT));
     }
 
     /** Returns whether {@code envelope} is from {@link #discover}. */
     static boolean isDiscovery(PeerEnvelope envelope) {
-        return ForeignNodes.isNotice(envelope) && envelope.allegiance().kind() == Allegiance.Kind.SILENT;
+        return ForeignNodes.isNotice(envelope) && envelope.allegiance().kind() == SenderInfo.Kind.SILENT;
     }
 
     /** Replies to {@link #discover} with the identity of this node's group, if it has one. */

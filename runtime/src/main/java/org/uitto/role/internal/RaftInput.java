@@ -13,7 +13,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.Payloads;
 import org.uitto.log.internal.SnapshotInfo;
 import org.uitto.log.store.LogNotice;
@@ -30,11 +30,12 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
      * @param contact where the sender is reached, as it says
      * @param allegiance of which group the sender is: others may have had the same name
      */
-    record PeerEnvelope(GroupId group, NodeStart start, String contact, PeerMessage message, Allegiance allegiance)
+    record PeerEnvelope(
+            GroupId group, NodeIncarnation start, String contact, PeerMessage message, SenderInfo allegiance)
             implements RaftInput, DeadLetterSuppression {
         /** As version 0.1 has sent it. */
-        public PeerEnvelope(GroupId group, NodeStart start, String contact, PeerMessage message) {
-            this(group, start, contact, message, Allegiance.UNAWARE);
+        public PeerEnvelope(GroupId group, NodeIncarnation start, String contact, PeerMessage message) {
+            this(group, start, contact, message, SenderInfo.UNAWARE);
         }
     }
 

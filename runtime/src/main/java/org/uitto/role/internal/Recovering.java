@@ -20,7 +20,7 @@ import org.uitto.log.LogMutation.LogDiscarded;
 import org.uitto.log.LogMutation.StorageSaved;
 import org.uitto.log.StorageId;
 import org.uitto.log.internal.LogWindow;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.StorageRecord;
 import org.uitto.log.internal.StoredSnapshot;
 import org.uitto.log.store.LogNotice;
@@ -45,10 +45,10 @@ import org.uitto.role.internal.RaftNotice.SnapshotRestored;
 
 /**
  * A node while it reads its log and its snapshot back from disk. The first of all phases; followed by {@link
- * FollowerBehavior} or {@link NewcomerBehavior}, or by {@link Halted} if they can't be read. What peers say meanwhile is dropped: they say it again.
+ * FollowerBehavior} or {@link RejoiningBehavior}, or by {@link Halted} if they can't be read. What peers say meanwhile is dropped: they say it again.
  */
 final class Recovering extends AbstractBehavior<RaftInput> {
-    private final Participation given;
+    private final RaftSetup given;
     private final TimerScheduler<RaftInput> timers;
     private final ActorRef<LogNotice> notices;
     private org.apache.pekko.actor.ActorRef logStore;
@@ -56,7 +56,7 @@ final class Recovering extends AbstractBehavior<RaftInput> {
     private final org.apache.pekko.actor.ActorRef snapshots;
     private @Nullable Recovered recovered;
 
-    Recovering(Participation given, ActorContext<RaftInput> context, TimerScheduler<RaftInput> timers) {
+    Recovering(RaftSetup given, ActorContext<RaftInput> context, TimerScheduler<RaftInput> timers) {
         super(context);
         this.given = given;
         this.timers = timers;
@@ -145,8 +145,8 @@ final class Recovering extends AbstractBehavior<RaftInput> {
         sayThatItBeginsAnew(reason);
         StorageId name = StorageId.drawn(given.random().nextLong());
         StorageRecord renamed = log.storage().renamed(name);
-        NodeStart start =
-                new NodeStart(name, log.start().incarnation(), log.start().nonce());
+        NodeIncarnation start =
+                new NodeIncarnation(name, log.start().incarnation(), log.start().nonce());
         recovered = new Recovered(new LogWindow(), log.saved(), renamed, start);
         logStore.tell(
                 new LogStore.Write(1, List.of(new LogDiscarded(), new StorageSaved(renamed))),

@@ -17,6 +17,7 @@ import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.log.store.SnapshotNotice.Fetched;
 import org.uitto.log.store.SnapshotNotice.NotSaved;
 import org.uitto.log.store.SnapshotNotice.Saved;
+import org.uitto.role.internal.PeerIncarnations.SenderStart;
 import org.uitto.role.internal.RaftInput.BootstrapTick;
 import org.uitto.role.internal.RaftInput.ChangeMembers;
 import org.uitto.role.internal.RaftInput.ConfirmReads;
@@ -38,7 +39,6 @@ import org.uitto.role.internal.RaftInput.SnapshotTaken;
 import org.uitto.role.internal.RaftInput.StateMachineFailed;
 import org.uitto.role.internal.RaftInput.TransferLeadership;
 import org.uitto.role.internal.RaftInput.Wake;
-import org.uitto.role.internal.Storages.SenderStart;
 
 /**
  * What all roles do alike: each input goes to the rules of the role, and what they decide is done. What differs is in {@link LeaderBehavior} and
@@ -66,7 +66,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
     record Entrance(RoleContext node) implements RoleState.Handler<Behavior<RaftInput>> {
         @Override
         public Behavior<RaftInput> onNewcomer(RoleState.Newcomer newcomer) {
-            return new NewcomerBehavior(node, newcomer);
+            return new RejoiningBehavior(node, newcomer);
         }
 
         @Override
@@ -166,8 +166,8 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
                     && node.view().configuration().isMember(message.from());
             return isMissed ? decide(rules -> rules.onStranger(message.from())) : this;
         }
-        Strangers.Speaker origin = node.peers().speakerOf(envelope);
-        if (origin != Strangers.Speaker.PEER) {
+        ForeignGroupFilter.Speaker origin = node.peers().speakerOf(envelope);
+        if (origin != ForeignGroupFilter.Speaker.PEER) {
             return onStranger(envelope, origin);
         } else if (node.bootstrapGuard().delays(envelope)) {
             return this;
@@ -192,11 +192,11 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
     }
 
     /** Handles a message that must not reach the rules. Only a recovery halts this node; any other group is reported. */
-    private Behavior<RaftInput> onStranger(PeerEnvelope envelope, Strangers.Speaker origin) {
+    private Behavior<RaftInput> onStranger(PeerEnvelope envelope, ForeignGroupFilter.Speaker origin) {
         Optional<String> fencing = node.peers().fencing();
         if (fencing.isPresent()) {
             return node.halt(state, fencing.get(), new IllegalStateException(fencing.get()));
-        } else if (origin == Strangers.Speaker.UNDECLARED) {
+        } else if (origin == ForeignGroupFilter.Speaker.UNDECLARED) {
             return decide(rules -> rules.onStranger(envelope.message().from()));
         }
         return node.peers().addForeign(envelope) ? onConflictTick() : this;

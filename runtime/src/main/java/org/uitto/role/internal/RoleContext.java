@@ -37,7 +37,7 @@ import org.uitto.role.internal.RaftNotice.ParticipationEnded;
  * decisions are carried out, {@link #perform}. Holds no rule of Raft.
  */
 final class RoleContext {
-    final Participation given;
+    final RaftSetup given;
     final ActorContext<RaftInput> actor;
     final TimerScheduler<RaftInput> timers;
     private final ActorRef logStore;
@@ -49,13 +49,13 @@ final class RoleContext {
     private final Outbox outbox;
     private final Snapshots snapshots;
     private final ElectionTimeout electionTimeout;
-    private final Lateness lateness;
-    private final Aftermath aftermath;
+    private final PauseDetector lateness;
+    private final TransitionEventHandler aftermath;
     private final BootstrapGuard bootstrapGuard;
     private long configurationTold;
 
     RoleContext(
-            Participation given,
+            RaftSetup given,
             ActorContext<RaftInput> actor,
             TimerScheduler<RaftInput> timers,
             ActorRef logStore,
@@ -85,8 +85,8 @@ final class RoleContext {
                 given.clock(),
                 given.random(),
                 new ElectionAlarm(timers));
-        this.lateness = new Lateness(given.settings().heartbeatInterval().toNanos());
-        this.aftermath = new Aftermath(this, electionTimeout);
+        this.lateness = new PauseDetector(given.settings().heartbeatInterval().toNanos());
+        this.aftermath = new TransitionEventHandler(this, electionTimeout);
         this.bootstrapGuard = new BootstrapGuard(this);
         tellWhoTakesPart();
     }
@@ -127,7 +127,7 @@ final class RoleContext {
     }
 
     /** How late this node's own timer is while it leads. */
-    Lateness lateness() {
+    PauseDetector lateness() {
         return lateness;
     }
 
@@ -146,7 +146,7 @@ final class RoleContext {
     }
 
     /** Who is on which storage. */
-    Storages storages() {
+    PeerIncarnations storages() {
         return peers.storages();
     }
 

@@ -23,7 +23,7 @@ import org.uitto.role.internal.RaftNotice.StateReplaced;
 final class Snapshots {
     private static final String OVERTAKEN = "a newer one came from the leader meanwhile";
 
-    private final Participation given;
+    private final RaftSetup given;
     private final Supplier<Logger> say;
     private final ActorRef storage;
     private final LogView log;
@@ -31,7 +31,7 @@ final class Snapshots {
     /** What is being fetched to take the place of the state machine's state. */
     private Optional<SnapshotInfo> replacesState = Optional.empty();
 
-    Snapshots(Participation given, Supplier<Logger> say, ActorRef storage, LogView log) {
+    Snapshots(RaftSetup given, Supplier<Logger> say, ActorRef storage, LogView log) {
         this.given = given;
         this.say = say;
         this.storage = storage;

@@ -26,7 +26,7 @@ final class StatusReport {
     private StatusReport() {}
 
     /** Of a node that does not know its log: it has yet to read it, or can't. */
-    static GroupStatus withoutLog(Participation given, GroupStatus.Role role, Optional<String> trouble) {
+    static GroupStatus withoutLog(RaftSetup given, GroupStatus.Role role, Optional<String> trouble) {
         return new GroupStatus(
                 given.group(),
                 given.self(),

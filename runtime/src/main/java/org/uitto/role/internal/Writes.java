@@ -31,14 +31,14 @@ final class Writes implements LogMutation.Handler {
     }
 
     private final LogWindow log;
-    private final Storages storages;
+    private final PeerIncarnations storages;
     private final Concerned concerned;
     private final DiskProgress disk;
     private long last;
     private long lastTerm;
 
     /** Nothing was written yet behind {@code log}, all of which is durable. */
-    Writes(LogWindow log, Storages storages, Concerned concerned) {
+    Writes(LogWindow log, PeerIncarnations storages, Concerned concerned) {
         this.log = log;
         this.storages = storages;
         this.concerned = concerned;

@@ -19,7 +19,7 @@ public final class OperatorAccess implements Extension {
     private static final Id ID = new Id();
 
     private final boolean isRequired;
-    private final Refusals refusals = new Refusals();
+    private final HandshakeFailureLog refusals = new HandshakeFailureLog();
 
     /** Weak, since a request for a group that this node does not host never reaches a check. */
     private final Set<Object> admitted = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));

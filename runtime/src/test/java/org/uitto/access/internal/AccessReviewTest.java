@@ -27,7 +27,7 @@ class AccessReviewTest {
     private static List<Finding> findings(String settings) {
         Config parsed = ConfigFactory.parseString(
                 settings, ConfigParseOptions.defaults().setOriginDescription("node-a.conf"));
-        return AccessReview.of(ConfigFactory.load(parsed));
+        return SecurityConfigCheck.of(ConfigFactory.load(parsed));
     }
 
     private static List<String> paths(String settings) {
@@ -104,7 +104,7 @@ class AccessReviewTest {
         Config settings =
                 ConfigFactory.load(ConfigFactory.parseFile(CONFIG.resolve(file).toFile()));
 
-        assertEquals(List.of(), AccessReview.of(settings));
+        assertEquals(List.of(), SecurityConfigCheck.of(settings));
         assertEquals(List.of(), settings.getStringList("pekko.remote.deployment.allowed-actor-classes"));
     }
 
@@ -115,6 +115,6 @@ class AccessReviewTest {
                 TLS + "include required(file(\"" + CONFIG.resolve(other) + "\"))\n" + LOOPBACK));
 
         assertEquals("TLS", Connections.of(settings).toString());
-        assertEquals(List.of(), AccessReview.of(settings));
+        assertEquals(List.of(), SecurityConfigCheck.of(settings));
     }
 }

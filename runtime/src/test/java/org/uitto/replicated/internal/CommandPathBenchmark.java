@@ -105,7 +105,7 @@ public class CommandPathBenchmark {
     private CommandPacker.Packed packedAnew() {
         ArrayDeque<PendingCommand> waiting = new ArrayDeque<>();
         for (int i = 0; i < BATCH; i++) {
-            waiting.add(new PendingCommand(command, Asker.of(command), 0));
+            waiting.add(new PendingCommand(command, ReplyHandler.of(command), 0));
         }
         return packer.serialized(waiting).orElseThrow();
     }
@@ -133,14 +133,14 @@ public class CommandPathBenchmark {
     private Payloads handledAnew() {
         Leadership<Words.Say, Words.Said, Long> leadership = new Leadership<>(
                 1,
-                new Ahead<>(0L, Set.of(), Map.of(), TIME_MILLIS, Lineage.UNKNOWN),
+                new SpeculativeState<>(0L, Set.of(), Map.of(), TIME_MILLIS, Lineage.UNKNOWN),
                 tally,
                 new LeadershipSetup(
                         codec,
                         new ReplicaSettings(BATCH, 1 << 30, 1 << 20, 1 << 20, Long.MAX_VALUE, LONG, 10),
                         new Sessions(),
                         () -> SESSION,
-                        new AnswerSheet(1 << 20, answers -> {
+                        new ReplyBatcher(1 << 20, answers -> {
                             throw new AssertionError(answers);
                         }),
                         () -> TIME_MILLIS,
@@ -161,7 +161,7 @@ public class CommandPathBenchmark {
     @Benchmark
     @OperationsPerInvocation(BATCH)
     public Object apply() throws CodecException {
-        Applied<Words.Said, Long> applied = new Applied<>(0L, tally.eventHandler(), codec);
+        CommittedState<Words.Said, Long> applied = new CommittedState<>(0L, tally.eventHandler(), codec);
         applied.apply(opening, null);
         applied.apply(entries, null);
         return Optional.of(applied.state()).filter(count -> count == BATCH).orElseThrow();

@@ -29,8 +29,8 @@ class EarlierShapesTest {
         return codec.takeShapes();
     }
 
-    private EarlierShapes restored(EarlierShapes from, LogShapes latest) throws Exception {
-        EarlierShapes restored = new EarlierShapes();
+    private SchemaHistory restored(SchemaHistory from, TermSchemas latest) throws Exception {
+        SchemaHistory restored = new SchemaHistory();
         restored.restore(Optional.of(from.toBytes()), latest, codec);
         return restored;
     }
@@ -38,13 +38,13 @@ class EarlierShapesTest {
     @Test
     void aSnapshotKnowsTheTermsBeforeIt() throws Exception {
         ClassShapes some = some();
-        EarlierShapes earlier = new EarlierShapes();
-        earlier.add(new LogShapes(2, some, true));
-        earlier.add(new LogShapes(3, ClassShapes.NONE, true));
-        earlier.add(new LogShapes(5, some, true));
-        LogShapes latest = new LogShapes(7, some, true);
+        SchemaHistory earlier = new SchemaHistory();
+        earlier.add(new TermSchemas(2, some, true));
+        earlier.add(new TermSchemas(3, ClassShapes.NONE, true));
+        earlier.add(new TermSchemas(5, some, true));
+        TermSchemas latest = new TermSchemas(7, some, true);
 
-        EarlierShapes restored = restored(earlier, latest);
+        SchemaHistory restored = restored(earlier, latest);
 
         assertEquals(0, restored.firstTerm());
         assertEquals(Map.of(2L, some, 5L, some, 7L, some), restored.with(latest));
@@ -52,18 +52,18 @@ class EarlierShapesTest {
 
     @Test
     void whatIsNotSaidIsNotTakenForKnown() throws Exception {
-        LogShapes latest = new LogShapes(40, some(), true);
-        EarlierShapes silent = new EarlierShapes();
+        TermSchemas latest = new TermSchemas(40, some(), true);
+        SchemaHistory silent = new SchemaHistory();
         silent.restore(Optional.empty(), latest, codec);
         assertEquals(40, silent.firstTerm());
-        silent.restore(Optional.empty(), LogShapes.unknown(40), codec);
+        silent.restore(Optional.empty(), TermSchemas.unknown(40), codec);
         assertEquals(41, silent.firstTerm());
 
-        EarlierShapes many = new EarlierShapes();
+        SchemaHistory many = new SchemaHistory();
         for (long term = 1; term < 40; term++) {
-            many.add(new LogShapes(term, some(), true));
+            many.add(new TermSchemas(term, some(), true));
         }
-        EarlierShapes newest = restored(many, latest);
+        SchemaHistory newest = restored(many, latest);
         assertEquals(40 - newest.firstTerm() + 1, newest.with(latest).size());
     }
 }

@@ -114,7 +114,7 @@ class EventFeedTest {
     }
 
     private ActorRef<EventFeed.Input> feed(String id, EventPages others) {
-        EventKeeping keeping = new EventKeeping(true, Optional.empty(), id, Optional.of(others));
+        EventRetention keeping = new EventRetention(true, Optional.empty(), id, Optional.of(others));
         return KIT.spawn(EventFeed.create(new FeedSetup(raft(), keeping, () -> 0)));
     }
 
@@ -166,7 +166,8 @@ class EventFeedTest {
     @Test
     void whatASnapshotStandsForIsReadFromTheLogIfItsClassesAreKnown() {
         baseIndex = 20;
-        ActorRef<EventFeed.Input> feed = KIT.spawn(EventFeed.create(new FeedSetup(raft(), EventKeeping.OFF, () -> 0)));
+        ActorRef<EventFeed.Input> feed =
+                KIT.spawn(EventFeed.create(new FeedSetup(raft(), EventRetention.OFF, () -> 0)));
         feed.tell(new Applied(31, 1, 45, Map.of()));
         assertEquals(events(21, 45), read(feed, 21, 45));
 

@@ -69,7 +69,7 @@ class HarmlessTracerTest {
     }
 
     private static CommandTracer harmless(CommandTracer tracer) {
-        return new HarmlessTracer(tracer, LoggerFactory.getLogger(HarmlessTracerTest.class));
+        return new FailSafeTracer(tracer, LoggerFactory.getLogger(HarmlessTracerTest.class));
     }
 
     @Test

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.uitto.history.EventPage;
 import org.uitto.log.GroupId;
 import org.uitto.log.Lineage;
-import org.uitto.replicated.internal.NearestPages.PagesSetup;
+import org.uitto.replicated.internal.LocalFirstEventPages.PagesSetup;
 import org.uitto.replicated.internal.ProxyInput.LeaderIs;
 import org.uitto.replicated.internal.ProxyInput.ReadIndexIs;
 import org.uitto.replicated.internal.ReplicaInput.GetEvents;
@@ -29,7 +29,7 @@ import org.uitto.replicated.internal.ReplicaInput.GetReadIndex;
 class NearestPagesTest {
     private final ActorTestKit kit = ActorTestKit.create();
     private final List<String> contacts = new CopyOnWriteArrayList<>();
-    private final NearestPages pages = new NearestPages(new PagesSetup(
+    private final LocalFirstEventPages pages = new LocalFirstEventPages(new PagesSetup(
             kit.system(),
             new GroupId("group"),
             () -> contacts,

@@ -12,7 +12,7 @@ class PatienceTest {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
     private boolean isBusy;
-    private final Patience patience = new Patience(() -> isBusy);
+    private final RetryTimeouts patience = new RetryTimeouts(() -> isBusy);
 
     private boolean isOver(long sinceSecond, long atSecond) {
         patience.look(atSecond * SECOND);

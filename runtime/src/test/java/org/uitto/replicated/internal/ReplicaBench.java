@@ -80,10 +80,10 @@ final class ReplicaBench implements AutoCloseable {
     }
 
     ReplicaBench(ReplicaSettings settings) throws Exception {
-        this(settings, Comparing.OFF);
+        this(settings, ConsistencyCheckSetup.OFF);
     }
 
-    ReplicaBench(ReplicaSettings settings, Comparing comparing) throws Exception {
+    ReplicaBench(ReplicaSettings settings, ConsistencyCheckSetup comparing) throws Exception {
         CompletableFuture<ActorRef<RaftNotice>> given = new CompletableFuture<>();
         ReplicaSetup parts = new ReplicaSetup(
                 new NodeId("a"),
@@ -100,7 +100,7 @@ final class ReplicaBench implements AutoCloseable {
                 Props.empty(),
                 () -> TIME_MILLIS,
                 comparing,
-                EventKeeping.OFF);
+                EventRetention.OFF);
         this.replica = kit.spawn(Replica.create(parts, new Words(signals)));
         this.notices = given.get(60, TimeUnit.SECONDS);
         SessionOpening opening = new SessionOpening(TIME_MILLIS, 60_000, 10);

@@ -59,7 +59,7 @@ class StateRepairTest {
     @BeforeEach
     void start() throws Exception {
         ComparisonBudget budget = new ComparisonBudget(Duration.ofSeconds(10), Duration.ofSeconds(2), () -> 0);
-        Comparing comparing = new Comparing(
+        ConsistencyCheckSetup comparing = new ConsistencyCheckSetup(
                 new GroupId("words"), HERE.contact(), (to, message) -> told.add(new Told(to, message)), budget);
         bench = new ReplicaBench(ReplicaBench.ROOMY, comparing);
         bench.committed(bench.said(1, "wrong"));

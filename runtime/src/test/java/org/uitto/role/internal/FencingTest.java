@@ -32,25 +32,25 @@ class FencingTest {
     }
 
     /** Returns the identity with which a node that has {@code record} replies to b, the leader of another group. */
-    private static Allegiance replyToB(StorageRecord record) {
+    private static SenderInfo replyToB(StorageRecord record) {
         try (NodeBench bench = new NodeBench(A, B, C)) {
             bench.journal.stored(
                     LogStore.persistenceId(GROUP, A, 1), List.of(new LogMutations(List.of(new StorageSaved(record)))));
             bench.start().recovered().hear(heartbeat(B, 1), THEIRS);
             bench.status();
-            return bench.toldTo.getOrDefault(B, Allegiance.SILENT);
+            return bench.toldTo.getOrDefault(B, SenderInfo.SILENT);
         }
     }
 
     @Test
     void aRestoredNodeDoesNotTellTheClusterOfItsBackupToHalt() {
-        assertEquals(Allegiance.told(Optional.of(OURS)), replyToB(RECORD.givingUp(List.of(storageOf(B)))));
+        assertEquals(SenderInfo.told(Optional.of(OURS)), replyToB(RECORD.givingUp(List.of(storageOf(B)))));
     }
 
     @Test
     void aRecoveredNodeTellsALostNodeToHalt() {
         assertEquals(
-                Allegiance.told(Optional.of(GroupIdentity.without(storageOf(B)))),
+                SenderInfo.told(Optional.of(GroupIdentity.without(storageOf(B)))),
                 replyToB(RECORD.fencing(List.of(storageOf(B)))));
     }
 

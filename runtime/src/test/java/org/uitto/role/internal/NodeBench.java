@@ -29,7 +29,7 @@ import org.uitto.log.LogMutation.StorageSaved;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.internal.GroupIdentity;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.StorageRecord;
 import org.uitto.log.store.LogMutations;
 import org.uitto.log.store.LogStore;
@@ -73,7 +73,7 @@ final class NodeBench implements AutoCloseable {
     final AtomicReference<String> halted = new AtomicReference<>("");
 
     /** The group that the node named in its last message to each peer. */
-    final Map<NodeId, Allegiance> toldTo = new ConcurrentHashMap<>();
+    final Map<NodeId, SenderInfo> toldTo = new ConcurrentHashMap<>();
 
     private final List<NodeId> voters;
     private final AtomicLong nowNanos = new AtomicLong();
@@ -120,7 +120,7 @@ final class NodeBench implements AutoCloseable {
                         64,
                         32)
                 .withQuiesceAfter(quiesceAfter);
-        Participation participation = new Participation(
+        RaftSetup participation = new RaftSetup(
                 GROUP,
                 A,
                 "",
@@ -197,8 +197,8 @@ final class NodeBench implements AutoCloseable {
         return node;
     }
 
-    static NodeStart startOf(NodeId peer, long incarnation) {
-        return new NodeStart(storageOf(peer), incarnation, (int) incarnation);
+    static NodeIncarnation startOf(NodeId peer, long incarnation) {
+        return new NodeIncarnation(storageOf(peer), incarnation, (int) incarnation);
     }
 
     void hear(long incarnation, PeerMessage message) {
@@ -208,7 +208,7 @@ final class NodeBench implements AutoCloseable {
     /** Delivers {@code message} from a node of {@code group}. */
     void hear(PeerMessage message, GroupIdentity group) {
         node.tell(
-                new PeerEnvelope(GROUP, startOf(message.from(), 1), "", message, Allegiance.told(Optional.of(group))));
+                new PeerEnvelope(GROUP, startOf(message.from(), 1), "", message, SenderInfo.told(Optional.of(group))));
     }
 
     /** How the node stands when it has handled all that it was told before. */

@@ -9,26 +9,26 @@ import org.uitto.core.PeerMessage.Heartbeat;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.StorageRecord;
+import org.uitto.role.internal.PeerIncarnations.SenderStart;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
-import org.uitto.role.internal.Storages.SenderStart;
 
 class StoragesTest {
     private static final NodeId B = new NodeId("b");
-    private static final NodeStart FIRST = new NodeStart(new StorageId(2), 1, 10);
-    private static final NodeStart AGAIN = new NodeStart(new StorageId(2), 2, 11);
-    private static final NodeStart ELSEWHERE = new NodeStart(new StorageId(3), 1, 12);
+    private static final NodeIncarnation FIRST = new NodeIncarnation(new StorageId(2), 1, 10);
+    private static final NodeIncarnation AGAIN = new NodeIncarnation(new StorageId(2), 2, 11);
+    private static final NodeIncarnation ELSEWHERE = new NodeIncarnation(new StorageId(3), 1, 12);
     private static final int SILENCE = 2000;
 
-    private final Storages storages = new Storages(
+    private final PeerIncarnations storages = new PeerIncarnations(
             StorageRecord.begun(new StorageId(1)),
-            new NodeStart(new StorageId(1), 1, 1),
+            new NodeIncarnation(new StorageId(1), 1, 1),
             () -> 7,
-            new Strangers(),
+            new ForeignGroupFilter(),
             SILENCE);
 
-    private SenderStart heard(NodeStart start, long atNanos) {
+    private SenderStart heard(NodeIncarnation start, long atNanos) {
         return storages.startOf(
                 new PeerEnvelope(new GroupId("one"), start, "host:1~7", new Heartbeat(1, B, 0, 0, false)), atNanos);
     }
@@ -45,7 +45,7 @@ class StoragesTest {
     void tellsAStartFromOneThatHasForgottenIt() {
         heard(AGAIN, 0);
 
-        assertEquals(SenderStart.BYGONE, heard(new NodeStart(AGAIN.storage(), AGAIN.incarnation(), 13), 1));
+        assertEquals(SenderStart.BYGONE, heard(new NodeIncarnation(AGAIN.storage(), AGAIN.incarnation(), 13), 1));
     }
 
     @Test
@@ -90,7 +90,7 @@ class StoragesTest {
         heard(AGAIN, 1);
         heard(ELSEWHERE, SILENCE * 2);
 
-        NodeStart copy = new NodeStart(AGAIN.storage(), AGAIN.incarnation(), 13);
+        NodeIncarnation copy = new NodeIncarnation(AGAIN.storage(), AGAIN.incarnation(), 13);
 
         assertEquals(SenderStart.BYGONE, heard(copy, SILENCE * 4));
         assertEquals(Optional.of(ELSEWHERE), storages.latestStart(B));

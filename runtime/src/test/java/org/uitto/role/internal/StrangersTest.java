@@ -13,21 +13,21 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.internal.GroupIdentity;
-import org.uitto.log.internal.NodeStart;
+import org.uitto.log.internal.NodeIncarnation;
+import org.uitto.role.internal.ForeignGroupFilter.Speaker;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
-import org.uitto.role.internal.Strangers.Speaker;
 
 class StrangersTest {
     private static final NodeId B = new NodeId("b");
     private static final NodeId C = new NodeId("c");
-    private static final NodeStart START = new NodeStart(new StorageId(2), 1, 10);
+    private static final NodeIncarnation START = new NodeIncarnation(new StorageId(2), 1, 10);
     private static final Optional<GroupIdentity> OURS = Optional.of(new GroupIdentity(1));
     private static final Optional<GroupIdentity> THEIRS = Optional.of(new GroupIdentity(2));
     private static final StorageId LOST = new StorageId(3);
 
-    private final Strangers strangers = new Strangers();
+    private final ForeignGroupFilter strangers = new ForeignGroupFilter();
 
-    private Speaker heard(PeerMessage message, Allegiance allegiance) {
+    private Speaker heard(PeerMessage message, SenderInfo allegiance) {
         return strangers.speakerOf(new PeerEnvelope(new GroupId("one"), START, "host:7", message, allegiance), OURS);
     }
 
@@ -37,27 +37,27 @@ class StrangersTest {
 
     @Test
     void tellsThePeersOfItsGroupFromOthers() {
-        assertEquals(Speaker.PEER, heard(leads(B), Allegiance.told(OURS)));
-        assertEquals(Speaker.PEER, heard(leads(B), Allegiance.told(Optional.empty())), "it has yet to learn it");
-        assertEquals(Speaker.PEER, heard(leads(B), Allegiance.UNAWARE), "version 0.1 knows only names");
-        assertEquals(Speaker.STRANGER, heard(leads(B), Allegiance.told(THEIRS)));
+        assertEquals(Speaker.PEER, heard(leads(B), SenderInfo.told(OURS)));
+        assertEquals(Speaker.PEER, heard(leads(B), SenderInfo.told(Optional.empty())), "it has yet to learn it");
+        assertEquals(Speaker.PEER, heard(leads(B), SenderInfo.UNAWARE), "version 0.1 knows only names");
+        assertEquals(Speaker.STRANGER, heard(leads(B), SenderInfo.told(THEIRS)));
     }
 
     @Test
     void believesNobodyWhoCouldSayMoreExceptAGreeting() {
-        assertEquals(Speaker.UNDECLARED, heard(leads(B), Allegiance.SILENT));
-        assertEquals(Speaker.PEER, heard(new Hello(1, B, START), Allegiance.SILENT));
+        assertEquals(Speaker.UNDECLARED, heard(leads(B), SenderInfo.SILENT));
+        assertEquals(Speaker.PEER, heard(new Hello(1, B, START), SenderInfo.SILENT));
     }
 
     @Test
     void saysItsGroupOnlyToThoseWhoUnderstand() {
-        assertEquals(Allegiance.SILENT, strangers.towards(B, OURS));
-        heard(leads(B), Allegiance.UNAWARE);
-        assertEquals(Allegiance.SILENT, strangers.towards(B, OURS));
-        heard(new Hello(1, B, START), Allegiance.SILENT);
-        assertEquals(Allegiance.told(OURS), strangers.towards(B, OURS));
-        heard(leads(B), Allegiance.UNAWARE);
-        assertEquals(Allegiance.SILENT, strangers.towards(B, OURS), "it was taken back to version 0.1");
+        assertEquals(SenderInfo.SILENT, strangers.towards(B, OURS));
+        heard(leads(B), SenderInfo.UNAWARE);
+        assertEquals(SenderInfo.SILENT, strangers.towards(B, OURS));
+        heard(new Hello(1, B, START), SenderInfo.SILENT);
+        assertEquals(SenderInfo.told(OURS), strangers.towards(B, OURS));
+        heard(leads(B), SenderInfo.UNAWARE);
+        assertEquals(SenderInfo.SILENT, strangers.towards(B, OURS), "it was taken back to version 0.1");
     }
 
     @Test
@@ -74,7 +74,7 @@ class StrangersTest {
 
     private boolean isSuccessors(Optional<GroupIdentity> told, Optional<GroupIdentity> known) {
         return strangers.isSuccessors(
-                new PeerEnvelope(new GroupId("one"), START, "host:7", new Hello(1, C, START), Allegiance.told(told)),
+                new PeerEnvelope(new GroupId("one"), START, "host:7", new Hello(1, C, START), SenderInfo.told(told)),
                 known,
                 LOST);
     }
@@ -84,27 +84,29 @@ class StrangersTest {
         Optional<GroupIdentity> successor = Optional.of(OURS.get().successor(77));
         Hello hello = new Hello(1, B, START);
 
-        assertTrue(Strangers.isPredecessors(from(hello, Allegiance.told(OURS)), successor));
-        assertFalse(Strangers.isPredecessors(from(hello, Allegiance.told(OURS)), OURS));
-        assertFalse(Strangers.isPredecessors(from(hello, Allegiance.SILENT), successor));
-        assertEquals(Speaker.UNDECLARED, Strangers.ofLost(from(hello, Allegiance.SILENT)));
+        assertTrue(ForeignGroupFilter.isPredecessors(from(hello, SenderInfo.told(OURS)), successor));
+        assertFalse(ForeignGroupFilter.isPredecessors(from(hello, SenderInfo.told(OURS)), OURS));
+        assertFalse(ForeignGroupFilter.isPredecessors(from(hello, SenderInfo.SILENT), successor));
+        assertEquals(Speaker.UNDECLARED, ForeignGroupFilter.ofLost(from(hello, SenderInfo.SILENT)));
         assertEquals(
-                Speaker.STRANGER, Strangers.ofLost(from(hello, Allegiance.UNAWARE)), "it would greet back for ever");
-        assertEquals(Speaker.UNDECLARED, Strangers.ofLost(from(leads(B), Allegiance.UNAWARE)));
+                Speaker.STRANGER,
+                ForeignGroupFilter.ofLost(from(hello, SenderInfo.UNAWARE)),
+                "it would greet back for ever");
+        assertEquals(Speaker.UNDECLARED, ForeignGroupFilter.ofLost(from(leads(B), SenderInfo.UNAWARE)));
     }
 
-    private static PeerEnvelope from(PeerMessage message, Allegiance allegiance) {
+    private static PeerEnvelope from(PeerMessage message, SenderInfo allegiance) {
         return new PeerEnvelope(new GroupId("one"), START, "host:7", message, allegiance);
     }
 
     @Test
     void aNodeThatWasGivenUpBeforeItKnewOfAnyGroupIsToldByWhereItHasItsData() {
-        heard(new Hello(1, B, START), Allegiance.SILENT);
+        heard(new Hello(1, B, START), SenderInfo.SILENT);
         strangers.noteStorage(B, LOST, true);
-        Allegiance told = strangers.towards(B, OURS);
+        SenderInfo told = strangers.towards(B, OURS);
 
         assertTrue(isSuccessors(told.group(), Optional.empty()));
         strangers.noteStorage(B, START.storage(), false);
-        assertEquals(Allegiance.told(OURS), strangers.towards(B, OURS), "it has other data now");
+        assertEquals(SenderInfo.told(OURS), strangers.towards(B, OURS), "it has other data now");
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Which of many begin when. */
 class TurnOrderTest {
-    private final TurnOrder<Integer> order = new TurnOrder<>(10, 20, 1_000);
+    private final StartQueue<Integer> order = new StartQueue<>(10, 20, 1_000);
 
     private void waits(int count) {
         IntStream.range(0, count).forEach(order::waits);

@@ -63,7 +63,7 @@ public final class BankCommand implements Callable<Integer> {
                             + ", for all are counted each second. For more, see bench --entities.");
         }
         PrintWriter out = spec.commandLine().getOut();
-        Books books = new Books(accounts, line -> {
+        BankResults books = new BankResults(accounts, line -> {
             out.println(line);
             out.flush();
         });

@@ -12,7 +12,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.uitto.tools.web.Guard;
+import org.uitto.tools.web.SameOriginFilter;
 import org.uitto.tools.web.WebAddress;
 import org.uitto.tools.web.WebFiles;
 import org.uitto.tools.web.WebServer;
@@ -28,7 +28,7 @@ final class BankPage {
      *
      * @param clusterPage where a node shows the groups
      */
-    static CompletionStage<?> serve(ActorSystem<?> system, WebAddress own, Books books, String clusterPage) {
+    static CompletionStage<?> serve(ActorSystem<?> system, WebAddress own, BankResults books, String clusterPage) {
         Route state = path(
                 "books",
                 () -> get(() -> complete(HttpEntities.create(
@@ -36,6 +36,6 @@ final class BankPage {
                         books.toJson().put("clusterPage", clusterPage).toString()))));
         Route page = concat(state, WebFiles.of("bank", FILES));
         Route all = concat(WebFiles.entrance("/bank/"), pathPrefix("bank", () -> page));
-        return WebServer.serve(system, own, own.host(), new Guard(own, List.of(own)).around(all));
+        return WebServer.serve(system, own, own.host(), new SameOriginFilter(own, List.of(own)).around(all));
     }
 }

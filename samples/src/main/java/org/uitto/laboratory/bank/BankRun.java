@@ -1,7 +1,7 @@
 package org.uitto.laboratory.bank;
 
-import static org.uitto.laboratory.bank.Business.PATIENCE;
-import static org.uitto.laboratory.bank.Business.joined;
+import static org.uitto.laboratory.bank.BankWorkload.PATIENCE;
+import static org.uitto.laboratory.bank.BankWorkload.joined;
 
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -23,7 +23,7 @@ import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.operations.BalanceCommand;
 import org.uitto.tools.web.WebAddress;
 
@@ -38,23 +38,23 @@ final class BankRun implements AutoCloseable {
     /** These nodes share one machine and live for a minute: the optimizing compiler of each new one would only hold up the others. */
     private static final List<String> JAVA_OPTIONS = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
-    private final Books books;
+    private final BankResults books;
     private final LocalCluster cluster;
     private final ActorSystem<Void> client;
     private final NodeStatuses statuses;
-    private final Business business;
+    private final BankWorkload business;
 
     /** @param mayMove whether {@link #moveNodes} will be called */
-    BankRun(Books books, boolean mayMove) {
+    BankRun(BankResults books, boolean mayMove) {
         this.books = books;
         this.cluster = LocalCluster.create(
                 SampleActor.ACCOUNTS,
                 new LocalCluster.Options("uitto.entities.groups = " + GROUPS, JAVA_OPTIONS)
                         .withJoining(mayMove ? COMING : List.of()));
-        this.client = SampleSystem.startClient(ConfigFactory.parseString("uitto.proxy.give-up-after = 120 s")
-                .withFallback(SampleSystem.load(cluster.clientConfig())));
+        this.client = ActorSystems.startClient(ConfigFactory.parseString("uitto.proxy.give-up-after = 120 s")
+                .withFallback(ActorSystems.load(cluster.clientConfig())));
         this.statuses = new NodeStatuses(client, cluster);
-        this.business = new Business(client, books);
+        this.business = new BankWorkload(client, books);
     }
 
     /** Starts the page, the nodes and the business, and returns where the page is. */
@@ -67,8 +67,8 @@ final class BankRun implements AutoCloseable {
             awaitUp(node);
         }
         business.open();
-        books.note(books.accounts() + " accounts in " + GROUPS + " groups on three nodes have " + Books.OPENING_BALANCE
-                + " each");
+        books.note(books.accounts() + " accounts in " + GROUPS + " groups on three nodes have "
+                + BankResults.OPENING_BALANCE + " each");
         return page;
     }
 
@@ -115,7 +115,7 @@ final class BankRun implements AutoCloseable {
 
     /** Has two nodes come, one after the other, and one leave. */
     void moveNodes() throws InterruptedException, ExecutionException, TimeoutException {
-        books.begin(Books.Phase.MOVES);
+        books.begin(BankResults.Phase.MOVES);
         for (String node : COMING) {
             books.note("node " + node + " starts");
             cluster.start(node);
@@ -166,7 +166,7 @@ final class BankRun implements AutoCloseable {
 
     @Override
     public void close() {
-        SampleSystem.stop(client);
+        ActorSystems.stop(client);
         cluster.close();
     }
 }

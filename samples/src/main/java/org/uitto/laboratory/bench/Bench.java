@@ -25,7 +25,7 @@ import org.uitto.laboratory.cluster.Replicas;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.replicated.Consistency;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** A cluster under load, and one client of it. Used by one thread. */
 final class Bench implements AutoCloseable {
@@ -77,13 +77,13 @@ final class Bench implements AutoCloseable {
         ThreadLocalRandom.current().nextBytes(payload);
         try {
             cluster.startAll();
-            ActorSystem<Void> client = SampleSystem.startClient(SampleSystem.load(cluster.clientConfig()));
+            ActorSystem<Void> client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
             Bench bench = new Bench(cluster, client, payload);
             try {
                 bench.awaitLeader();
                 return bench;
             } catch (ExecutionException | TimeoutException | RuntimeException | InterruptedException e) {
-                SampleSystem.stop(client);
+                ActorSystems.stop(client);
                 throw e;
             }
         } catch (ExecutionException | TimeoutException | RuntimeException | InterruptedException e) {
@@ -196,7 +196,7 @@ final class Bench implements AutoCloseable {
 
     @Override
     public void close() {
-        SampleSystem.stop(client);
+        ActorSystems.stop(client);
         cluster.close();
     }
 }

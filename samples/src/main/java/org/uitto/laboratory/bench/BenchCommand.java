@@ -199,7 +199,7 @@ public final class BenchCommand implements Callable<Integer> {
             }
         } else if (instead.lone) {
             try (Bench bench = Bench.start(payload, false)) {
-                return Optional.of(new LoneBench(bench, payload).measure(warming, measuring));
+                return Optional.of(new SingleCommandBench(bench, payload).measure(warming, measuring));
             }
         }
         return Optional.empty();

@@ -32,7 +32,7 @@ import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.laboratory.workload.TextEntity;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /**
  * What many entities do, beside one replicated actor on the same nodes: writes to any of them and to few, memory, the start of a node and the
@@ -80,7 +80,7 @@ final class EntitiesBench implements AutoCloseable {
         this.cluster = LocalCluster.create(
                 List.of(SampleActor.LEDGER, SampleActor.LEAVES),
                 new LocalCluster.Options(SETTINGS.formatted(groupCount), JAVA_OPTIONS));
-        this.client = SampleSystem.startClient(SampleSystem.load(cluster.clientConfig()));
+        this.client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
         this.statuses = new NodeStatuses(client, cluster);
         ThreadLocalRandom.current().nextBytes(payload);
     }
@@ -274,7 +274,7 @@ final class EntitiesBench implements AutoCloseable {
 
     @Override
     public void close() {
-        SampleSystem.stop(client);
+        ActorSystems.stop(client);
         cluster.close();
     }
 }

@@ -26,7 +26,7 @@ import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** What many groups on the same three nodes cost: while nothing is asked of them, when a node starts again, and at work. */
 final class GroupsBench implements AutoCloseable {
@@ -58,7 +58,7 @@ final class GroupsBench implements AutoCloseable {
     GroupsBench(int count) {
         this.count = count;
         this.cluster = LocalCluster.create(SampleActor.LEDGERS, new LocalCluster.Options(SETTINGS + count, List.of()));
-        this.client = SampleSystem.startClient(SampleSystem.load(cluster.clientConfig()));
+        this.client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
         this.statuses = new NodeStatuses(client, cluster);
     }
 
@@ -157,7 +157,7 @@ final class GroupsBench implements AutoCloseable {
 
     @Override
     public void close() {
-        SampleSystem.stop(client);
+        ActorSystems.stop(client);
         cluster.close();
     }
 

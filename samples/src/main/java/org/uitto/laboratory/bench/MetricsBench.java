@@ -33,7 +33,7 @@ import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.metrics.UittoMetrics;
 import org.uitto.role.GroupStatus.Role;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /**
  * What meters cost: one node in this process, a majority by itself, does writes with them and without by turns, while somebody scrapes. Used by one
@@ -69,7 +69,7 @@ final class MetricsBench implements AutoCloseable {
                 uitto.metrics.max-groups = %s
                 pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %s }
                 """.formatted(port, folder.resolve("journal"), folder.resolve("snapshots"), count, port));
-        this.node = SampleSystem.start(
+        this.node = ActorSystems.start(
                 ConfigFactory.load(own.withFallback(ConfigFactory.parseResources("application.conf"))),
                 Behaviors.<Void>empty());
     }
@@ -167,7 +167,7 @@ final class MetricsBench implements AutoCloseable {
 
     @Override
     public void close() {
-        SampleSystem.stop(node);
+        ActorSystems.stop(node);
         try (Stream<Path> files = Files.walk(folder)) {
             files.sorted(Comparator.reverseOrder())
                     .forEach(file -> file.toFile().delete());

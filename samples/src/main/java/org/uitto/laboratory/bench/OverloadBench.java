@@ -22,7 +22,7 @@ import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.soak.Sample;
 import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.replicated.ReplicationException.Overloaded;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /**
  * What becomes of a cluster, and of a client, that is asked for twice what it can do: by a client that sends at a steady rate, whatever comes
@@ -47,7 +47,7 @@ final class OverloadBench implements AutoCloseable {
     OverloadBench() throws InterruptedException, ExecutionException, TimeoutException {
         this.cluster = LocalCluster.create(SampleActor.LEDGER, new LocalCluster.Options("", List.of(NODE_HEAP)));
         cluster.startAll();
-        this.client = SampleSystem.startClient(SampleSystem.load(cluster.clientConfig()));
+        this.client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
         this.ledger = Raft.get(client).ref(AppendLog.Command.class, AppendLog.NAME);
         long deadlineNanos = System.nanoTime() + READY_WITHIN.toNanos();
         while (!Replicas.ask(client, cluster, SampleActor.LEDGER, Duration.ofSeconds(1))
@@ -139,7 +139,7 @@ final class OverloadBench implements AutoCloseable {
 
     @Override
     public void close() {
-        SampleSystem.stop(client);
+        ActorSystems.stop(client);
         cluster.close();
     }
 

@@ -30,7 +30,7 @@ import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.role.GroupStatus;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /**
  * What small writes take while a large state is turned into a snapshot, and while a follower that has missed too much takes one over.
@@ -70,7 +70,7 @@ final class StateBench implements AutoCloseable {
                 uitto.snapshot.retained-log-bytes = %d
                 """.formatted(RETAINED_BYTES);
         this.cluster = LocalCluster.create(SampleActor.HOARD, new LocalCluster.Options(settings, List.of(heap)));
-        this.client = SampleSystem.startClient(SampleSystem.load(cluster.clientConfig()));
+        this.client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
         this.statuses = new NodeStatuses(client, cluster);
         this.hoard = Raft.get(client).ref(LargeStore.Command.class, LargeStore.NAME);
     }
@@ -256,7 +256,7 @@ final class StateBench implements AutoCloseable {
 
     @Override
     public void close() {
-        SampleSystem.stop(client);
+        ActorSystems.stop(client);
         cluster.close();
     }
 

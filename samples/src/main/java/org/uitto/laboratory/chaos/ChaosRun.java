@@ -13,9 +13,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.laboratory.nemesis.ActiveFault;
 import org.uitto.laboratory.nemesis.Fault;
 import org.uitto.laboratory.nemesis.Nemesis;
-import org.uitto.laboratory.nemesis.Ongoing;
 import org.uitto.laboratory.nemesis.Operator;
 import org.uitto.laboratory.nemesis.Schedule;
 import org.uitto.laboratory.nemesis.Testbed;
@@ -164,7 +164,8 @@ final class ChaosRun {
     /** A node may have halted with a broken rule, and be well since it was started again. */
     private static Optional<String> brokenRule(Testbed testbed) {
         return testbed.nodes().stream()
-                .flatMap(node -> BrokenRules.saidBy(node, testbed.cluster().outputOf(node)).stream())
+                .flatMap(node ->
+                        InvariantViolations.saidBy(node, testbed.cluster().outputOf(node)).stream())
                 .findFirst();
     }
 
@@ -182,10 +183,10 @@ final class ChaosRun {
             return;
         }
         List<Long> begun = new ArrayList<>();
-        List<Ongoing> ongoing = new ArrayList<>();
+        List<ActiveFault> ongoing = new ArrayList<>();
         for (Fault fault : round.faults()) {
             begun.add(now());
-            Ongoing made = fault.begin(testbed, looking.leader());
+            ActiveFault made = fault.begin(testbed, looking.leader());
             say(made.nemesis() + ": " + made.description());
             ongoing.add(made);
         }
@@ -196,13 +197,13 @@ final class ChaosRun {
         awaitRecovery(testbed, looking, begun, ongoing);
     }
 
-    private void awaitRecovery(Testbed testbed, Observer looking, List<Long> begun, List<Ongoing> ended)
+    private void awaitRecovery(Testbed testbed, Observer looking, List<Long> begun, List<ActiveFault> ended)
             throws InterruptedException {
         long endNanos = now();
         boolean healthy = await(testbed, HEALTHY_WITHIN, looking::isHealthy);
         long healthyNanos = now();
         for (int i = 0; i < ended.size(); i++) {
-            Ongoing each = ended.get(i);
+            ActiveFault each = ended.get(i);
             faults.add(new FaultRecord(
                     each.nemesis(), each.description(), each.nodes(), begun.get(i), endNanos, healthyNanos));
         }
@@ -210,7 +211,7 @@ final class ChaosRun {
             say("healthy again after %.1f s".formatted((healthyNanos - endNanos) / 1e9));
         } else {
             stall = Optional.of("not healthy " + HEALTHY_WITHIN.toSeconds() + " s after the end of "
-                    + ended.stream().map(Ongoing::description).toList() + ": " + looking.words());
+                    + ended.stream().map(ActiveFault::description).toList() + ": " + looking.words());
         }
     }
 

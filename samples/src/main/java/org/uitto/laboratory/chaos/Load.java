@@ -15,7 +15,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.testkit.Operation;
 import org.uitto.testkit.Operation.Outcome;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** All clients of a run, each in a thread of its own, on a few actor systems that each find the leader for themselves. */
 final class Load implements AutoCloseable {
@@ -50,9 +50,9 @@ final class Load implements AutoCloseable {
      */
     Load(Path clientConfig, long startNanos, Function<ActorSystem<?>, StoreAccess> accesses) {
         Config settings = ConfigFactory.parseMap(Map.of("uitto.proxy.give-up-after", GIVE_UP_AFTER), "chaos")
-                .withFallback(SampleSystem.load(clientConfig));
+                .withFallback(ActorSystems.load(clientConfig));
         for (int i = 0; i < SYSTEMS; i++) {
-            systems.add(SampleSystem.startClient(settings));
+            systems.add(ActorSystems.startClient(settings));
         }
         this.accesses = accesses;
         this.store = new Recorder<>(startNanos);
@@ -157,6 +157,6 @@ final class Load implements AutoCloseable {
     public void close() {
         stopping = true;
         threads.forEach(Thread::interrupt);
-        systems.forEach(SampleSystem::stop);
+        systems.forEach(ActorSystems::stop);
     }
 }

@@ -52,7 +52,7 @@ final class ReportPage {
                 + tile("unknown outcome", "%,d".formatted(run.count(Outcome.UNKNOWN)), "unknown")
                 + tile("faults", String.valueOf(run.faults().size()), "")
                 + tile("leaderships", String.valueOf(leaderships), "leader")
-                + tile("longest pause", Timeline.seconds(Pauses.of(run).longestNanos()), "pause");
+                + tile("longest pause", Timeline.seconds(Outages.of(run).longestNanos()), "pause");
     }
 
     private static String tile(String label, String value, String colour) {
@@ -68,7 +68,7 @@ final class ReportPage {
     }
 
     private static String faults(RunOutcome run) {
-        Pauses pauses = Pauses.of(run);
+        Outages pauses = Outages.of(run);
         return run.faults().stream()
                 .map(fault -> "<tr><td>" + Timeline.seconds(fault.beginNanos()) + "</td><td><i class=\"key "
                         + Timeline.family(fault.nemesis()) + "\"></i>" + fault.nemesis() + "</td><td class=\"wide\">"

@@ -59,7 +59,7 @@ record RunOutcome(
         return "verdict: " + (isOk() ? "ok" : "failed") + " operations=" + (store.size() + counter.size())
                 + " acknowledged=" + count(Operation.Outcome.OK) + " failed=" + count(Operation.Outcome.FAIL)
                 + " unknown=" + count(Operation.Outcome.UNKNOWN) + " faults=" + faults.size()
-                + " longest-pause-ms=" + Pauses.of(this).longestNanos() / 1_000_000 + " seed=" + plan.seed();
+                + " longest-pause-ms=" + Outages.of(this).longestNanos() / 1_000_000 + " seed=" + plan.seed();
     }
 
     /** All in one line of JSON, for programs. */
@@ -73,7 +73,7 @@ record RunOutcome(
                 .put("acknowledged", count(Operation.Outcome.OK))
                 .put("failed", count(Operation.Outcome.FAIL))
                 .put("unknown", count(Operation.Outcome.UNKNOWN))
-                .put("longest_pause_ms", Pauses.of(this).longestNanos() / 1_000_000);
+                .put("longest_pause_ms", Outages.of(this).longestNanos() / 1_000_000);
         ObjectNode byKind = line.putObject("faults");
         faultCounts().forEach((nemesis, count) -> byKind.put(nemesis.toString(), count));
         ObjectNode reasons = line.putObject("skipped");

@@ -191,7 +191,7 @@ final class Timeline {
 
     /** When the keyed store gave no answer to anybody for half a second and longer. */
     private void pauses(int base) {
-        for (Pauses.Pause pause : Pauses.of(outcome).atLeast(PAUSE_SHOWN_NANOS)) {
+        for (Outages.Pause pause : Outages.of(outcome).atLeast(PAUSE_SHOWN_NANOS)) {
             String words = "no answer for " + seconds(pause.nanos());
             svg.append(rect("pause", pause.fromNanos(), pause.untilNanos(), base + 3, 5, words));
         }

@@ -18,7 +18,7 @@ import org.uitto.laboratory.cluster.Replicas;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.samples.counter.Counter;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.web.WebAddress;
 
 /** One run of the demo. */
@@ -64,11 +64,11 @@ final class Demo {
     boolean run() throws InterruptedException {
         WebAddress page = new WebAddress("127.0.0.1", LoopbackPorts.one());
         try (LocalCluster cluster = DemoPages.newCluster(page)) {
-            Mischief mischief = new Mischief(cluster);
+            ManualFaults mischief = new ManualFaults(cluster);
             screen.say("Three nodes, each in a process of its own with a log on disk, and a client with "
                     + plan.inFlight() + " commands in flight.");
             cluster.startAll();
-            ActorSystem<Void> client = SampleSystem.startClient(SampleSystem.load(cluster.clientConfig()));
+            ActorSystem<Void> client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
             try {
                 Verdict verdict = run(cluster, client, mischief, page);
                 if (!verdict.isOk()) {
@@ -85,12 +85,12 @@ final class Demo {
                 screen.say("verdict: failed because=\"" + e.getMessage() + "\"");
                 return false;
             } finally {
-                SampleSystem.stop(client);
+                ActorSystems.stop(client);
             }
         }
     }
 
-    private Verdict run(LocalCluster cluster, ActorSystem<Void> client, Mischief mischief, WebAddress page)
+    private Verdict run(LocalCluster cluster, ActorSystem<Void> client, ManualFaults mischief, WebAddress page)
             throws InterruptedException, TimeoutException {
         await(cluster, client, "the nodes did not find a leader", () -> replicas.areComplete());
         startNanos = System.nanoTime();
@@ -125,7 +125,7 @@ final class Demo {
     }
 
     /** Lets the client write and the leaders die, until it is time to end and no failover is under way. */
-    private void write(LocalCluster cluster, ActorSystem<Void> client, Mischief mischief)
+    private void write(LocalCluster cluster, ActorSystem<Void> client, ManualFaults mischief)
             throws InterruptedException, TimeoutException {
         long killNanos = startNanos + TimeUnit.SECONDS.toNanos(plan.killEverySeconds());
         BooleanSupplier isOver = end(cluster);

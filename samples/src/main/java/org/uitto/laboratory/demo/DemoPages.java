@@ -12,7 +12,7 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.faults.InducedFaults;
 import org.uitto.samples.clusterpage.ClusterPage;
-import org.uitto.tools.web.Guard;
+import org.uitto.tools.web.SameOriginFilter;
 import org.uitto.tools.web.WebAddress;
 import org.uitto.tools.web.WebFiles;
 import org.uitto.tools.web.WebServer;
@@ -29,7 +29,7 @@ final class DemoPages {
     }
 
     /** Serves them at {@code own} until {@code system} ends. */
-    static void serve(ActorSystem<?> system, WebAddress own, LocalCluster cluster, Mischief mischief) {
+    static void serve(ActorSystem<?> system, WebAddress own, LocalCluster cluster, ManualFaults mischief) {
         Map<String, WebAddress> nodes = new TreeMap<>();
         cluster.nodes()
                 .forEach(node -> nodes.put(
@@ -43,7 +43,7 @@ final class DemoPages {
                         system,
                         own,
                         own.host(),
-                        new Guard(own, pages)
+                        new SameOriginFilter(own, pages)
                                 .around(concat(WebFiles.entrance("/cluster/"), pathPrefix("cluster", page::route))))
                 .toCompletableFuture()
                 .join();

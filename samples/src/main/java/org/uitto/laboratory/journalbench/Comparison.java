@@ -31,12 +31,12 @@ final class Comparison {
             "app. cpu",
             "cpu us");
 
-    private final Work work;
+    private final BenchParameters work;
     private final List<Round> rounds = new ArrayList<>();
 
     private record Round(Measurement overwrite, Measurement append, Measurement journal) {}
 
-    Comparison(Work work) {
+    Comparison(BenchParameters work) {
         this.work = work;
     }
 

@@ -21,12 +21,12 @@ final class EngineLoad implements Load {
 
     private final ExecutorService chores = Executors.newSingleThreadExecutor();
     private final SegmentStore store;
-    private final Work work;
+    private final BenchParameters work;
     private final List<String> persistenceIds;
     private final List<byte[]> event;
     private long sequenceNr;
 
-    EngineLoad(Path folder, Work work) throws IOException {
+    EngineLoad(Path folder, BenchParameters work) throws IOException {
         this.work = work;
         persistenceIds = IntStream.range(0, work.writers())
                 .mapToObj(writer -> "writer-" + writer)

@@ -54,11 +54,11 @@ public final class JournalBenchCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "engine,persist,pipeline,batch",
             paramLabel = "SHAPE",
-            completionCandidates = ShapeNames.class,
+            completionCandidates = WritePatternNames.class,
             description =
                     "How events come: engine (the embedded journal's engine, without Pekko), persist (an actor for each writer, one event a request), pipeline (four actors"
                             + " with persistAsync) or batch (four actors with persistAll). Default: ${DEFAULT-VALUE}.")
-    private List<Shape> shapes = List.of();
+    private List<WritePattern> shapes = List.of();
 
     @Option(
             names = "--rounds",
@@ -104,17 +104,17 @@ public final class JournalBenchCommand implements Callable<Integer> {
         Path folder = directory == null
                 ? Files.createTempDirectory("bench-journal")
                 : Files.createTempDirectory(Files.createDirectories(directory), "bench-journal");
-        BareLoop overwrite = new BareLoop(folder, BareLoop.Way.OVERWRITE);
-        BareLoop append = new BareLoop(folder, BareLoop.Way.APPEND);
+        FsyncBaseline overwrite = new FsyncBaseline(folder, FsyncBaseline.Way.OVERWRITE);
+        FsyncBaseline append = new FsyncBaseline(folder, FsyncBaseline.Way.APPEND);
         try {
             if (!json) {
                 spec.commandLine().getOut().println(Comparison.HEADER);
             }
-            for (Shape shape : shapes) {
+            for (WritePattern shape : shapes) {
                 warmUp(folder, shape);
                 for (int payload : payloads) {
                     for (int count : writers) {
-                        print(measure(overwrite, append, folder, new Work(shape, count, payload)));
+                        print(measure(overwrite, append, folder, new BenchParameters(shape, count, payload)));
                     }
                 }
             }
@@ -124,20 +124,22 @@ public final class JournalBenchCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private void warmUp(Path folder, Shape shape) throws IOException, InterruptedException, TimeoutException {
+    private void warmUp(Path folder, WritePattern shape) throws IOException, InterruptedException, TimeoutException {
         int most = writers.stream().mapToInt(Integer::intValue).max().orElseThrow();
-        Load load = start(folder, new Work(shape, most, payloads.get(0)));
+        Load load = start(folder, new BenchParameters(shape, most, payloads.get(0)));
         load.run(Duration.ofSeconds(warmup));
         load.stop();
         remove(folder.resolve("journal"));
     }
 
-    private Load start(Path folder, Work work) throws IOException {
+    private Load start(Path folder, BenchParameters work) throws IOException {
         Path journal = folder.resolve("journal");
-        return work.shape() == Shape.ENGINE ? new EngineLoad(journal, work) : new JournalLoad(plugin, journal, work);
+        return work.shape() == WritePattern.ENGINE
+                ? new EngineLoad(journal, work)
+                : new JournalLoad(plugin, journal, work);
     }
 
-    private Comparison measure(BareLoop overwrite, BareLoop append, Path folder, Work work)
+    private Comparison measure(FsyncBaseline overwrite, FsyncBaseline append, Path folder, BenchParameters work)
             throws IOException, InterruptedException, TimeoutException {
         Comparison comparison = new Comparison(work);
         Duration round = Duration.ofMillis(millis);

@@ -22,7 +22,7 @@ final class JournalLoad implements Load {
     private final List<ActorRef> actors = new ArrayList<>();
 
     /** Starts the actors; {@code folder} is the default journal's. */
-    JournalLoad(String plugin, Path folder, Work work) {
+    JournalLoad(String plugin, Path folder, BenchParameters work) {
         Config config = ConfigFactory.parseMap(Map.of(
                 "pekko.persistence.journal.plugin",
                 plugin,

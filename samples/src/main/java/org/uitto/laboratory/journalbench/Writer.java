@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** A persistent actor that stands for a number of writers, each of which persists its next event when one is durable. */
 final class Writer extends AbstractPersistentActor {
     private final String persistenceId;
-    private final Shape shape;
+    private final WritePattern shape;
     private final int writers;
     private final byte[] event;
     private int idle;
@@ -34,14 +34,14 @@ final class Writer extends AbstractPersistentActor {
     /** {@code count} writers are to write their next event. */
     private record Next(Run run, int count) {}
 
-    private Writer(String persistenceId, Shape shape, int writers, byte[] event) {
+    private Writer(String persistenceId, WritePattern shape, int writers, byte[] event) {
         this.persistenceId = persistenceId;
         this.shape = shape;
         this.writers = writers;
         this.event = event;
     }
 
-    static Props props(String persistenceId, Shape shape, int writers, byte[] event) {
+    static Props props(String persistenceId, WritePattern shape, int writers, byte[] event) {
         return Props.create(Writer.class, () -> new Writer(persistenceId, shape, writers, event));
     }
 
@@ -65,7 +65,7 @@ final class Writer extends AbstractPersistentActor {
 
     private void begin(Run run) {
         idle = 0;
-        if (shape == Shape.BATCH) {
+        if (shape == WritePattern.BATCH) {
             self().tell(new Next(run, writers), self());
             return;
         }

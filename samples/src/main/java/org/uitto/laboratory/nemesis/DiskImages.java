@@ -60,8 +60,8 @@ final class DiskImages implements AutoCloseable {
             try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
                 file.setLength(IMAGE_BYTES);
             }
-            Tool.run(List.of("mkfs.ext4", "-q", "-F", "-m", "0", image.toString()));
-            Tool.run(List.of("mount", "-o", "loop,noatime", image.toString(), mountPoint.toString()));
+            ExternalCommand.run(List.of("mkfs.ext4", "-q", "-F", "-m", "0", image.toString()));
+            ExternalCommand.run(List.of("mount", "-o", "loop,noatime", image.toString(), mountPoint.toString()));
             mountPoints.put(node, mountPoint);
             images.put(node, image);
         } catch (IOException e) {
@@ -82,7 +82,7 @@ final class DiskImages implements AutoCloseable {
             Path mountPoint = mountPoint(node);
             long free = Files.getFileStore(mountPoint).getUsableSpace() - LEFT_BYTES;
             if (free > 0) {
-                Tool.mustRun(
+                ExternalCommand.mustRun(
                         "fallocate",
                         "-l",
                         String.valueOf(free),
@@ -109,9 +109,9 @@ final class DiskImages implements AutoCloseable {
         }
         Path old = image(node);
         Path copy = imageOf(node + "-" + ++copies);
-        Tool.mustRun("cp", "--sparse=always", old.toString(), copy.toString());
-        Tool.mustRun("umount", mountPoint(node).toString());
-        Tool.mustRun(
+        ExternalCommand.mustRun("cp", "--sparse=always", old.toString(), copy.toString());
+        ExternalCommand.mustRun("umount", mountPoint(node).toString());
+        ExternalCommand.mustRun(
                 "mount", "-o", "loop,noatime", copy.toString(), mountPoint(node).toString());
         images.put(node, copy);
         try {
@@ -134,7 +134,7 @@ final class DiskImages implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        mountPoints.values().forEach(mountPoint -> Tool.tryToRun("umount", mountPoint.toString()));
+        mountPoints.values().forEach(mountPoint -> ExternalCommand.tryToRun("umount", mountPoint.toString()));
         mountPoints.clear();
     }
 
@@ -160,7 +160,7 @@ final class DiskImages implements AutoCloseable {
         for (String mount : Files.readAllLines(MOUNTS)) {
             String[] parts = mount.split(" ", -1);
             if (parts[0].equals(device)) {
-                Tool.tryToRun("umount", "-l", parts[1]);
+                ExternalCommand.tryToRun("umount", "-l", parts[1]);
             }
         }
     }

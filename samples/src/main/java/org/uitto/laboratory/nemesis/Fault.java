@@ -15,7 +15,7 @@ public sealed interface Fault {
      * @param leader who leads at this moment, if anyone does
      * @return what was done, and how to undo it
      */
-    Ongoing begin(Testbed testbed, Optional<String> leader) throws InterruptedException;
+    ActiveFault begin(Testbed testbed, Optional<String> leader) throws InterruptedException;
 
     /** Processes die, and stay away for as long as the fault lasts. */
     record Kill(Victims victims) implements Fault {
@@ -25,10 +25,10 @@ public sealed interface Fault {
         }
 
         @Override
-        public Ongoing begin(Testbed testbed, Optional<String> leader) {
+        public ActiveFault begin(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             nodes.forEach(testbed::kill);
-            return new Ongoing(
+            return new ActiveFault(
                     nemesis(), "kill -9 " + named(nodes, leader), nodes, () -> nodes.forEach(testbed::start));
         }
     }
@@ -41,10 +41,10 @@ public sealed interface Fault {
         }
 
         @Override
-        public Ongoing begin(Testbed testbed, Optional<String> leader) {
+        public ActiveFault begin(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             nodes.forEach(testbed::pause);
-            return new Ongoing(
+            return new ActiveFault(
                     nemesis(), "SIGSTOP " + named(nodes, leader), nodes, () -> nodes.forEach(testbed::resume));
         }
     }
@@ -61,13 +61,13 @@ public sealed interface Fault {
         }
 
         @Override
-        public Ongoing begin(Testbed testbed, Optional<String> leader) throws InterruptedException {
+        public ActiveFault begin(Testbed testbed, Optional<String> leader) throws InterruptedException {
             for (String node : testbed.nodes()) {
                 testbed.stop(node);
                 testbed.start(node);
                 testbed.awaitPart(node, pause);
             }
-            return new Ongoing(nemesis(), "SIGTERM and a new start, one by one", testbed.nodes(), () -> {});
+            return new ActiveFault(nemesis(), "SIGTERM and a new start, one by one", testbed.nodes(), () -> {});
         }
     }
 
@@ -79,11 +79,11 @@ public sealed interface Fault {
         }
 
         @Override
-        public Ongoing begin(Testbed testbed, Optional<String> leader) {
+        public ActiveFault begin(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             nodes.forEach(testbed::kill);
             nodes.forEach(testbed::wipe);
-            return new Ongoing(
+            return new ActiveFault(
                     nemesis(),
                     "data of " + named(nodes, leader) + " deleted",
                     nodes,
@@ -104,7 +104,7 @@ public sealed interface Fault {
         }
 
         @Override
-        public Ongoing begin(Testbed testbed, Optional<String> leader) throws InterruptedException {
+        public ActiveFault begin(Testbed testbed, Optional<String> leader) throws InterruptedException {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             for (String node : nodes) {
                 testbed.kill(node);
@@ -112,7 +112,7 @@ public sealed interface Fault {
                 testbed.start(node);
                 testbed.awaitPart(node, AT_LEAST);
             }
-            return new Ongoing(
+            return new ActiveFault(
                     nemesis(), named(nodes, leader) + " copied, and set back to the copy in the end", nodes, () -> {
                         for (String node : nodes) {
                             testbed.kill(node);
@@ -135,7 +135,7 @@ public sealed interface Fault {
         }
 
         @Override
-        public Ongoing begin(Testbed testbed, Optional<String> leader) throws InterruptedException {
+        public ActiveFault begin(Testbed testbed, Optional<String> leader) throws InterruptedException {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             for (String node : nodes) {
                 testbed.leave(node);
@@ -145,7 +145,7 @@ public sealed interface Fault {
                 }
             }
             String what = named(nodes, leader) + " removed from all groups";
-            return new Ongoing(nemesis(), exchanged ? what + ", its data deleted" : what, nodes, () -> {
+            return new ActiveFault(nemesis(), exchanged ? what + ", its data deleted" : what, nodes, () -> {
                 for (String node : nodes) {
                     testbed.start(node);
                     testbed.join(node);
@@ -157,20 +157,20 @@ public sealed interface Fault {
     /** Links are cut. */
     record Cut(Nemesis nemesis, Topology topology) implements Fault {
         @Override
-        public Ongoing begin(Testbed testbed, Optional<String> leader) {
+        public ActiveFault begin(Testbed testbed, Optional<String> leader) {
             Topology.Links links = topology.of(testbed.nodes(), leader);
             links.cut().forEach(testbed::cut);
-            return new Ongoing(nemesis, links.description(), links.nodes(), testbed::heal);
+            return new ActiveFault(nemesis, links.description(), links.nodes(), testbed::heal);
         }
     }
 
     /** Whatever reaches some nodes is late, or lost by chance. */
     record BadLinks(Nemesis nemesis, Victims victims, LinkQuality quality) implements Fault {
         @Override
-        public Ongoing begin(Testbed testbed, Optional<String> leader) {
+        public ActiveFault begin(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             nodes.forEach(node -> testbed.degrade(node, quality));
-            return new Ongoing(
+            return new ActiveFault(
                     nemesis, "what reaches " + named(nodes, leader) + " is " + quality, nodes, testbed::heal);
         }
     }
@@ -183,10 +183,10 @@ public sealed interface Fault {
         }
 
         @Override
-        public Ongoing begin(Testbed testbed, Optional<String> leader) {
+        public ActiveFault begin(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             nodes.forEach(testbed::fillDisk);
-            return new Ongoing(
+            return new ActiveFault(
                     nemesis(),
                     "the disk of " + named(nodes, leader) + " is full",
                     nodes,
@@ -202,10 +202,10 @@ public sealed interface Fault {
         }
 
         @Override
-        public Ongoing begin(Testbed testbed, Optional<String> leader) {
+        public ActiveFault begin(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             testbed.losePower(nodes);
-            return new Ongoing(
+            return new ActiveFault(
                     nemesis(),
                     "the power of " + named(nodes, leader) + " fails",
                     nodes,
@@ -221,10 +221,10 @@ public sealed interface Fault {
         }
 
         @Override
-        public Ongoing begin(Testbed testbed, Optional<String> leader) {
+        public ActiveFault begin(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             nodes.forEach(testbed::failSyncs);
-            return new Ongoing(
+            return new ActiveFault(
                     nemesis(),
                     "fsync of " + named(nodes, leader) + " fails with EIO",
                     nodes,
@@ -240,10 +240,10 @@ public sealed interface Fault {
         }
 
         @Override
-        public Ongoing begin(Testbed testbed, Optional<String> leader) {
+        public ActiveFault begin(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             nodes.forEach(node -> testbed.slowSyncs(node, delay));
-            return new Ongoing(
+            return new ActiveFault(
                     nemesis(),
                     "fsync of " + named(nodes, leader) + " takes " + delay.toMillis() + " ms more",
                     nodes,

@@ -62,19 +62,20 @@ public final class Namespaces implements AutoCloseable {
 
     private void make() throws Unavailable {
         String bridge = bridge(owner);
-        Tool.run(List.of("ip", "link", "add", bridge, "type", "bridge"));
-        Tool.run(List.of("ip", "link", "set", bridge, "up"));
-        Tool.run(List.of("ip", "addr", "add", clientHost() + "/24", "dev", bridge));
+        ExternalCommand.run(List.of("ip", "link", "add", bridge, "type", "bridge"));
+        ExternalCommand.run(List.of("ip", "link", "set", bridge, "up"));
+        ExternalCommand.run(List.of("ip", "addr", "add", clientHost() + "/24", "dev", bridge));
         for (String node : nodes) {
             String namespace = namespace(owner, node);
             String link = LINK + id(owner) + "-" + node;
-            Tool.run(List.of("ip", "netns", "add", namespace));
-            Tool.run(List.of("ip", "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", namespace));
-            Tool.run(List.of("ip", "link", "set", link, "master", bridge, "up"));
-            Tool.run(List.of("ip", "-n", namespace, "addr", "add", hostOf(node) + "/24", "dev", "eth0"));
-            Tool.run(List.of("ip", "-n", namespace, "link", "set", "lo", "up"));
-            Tool.run(List.of("ip", "-n", namespace, "link", "set", "eth0", "up"));
-            Tool.run(within(node, "iptables", "-w", "-n", "-L", "INPUT"));
+            ExternalCommand.run(List.of("ip", "netns", "add", namespace));
+            ExternalCommand.run(
+                    List.of("ip", "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", namespace));
+            ExternalCommand.run(List.of("ip", "link", "set", link, "master", bridge, "up"));
+            ExternalCommand.run(List.of("ip", "-n", namespace, "addr", "add", hostOf(node) + "/24", "dev", "eth0"));
+            ExternalCommand.run(List.of("ip", "-n", namespace, "link", "set", "lo", "up"));
+            ExternalCommand.run(List.of("ip", "-n", namespace, "link", "set", "eth0", "up"));
+            ExternalCommand.run(within(node, "iptables", "-w", "-n", "-L", "INPUT"));
         }
     }
 
@@ -85,12 +86,12 @@ public final class Namespaces implements AutoCloseable {
      * @throws Unavailable if it can't be compiled, or the kernel has no packet queues
      */
     void prepareQueues(Path folder) throws Unavailable {
-        Path program = Tool.compile("packet-queue.c", folder);
+        Path program = ExternalCommand.compile("packet-queue.c", folder);
         queueProgram = Optional.of(program);
         try {
             startQueue(nodes.get(0), new LinkQuality(0, 0, 0));
-            Tool.run(within(nodes.get(0), queueRule("-A")));
-            Tool.run(within(nodes.get(0), queueRule("-D")));
+            ExternalCommand.run(within(nodes.get(0), queueRule("-A")));
+            ExternalCommand.run(within(nodes.get(0), queueRule("-D")));
         } catch (Unavailable | IllegalStateException e) {
             throw new Unavailable(
                     "packets can't be queued for a program (kernel module xt_NFQUEUE): " + e.getMessage());
@@ -116,7 +117,7 @@ public final class Namespaces implements AutoCloseable {
 
     synchronized void cut(Topology.Link link) {
         if (!closed) {
-            Tool.mustRun(within(
+            ExternalCommand.mustRun(within(
                             link.to(),
                             "iptables",
                             "-w",
@@ -136,15 +137,15 @@ public final class Namespaces implements AutoCloseable {
     synchronized void degrade(String node, LinkQuality quality) {
         if (!closed) {
             startQueue(node, quality);
-            Tool.mustRun(within(node, queueRule("-A")).toArray(String[]::new));
+            ExternalCommand.mustRun(within(node, queueRule("-A")).toArray(String[]::new));
         }
     }
 
     /** All links are good again. */
     synchronized void heal() {
         if (!closed) {
-            nodes.forEach(node ->
-                    Tool.mustRun(within(node, "iptables", "-w", "-F", "INPUT").toArray(String[]::new)));
+            nodes.forEach(node -> ExternalCommand.mustRun(
+                    within(node, "iptables", "-w", "-F", "INPUT").toArray(String[]::new)));
         }
         stopQueues();
     }
@@ -203,9 +204,9 @@ public final class Namespaces implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         stopQueues();
-        nodes.forEach(node -> Tool.tryToRun("ip", "netns", "del", namespace(owner, node)));
-        nodes.forEach(node -> Tool.tryToRun("ip", "link", "del", LINK + id(owner) + "-" + node));
-        Tool.tryToRun("ip", "link", "del", bridge(owner));
+        nodes.forEach(node -> ExternalCommand.tryToRun("ip", "netns", "del", namespace(owner, node)));
+        nodes.forEach(node -> ExternalCommand.tryToRun("ip", "link", "del", LINK + id(owner) + "-" + node));
+        ExternalCommand.tryToRun("ip", "link", "del", bridge(owner));
     }
 
     private static String namespace(long owner, String node) {
@@ -250,8 +251,8 @@ public final class Namespaces implements AutoCloseable {
         }
         byOwner.forEach((owner, left) -> {
             if (!new File("/proc/" + owner).exists()) {
-                left.forEach(namespace -> Tool.tryToRun("ip", "netns", "del", namespace));
-                Tool.tryToRun("ip", "link", "del", bridge(owner));
+                left.forEach(namespace -> ExternalCommand.tryToRun("ip", "netns", "del", namespace));
+                ExternalCommand.tryToRun("ip", "link", "del", bridge(owner));
             }
         });
     }

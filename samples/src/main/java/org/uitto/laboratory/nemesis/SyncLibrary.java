@@ -24,7 +24,7 @@ final class SyncLibrary {
      * @throws Unavailable if it can't be compiled
      */
     static SyncLibrary compile(Path folder) throws Unavailable {
-        return new SyncLibrary(Tool.compile("sync-faults.c", folder, "-shared", "-fPIC", "-ldl"), folder);
+        return new SyncLibrary(ExternalCommand.compile("sync-faults.c", folder, "-shared", "-fPIC", "-ldl"), folder);
     }
 
     /** What the process of {@code node} is started with. */

@@ -115,7 +115,7 @@ public final class Testbed implements AutoCloseable {
     private void signal(String node, String signal) {
         long pid = cluster.pid(node);
         if (pid != 0) {
-            Tool.tryToRun("kill", signal, String.valueOf(pid));
+            ExternalCommand.tryToRun("kill", signal, String.valueOf(pid));
         }
     }
 
@@ -176,7 +176,7 @@ public final class Testbed implements AutoCloseable {
 
     /** A node takes what it finds at its start for durable; a power loss later on must not take what we have done to it. */
     private static void makeDurable(Path folder) {
-        Tool.tryToRun("sync", "-f", folder.toString());
+        ExternalCommand.tryToRun("sync", "-f", folder.toString());
     }
 
     private Path backupOf(String node) {

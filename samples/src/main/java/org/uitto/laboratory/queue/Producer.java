@@ -3,18 +3,18 @@ package org.uitto.laboratory.queue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.uitto.laboratory.queue.QueueWitness.JobId;
+import org.uitto.laboratory.queue.QueueChecker.JobId;
 
 /** Adds one job after another until it is interrupted. */
 final class Producer implements Runnable {
     /** As many entries as are kept: many more than workers ever leave undone. */
     private static final String KEPT = "100000";
 
-    private final Access access;
+    private final ClusterClient access;
     private final Duration pause;
-    private final QueueWitness witness;
+    private final QueueChecker witness;
 
-    Producer(Access access, Duration pause, QueueWitness witness) {
+    Producer(ClusterClient access, Duration pause, QueueChecker witness) {
         this.access = access;
         this.pause = pause;
         this.witness = witness;

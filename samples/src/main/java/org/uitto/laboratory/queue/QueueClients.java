@@ -16,7 +16,7 @@ public final class QueueClients implements AutoCloseable {
     private static final long LOOK_EVERY_MILLIS = 25;
 
     private final List<String> nodes;
-    private final QueueWitness witness = new QueueWitness();
+    private final QueueChecker witness = new QueueChecker();
     private final ExecutorService producers = Executors.newCachedThreadPool();
     private final ExecutorService workers = Executors.newCachedThreadPool();
 
@@ -31,18 +31,18 @@ public final class QueueClients implements AutoCloseable {
      * @param pause of each producer between two jobs
      */
     public void start(int producerCount, Duration pause, int workerCount) throws IOException, InterruptedException {
-        try (Access access = new Access(nodes)) {
+        try (ClusterClient access = new ClusterClient(nodes)) {
             access.call("XGROUP", "CREATE", STREAM, GROUP, "0", "MKSTREAM");
         }
         for (int i = 0; i < producerCount; i++) {
-            producers.execute(new Producer(new Access(nodes), pause, witness));
+            producers.execute(new Producer(new ClusterClient(nodes), pause, witness));
         }
         for (int i = 0; i < workerCount; i++) {
-            workers.execute(new Worker(i, new Access(nodes), witness));
+            workers.execute(new Worker(i, new ClusterClient(nodes), witness));
         }
     }
 
-    QueueWitness witness() {
+    QueueChecker witness() {
         return witness;
     }
 

@@ -27,7 +27,7 @@ final class QueueRun implements AutoCloseable {
      * @param violations what should not be; none if all is well
      * @param failovers from each kill until something new was added, the shortest first
      */
-    record Outcome(List<String> violations, QueueWitness witness, List<Duration> failovers) {
+    record Outcome(List<String> violations, QueueChecker witness, List<Duration> failovers) {
         boolean isOk() {
             return violations.isEmpty();
         }
@@ -74,7 +74,7 @@ final class QueueRun implements AutoCloseable {
         List<Duration> failovers = new ArrayList<>();
         try (QueueClients clients =
                 new QueueClients(cluster.nodes().stream().map(cluster::redis).toList())) {
-            QueueWitness witness = clients.witness();
+            QueueChecker witness = clients.witness();
             clients.start(plan.producers(), BETWEEN_JOBS, plan.workers());
             for (int i = 1; i <= plan.kills() && witness.violations(false).isEmpty(); i++) {
                 failovers.add(kill(witness));
@@ -91,12 +91,12 @@ final class QueueRun implements AutoCloseable {
     }
 
     /** Kills the leader, and brings it back when the others go on. Gives how long that took. */
-    private Duration kill(QueueWitness witness) throws InterruptedException, TimeoutException {
+    private Duration kill(QueueChecker witness) throws InterruptedException, TimeoutException {
         await("the nodes did not find a leader", () -> leader().isPresent());
         String leader = leader().orElse(cluster.nodes().get(0));
         cluster.kill(leader);
         long killedAtNanos = System.nanoTime();
-        QueueWitness.JobId last = witness.lastAdded();
+        QueueChecker.JobId last = witness.lastAdded();
         long done = witness.done();
         await("nothing was added after a kill", () -> witness.lastAdded().compareTo(last) > 0);
         Duration took = Duration.ofNanos(System.nanoTime() - killedAtNanos);

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import org.uitto.laboratory.queue.QueueWitness.JobId;
+import org.uitto.laboratory.queue.QueueChecker.JobId;
 
 /**
  * Does jobs until it is interrupted, as a worker of a group should: after a lost connection it first asks for what it has been given and
@@ -18,11 +18,11 @@ final class Worker implements Runnable {
     private static final String LEFT_FOR_MILLIS = "2000";
 
     private final String name;
-    private final Access access;
-    private final QueueWitness witness;
+    private final ClusterClient access;
+    private final QueueChecker witness;
     private final Random random;
 
-    Worker(int number, Access access, QueueWitness witness) {
+    Worker(int number, ClusterClient access, QueueChecker witness) {
         this.name = "worker-" + number;
         this.access = access;
         this.witness = witness;

@@ -187,7 +187,11 @@ public final class SimulateCommand implements Callable<Integer> {
                 ? SimulationSearch.runOperators(plan, PROGRESS_EVERY, progress)
                 : entities
                         ? SimulationSearch.run(
-                                plan, Diaries.kit(Diary::new), Diaries.semantics(), PROGRESS_EVERY, progress)
+                                plan,
+                                EntitySimulation.kit(TestEntity::new),
+                                EntitySimulation.semantics(),
+                                PROGRESS_EVERY,
+                                progress)
                         : SimulationSearch.run(plan, PROGRESS_EVERY, progress);
         if (json) {
             out.println(new ObjectMapper().writeValueAsString(text.fields(result)));

@@ -22,7 +22,7 @@ import org.uitto.laboratory.cluster.Replicas;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.samples.counter.Counter;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** A counter that is added to without a pause, while one follower is there, sleeps, and catches up. Used by one thread. */
 final class Soak implements AutoCloseable {
@@ -69,7 +69,7 @@ final class Soak implements AutoCloseable {
         this.cluster =
                 LocalCluster.create(SampleActor.COUNTER, new LocalCluster.Options(plan.settings(), plan.javaOptions()));
         cluster.startAll();
-        this.client = SampleSystem.startClient(SampleSystem.load(cluster.clientConfig()));
+        this.client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
         this.counter = Raft.get(client).ref(Counter.Command.class, Counter.NAME);
     }
 
@@ -157,7 +157,7 @@ final class Soak implements AutoCloseable {
 
     @Override
     public void close() {
-        SampleSystem.stop(client);
+        ActorSystems.stop(client);
         cluster.close();
     }
 

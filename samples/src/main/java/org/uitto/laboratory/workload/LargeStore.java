@@ -8,7 +8,7 @@ import org.uitto.replicated.Immutable;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /** Keeps the bytes that it is given, on numbered shelves. */
-public final class LargeStore extends ReplicatedBehavior<LargeStore.Command, LargeStore.Kept, Shelves> {
+public final class LargeStore extends ReplicatedBehavior<LargeStore.Command, LargeStore.Kept, BlobList> {
     /** The name of the actor on every node. */
     public static final String NAME = "hoard";
 
@@ -28,12 +28,12 @@ public final class LargeStore extends ReplicatedBehavior<LargeStore.Command, Lar
     public record Held(int shelves, long bytes) implements KryoSerializable {}
 
     @Override
-    protected Shelves emptyState() {
-        return Shelves.NONE;
+    protected BlobList emptyState() {
+        return BlobList.NONE;
     }
 
     @Override
-    protected CommandHandler<Command, Kept, Shelves> commandHandler() {
+    protected CommandHandler<Command, Kept, BlobList> commandHandler() {
         return newCommandHandlerBuilder()
                 .forAnyState()
                 .onCommand(Keep.class, (state, keep) -> {
@@ -49,7 +49,7 @@ public final class LargeStore extends ReplicatedBehavior<LargeStore.Command, Lar
     }
 
     @Override
-    protected EventHandler<Shelves, Kept> eventHandler() {
+    protected EventHandler<BlobList, Kept> eventHandler() {
         return newEventHandlerBuilder()
                 .forAnyState()
                 .onEvent(Kept.class, (state, kept) -> state.with(kept.shelf(), kept.bytes()))

@@ -12,6 +12,6 @@ public final class LargeStoreRegistrar implements KryoRegistrar {
 
     @Override
     public void register(KryoRegistrations registrations) {
-        registrations.register(Shelves.class, SHELVES, new Shelves.Layout(registrations.limits()));
+        registrations.register(BlobList.class, SHELVES, new BlobList.Layout(registrations.limits()));
     }
 }

@@ -89,7 +89,7 @@ public final class ClusterPage {
         return new ClusterPage(Optional.empty(), nodes, Optional.of(actions));
     }
 
-    /** The page, and below it what happens on this node. To be put behind a guard such as {@link org.uitto.tools.web.Guard}. */
+    /** The page, and below it what happens on this node. To be put behind a guard such as {@link org.uitto.tools.web.SameOriginFilter}. */
     public Route route() {
         List<Route> more = new ArrayList<>();
         member.ifPresent(raft -> more.add(path("socket", () -> socket(raft))));
@@ -130,7 +130,7 @@ public final class ClusterPage {
     }
 
     private Source<String, NotUsed> watch(Raft raft, String group) {
-        Onlooker onlooker = new Onlooker(raft, record, group);
+        BrowserSession onlooker = new BrowserSession(raft, record, group);
         onlookers.incrementAndGet();
         return Source.tick(Duration.ZERO, LOOK_EVERY, NotUsed.getInstance())
                 .map(tick -> onlooker.news(System.nanoTime(), System.currentTimeMillis()))

@@ -27,16 +27,16 @@ import java.util.concurrent.CompletionStage;
 /** etcd's service {@code Election}. Its messages are from another library than those of the rest, but the same on the wire. */
 final class ElectionService extends ElectionGrpc.ElectionImplBase {
     private final EtcdNode node;
-    private final WaitingLine line;
+    private final WaiterQueue line;
 
-    ElectionService(EtcdNode node, WaitingLine line) {
+    ElectionService(EtcdNode node, WaiterQueue line) {
         this.node = node;
         this.line = line;
     }
 
     @Override
     public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> call) {
-        WaitingLine.Waiting waiting = line.new Waiting();
+        WaiterQueue.Waiting waiting = line.new Waiting();
         ((ServerCallStreamObserver<CampaignResponse>) call).setOnCancelHandler(waiting::giveUp);
         Answers.answerAsClient(
                 call,
@@ -53,7 +53,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     }
 
     /** Who was in the line already may have come with another value. */
-    private CompletionStage<WaitingLine.Place> proclaimed(WaitingLine.Place place, ByteString value) {
+    private CompletionStage<WaiterQueue.Place> proclaimed(WaiterQueue.Place place, ByteString value) {
         var key = place.key();
         return key.getValue().equals(value)
                 ? CompletableFuture.completedFuture(place)
@@ -63,8 +63,8 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     private CompletionStage<TxnResponse> proclaim(ByteString key, long created, long lease, ByteString value) {
         return line.execute(TxnRequest.newBuilder()
-                        .addCompare(WaitingLine.createdAt(key, created))
-                        .addSuccess(RequestOp.newBuilder().setRequestPut(WaitingLine.put(key, lease, value)))
+                        .addCompare(WaiterQueue.createdAt(key, created))
+                        .addSuccess(RequestOp.newBuilder().setRequestPut(WaiterQueue.put(key, lease, value)))
                         .build())
                 .thenApply(response -> {
                     if (!response.getSucceeded()) {
@@ -103,7 +103,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         Answers.read(
                 call,
                 node.fresh(),
-                state -> WaitingLine.holder(state.latest(), request.getName())
+                state -> WaiterQueue.holder(state.latest(), request.getName())
                         .map(holder -> leaderResponse(state.latest(), holder))
                         .orElseThrow(() -> refused("no leader")));
     }
@@ -165,7 +165,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
                     return;
                 }
                 nextRevision = revision.number() + 1;
-                Optional<com.ibm.etcd.api.KeyValue> holder = WaitingLine.holder(revision, name);
+                Optional<com.ibm.etcd.api.KeyValue> holder = WaiterQueue.holder(revision, name);
                 if (holder.isPresent() && !holder.equals(told)) {
                     told = holder;
                     call.onNext(leaderResponse(revision, holder.get()));

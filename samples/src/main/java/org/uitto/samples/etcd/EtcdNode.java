@@ -190,7 +190,7 @@ final class EtcdNode {
 
     private Ways waysOf(Executor client) {
         Executor actors = system.executionContext();
-        return new Ways(new Crossing(client, actors), new Crossing(actors, client));
+        return new Ways(new BatchingExecutor(client, actors), new BatchingExecutor(actors, client));
     }
 
     /** Notes up to which revision clients of this node know of. */

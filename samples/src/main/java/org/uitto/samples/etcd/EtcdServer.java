@@ -40,10 +40,10 @@ final class EtcdServer {
         EtcdMembers members = EtcdMembers.of(system.settings().config(), settings, address);
         EtcdNode node = new EtcdNode(system, executor, members, settings.limits());
         int maxRequestBytes = settings.maxRequestBytes();
-        NodePages pages = new NodePages(node, settings.limits());
-        WaitingLine line = new WaitingLine(node);
+        HttpEndpoints pages = new HttpEndpoints(node, settings.limits());
+        WaiterQueue line = new WaiterQueue(node);
         Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
-        FrontDoor door = new FrontDoor(
+        PortUnificationHandler door = new PortUnificationHandler(
                 settings.tls(),
                 connection -> JsonGateway.serve(connection, methods, executor, pages, maxRequestBytes * 2));
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
@@ -92,7 +92,7 @@ final class EtcdServer {
     }
 
     /** At once: watches last for ever. */
-    private static void endWith(ActorSystem<?> system, Server server, FrontDoor door) {
+    private static void endWith(ActorSystem<?> system, Server server, PortUnificationHandler door) {
         CoordinatedShutdown.get(system).addTask(CoordinatedShutdown.PhaseServiceUnbind(), "etcd-api", () -> {
             server.shutdown();
             return door.disconnectAll().handle((closed, failure) -> {

@@ -67,11 +67,11 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private final Map<String, ServerMethodDefinition<?, ?>> methods;
     private final Executor executor;
-    private final NodePages pages;
+    private final HttpEndpoints pages;
     private final Queue<Question> questions = new ArrayDeque<>();
     private @Nullable JsonCall<?, ?> call;
 
-    private JsonGateway(Map<String, ServerMethodDefinition<?, ?>> methods, Executor executor, NodePages pages) {
+    private JsonGateway(Map<String, ServerMethodDefinition<?, ?>> methods, Executor executor, HttpEndpoints pages) {
         this.methods = methods;
         this.executor = executor;
         this.pages = pages;
@@ -88,7 +88,7 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
             ChannelPipeline connection,
             Map<String, ServerMethodDefinition<?, ?>> methods,
             Executor executor,
-            NodePages pages,
+            HttpEndpoints pages,
             int maxRequestBytes) {
         connection.addLast(
                 new HttpServerCodec(),
@@ -142,7 +142,7 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
     private void answer(ChannelHandlerContext client, Question question) {
         Matcher path = METHOD.matcher(question.path());
         ServerMethodDefinition<?, ?> method = path.matches() ? methods.get(path.group(1)) : null;
-        Optional<CompletionStage<NodePages.Page>> page =
+        Optional<CompletionStage<HttpEndpoints.Page>> page =
                 question.method().equals(HttpMethod.GET) ? pages.at(question.path()) : Optional.empty();
         if (question.isOfWebPage()) { // Only browsers say so, and no page has any business here.
             answer(client, HttpResponseStatus.FORBIDDEN, "{\"error\":\"No web page may ask this server\"}");

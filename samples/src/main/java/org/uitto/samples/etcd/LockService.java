@@ -15,16 +15,16 @@ import io.grpc.stub.StreamObserver;
 /** etcd's service {@code Lock}. */
 final class LockService extends LockGrpc.LockImplBase {
     private final EtcdNode node;
-    private final WaitingLine line;
+    private final WaiterQueue line;
 
-    LockService(EtcdNode node, WaitingLine line) {
+    LockService(EtcdNode node, WaiterQueue line) {
         this.node = node;
         this.line = line;
     }
 
     @Override
     public void lock(LockRequest request, StreamObserver<LockResponse> call) {
-        WaitingLine.Waiting waiting = line.new Waiting();
+        WaiterQueue.Waiting waiting = line.new Waiting();
         ((ServerCallStreamObserver<LockResponse>) call).setOnCancelHandler(waiting::giveUp);
         Answers.answerAsClient(
                 call,

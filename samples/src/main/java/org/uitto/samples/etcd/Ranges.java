@@ -26,7 +26,7 @@ final class Ranges {
     }
 
     /** In the midst of a transaction, which sees what it has written. */
-    static RangeResponse read(Store store, Writing writing, RangeRequest request) {
+    static RangeResponse read(Store store, RevisionBuilder writing, RangeRequest request) {
         long revision = writing.revision();
         return read(keysAt(store, request.getRevision(), writing.keys(), revision), request, revision);
     }

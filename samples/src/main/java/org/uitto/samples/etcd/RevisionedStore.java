@@ -307,7 +307,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
                                 state.with(Lease.granted(granted.lease(), granted.ttlSeconds(), state.timeMillis())))
                 .onEvent(KeptAlive.class, (state, kept) -> keptAlive(state, kept.lease()))
                 .onEvent(Revoked.class, (state, revoked) -> {
-                    Writing writing = new Writing(state);
+                    RevisionBuilder writing = new RevisionBuilder(state);
                     writing.revoke(revoked.lease());
                     return writing.end();
                 })

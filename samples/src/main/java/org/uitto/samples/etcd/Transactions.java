@@ -23,12 +23,12 @@ import java.util.function.Consumer;
  */
 final class Transactions {
     private final Store store;
-    private final Writing writing;
+    private final RevisionBuilder writing;
     private final List<RequestOp> facts = new ArrayList<>();
 
     Transactions(Store store) {
         this.store = store;
-        this.writing = new Writing(store);
+        this.writing = new RevisionBuilder(store);
     }
 
     /**
@@ -57,7 +57,7 @@ final class Transactions {
 
     /** Does what {@link #facts} tell. */
     static Store replay(Store store, List<RequestOp> facts) {
-        Writing writing = new Writing(store);
+        RevisionBuilder writing = new RevisionBuilder(store);
         for (RequestOp fact : facts) {
             if (fact.hasRequestPut()) {
                 PutRequest put = fact.getRequestPut();

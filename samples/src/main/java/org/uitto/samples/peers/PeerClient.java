@@ -13,7 +13,7 @@ import org.uitto.Raft;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.role.GroupStatus;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** A client of a measured cluster, on an actor system of its own. Each command is one ordinary ask. Thread-safe. */
 public final class PeerClient implements AutoCloseable {
@@ -27,7 +27,7 @@ public final class PeerClient implements AutoCloseable {
     /** A client of {@code cluster}. */
     public PeerClient(PeerCluster cluster) {
         this.cluster = cluster;
-        this.system = SampleSystem.startClient(cluster.clientSettings());
+        this.system = ActorSystems.startClient(cluster.clientSettings());
         this.ledger = Raft.get(system).ref(AppendLog.Command.class, AppendLog.NAME);
     }
 
@@ -87,6 +87,6 @@ public final class PeerClient implements AutoCloseable {
 
     @Override
     public void close() {
-        SampleSystem.stop(system);
+        ActorSystems.stop(system);
     }
 }

@@ -6,7 +6,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.Raft;
 import org.uitto.laboratory.cluster.SampleActor;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** A node of a measured cluster. It runs until its process ends. */
 public final class PeerNode {
@@ -22,7 +22,7 @@ public final class PeerNode {
 
     /** Starts the node of this number in this process, with its data in {@code folder}. */
     public static void start(PeerCluster cluster, int node, Path folder) {
-        ActorSystem<Void> system = SampleSystem.start(cluster.nodeSettings(node, folder), Behaviors.empty());
+        ActorSystem<Void> system = ActorSystems.start(cluster.nodeSettings(node, folder), Behaviors.empty());
         SampleActor.LEDGER.start(Raft.get(system), system.settings().config());
     }
 }

@@ -12,7 +12,7 @@ final class BitCommands {
         all.add("setbit", 4, "write denyoom", BitCommands::set);
         all.add("getbit", 3, "readonly fast", call -> {
             long offset = offset(call.arg(2), 1);
-            return Reply.of(bit(Text.partsOf(call.get(call.arg(1), Text.class)), offset));
+            return Reply.of(bit(RedisString.partsOf(call.get(call.arg(1), RedisString.class)), offset));
         });
         all.add("bitcount", -2, "readonly", BitCommands::count);
         all.add("bitpos", -3, "readonly", BitCommands::find);
@@ -21,7 +21,7 @@ final class BitCommands {
         all.add("bitop", -4, "write denyoom", 2, -1, 1, BitCommands::combine);
     }
 
-    static int bit(Content bytes, long offset) {
+    static int bit(StringValue bytes, long offset) {
         return offset / 8 < bytes.length() ? bytes.at((int) (offset / 8)) >> (7 - offset % 8) & 1 : 0;
     }
 
@@ -40,13 +40,13 @@ final class BitCommands {
             throw new RedisError("ERR bit is not an integer or out of range");
         }
         int value = call.arg(3).at(0) - '0';
-        Text text = call.get(call.arg(1), Text.class);
-        Content before = Text.partsOf(text);
+        RedisString text = call.get(call.arg(1), RedisString.class);
+        StringValue before = RedisString.partsOf(text);
         int at = (int) (offset / 8);
         if (text == null || at >= before.length() || bit(before, offset) != value) {
             int mask = 1 << (7 - offset % 8);
             int changed = value == 1 ? byteAt(before, at) | mask : byteAt(before, at) & ~mask;
-            call.put(call.arg(1), Text.patched(before, at, Bytes.wrap(new byte[] {(byte) changed})));
+            call.put(call.arg(1), RedisString.patched(before, at, Bytes.wrap(new byte[] {(byte) changed})));
         }
         return Reply.of(bit(before, offset));
     }
@@ -59,7 +59,7 @@ final class BitCommands {
      */
     private record Part(long first, long end) {
         /** What the arguments from {@code at} on say: a first and a last, and what they count. */
-        static Part of(Call call, int at, Content bytes) {
+        static Part of(Call call, int at, StringValue bytes) {
             long unit = 8;
             if (call.count() > at + 3
                     || (call.count() == at + 3 && !call.is(at + 2, "BYTE") && !call.is(at + 2, "BIT"))) {
@@ -77,7 +77,7 @@ final class BitCommands {
     }
 
     private static Reply count(Call call) {
-        Content bytes = Text.partsOf(call.get(call.arg(1), Text.class));
+        StringValue bytes = RedisString.partsOf(call.get(call.arg(1), RedisString.class));
         if (call.count() == 3) {
             throw RedisError.syntax();
         }
@@ -99,11 +99,11 @@ final class BitCommands {
             throw new RedisError("ERR The bit argument must be 1 or 0.");
         }
         int wanted = call.arg(2).at(0) - '0';
-        Text text = call.get(call.arg(1), Text.class);
+        RedisString text = call.get(call.arg(1), RedisString.class);
         if (text == null) {
             return Reply.of(wanted == 1 ? -1 : 0);
         }
-        Content bytes = text.parts();
+        StringValue bytes = text.parts();
         Part part = Part.of(call, 3, bytes);
         int boring = wanted == 1 ? 0 : 0xff;
         for (long i = part.first; i < part.end; ) {
@@ -126,14 +126,14 @@ final class BitCommands {
         } else if (isNot && call.count() != 4) {
             throw new RedisError("ERR BITOP NOT must be called with a single source key.");
         }
-        List<Content> sources = call.args().subList(3, call.count()).stream()
-                .map(key -> Text.partsOf(call.get(key, Text.class)))
+        List<StringValue> sources = call.args().subList(3, call.count()).stream()
+                .map(key -> RedisString.partsOf(call.get(key, RedisString.class)))
                 .toList();
         byte[] result =
-                new byte[sources.stream().mapToInt(Content::length).max().orElse(0)];
+                new byte[sources.stream().mapToInt(StringValue::length).max().orElse(0)];
         for (int i = 0; i < result.length; i++) {
             int combined = byteAt(sources.get(0), i);
-            for (Content source : sources.subList(1, sources.size())) {
+            for (StringValue source : sources.subList(1, sources.size())) {
                 int next = byteAt(source, i);
                 combined = call.is(1, "AND") ? combined & next : call.is(1, "OR") ? combined | next : combined ^ next;
             }
@@ -142,12 +142,12 @@ final class BitCommands {
         if (result.length == 0) {
             call.remove(call.arg(2));
         } else {
-            call.put(call.arg(2), new Text(Bytes.wrap(result)), Keyspace.NEVER);
+            call.put(call.arg(2), new RedisString(Bytes.wrap(result)), Keyspace.NEVER);
         }
         return Reply.of(result.length);
     }
 
-    static int byteAt(Content bytes, int index) {
+    static int byteAt(StringValue bytes, int index) {
         return index < bytes.length() ? bytes.at(index) : 0;
     }
 }

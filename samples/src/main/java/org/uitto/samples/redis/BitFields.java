@@ -41,7 +41,7 @@ final class BitFields {
             return isSigned ? number << others >> others : number << others >>> others;
         }
 
-        long in(Content content) {
+        long in(StringValue content) {
             long number = 0;
             for (int i = 0; i < width; i++) {
                 number = number << 1 | BitCommands.bit(content, offset + i);
@@ -50,7 +50,7 @@ final class BitFields {
         }
 
         /** {@code before} with {@code number} in its place. */
-        Text with(Content before, long number) {
+        RedisString with(StringValue before, long number) {
             int first = (int) (offset / 8);
             byte[] part = new byte[(int) ((offset + width - 1) / 8) - first + 1];
             for (int i = 0; i < part.length; i++) {
@@ -62,7 +62,7 @@ final class BitFields {
                 boolean isSet = (number >>> (width - 1 - i) & 1) == 1;
                 part[at / 8] = (byte) (isSet ? part[at / 8] | mask : part[at / 8] & ~mask);
             }
-            return Text.patched(before, first, Bytes.wrap(part));
+            return RedisString.patched(before, first, Bytes.wrap(part));
         }
 
         BigInteger lowest() {
@@ -126,11 +126,11 @@ final class BitFields {
         if (isReadOnly && !steps.stream().allMatch(Step::isReading)) {
             throw new RedisError("ERR BITFIELD_RO only supports the GET subcommand");
         }
-        Text before = call.get(call.arg(1), Text.class);
-        Text after = before;
+        RedisString before = call.get(call.arg(1), RedisString.class);
+        RedisString after = before;
         List<Reply> replies = new ArrayList<>();
         for (Step step : steps) {
-            Content content = Text.partsOf(after);
+            StringValue content = RedisString.partsOf(after);
             long old = step.field.in(content);
             Long result = step.isReading() ? (Long) old : step.result(old);
             replies.add(result == null ? Reply.NULL : Reply.of(step.action.is("SET") ? old : result));

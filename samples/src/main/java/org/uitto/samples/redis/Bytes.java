@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable string of bytes: all that Redis calls a string, a key or a field. Ordered by its bytes, without signs. */
-final class Bytes implements Content, Comparable<Bytes> {
+final class Bytes implements StringValue, Comparable<Bytes> {
     static final Bytes EMPTY = new Bytes(new byte[0]);
 
     /**

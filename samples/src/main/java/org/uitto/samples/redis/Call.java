@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A command that runs: its arguments, and the keys as they are for it. All that a command may depend on is here. */
 final class Call {
-    private final Turn turn;
+    private final ExecutionContext turn;
     private final boolean hasWaited;
     private final List<Bytes> arguments;
 
-    Call(Turn turn, boolean hasWaited, List<Bytes> arguments) {
+    Call(ExecutionContext turn, boolean hasWaited, List<Bytes> arguments) {
         this.turn = turn;
         this.hasWaited = hasWaited;
         this.arguments = arguments;
@@ -68,11 +68,11 @@ final class Call {
         return turn.state();
     }
 
-    long setting(Setting setting) {
+    long setting(ReplicatedConfig setting) {
         return keyspace().settings().getOrDefault(setting, setting.standard());
     }
 
-    void set(Setting setting, long value) {
+    void set(ReplicatedConfig setting, long value) {
         turn.set(setting, value);
     }
 
@@ -150,7 +150,7 @@ final class Call {
 
     /** Tells the subscribers of all nodes. */
     void publish(Bytes channel, Bytes content) {
-        turn.publish(new Bulletin.Message(channel, content));
+        turn.publish(new PubSubBacklog.Message(channel, content));
     }
 
     /** There is nothing yet: waits for one of {@code keys} to change, then runs again. */

@@ -97,7 +97,7 @@ final class ChannelCommands {
     }
 
     /** Hands a message on, and gives those who got it. */
-    Collection<Client> deliver(Bulletin.Message message) {
+    Collection<Client> deliver(PubSubBacklog.Message message) {
         Set<Client> receivers = new LinkedHashSet<>();
         Reply channel = Reply.of(message.channel());
         Reply content = Reply.of(message.content());

@@ -76,7 +76,7 @@ final class Client {
     final String ownAddress;
     final long sinceMillis;
     final CommandReader reader;
-    final Deque<Question> questions = new ArrayDeque<>();
+    final Deque<PendingRequest> questions = new ArrayDeque<>();
 
     boolean isResp3;
     boolean isStranger;
@@ -96,7 +96,7 @@ final class Client {
 
     /** What must be answered before anything more is read: somebody waits, or a later command depends on it. */
     @Nullable
-    Question stall;
+    PendingRequest stall;
 
     @Nullable
     Transaction transaction;
@@ -107,7 +107,7 @@ final class Client {
 
     /** The last of its questions that the first group of the store has not been handed, until it is answered. */
     @Nullable
-    Question lastApart;
+    PendingRequest lastApart;
 
     private ByteStringBuilder output = new ByteStringBuilder();
     private boolean isWriting;
@@ -148,17 +148,17 @@ final class Client {
     }
 
     void reply(Reply reply) {
-        reply(new Question(this), reply);
+        reply(new PendingRequest(this), reply);
     }
 
     /** The same for what comes also to those who want no replies: it is about what they listen to. */
     void replyEvenSo(Reply reply) {
-        Question question = new Question(this);
+        PendingRequest question = new PendingRequest(this);
         question.isSilent = false;
         reply(question, reply);
     }
 
-    private void reply(Question question, Reply reply) {
+    private void reply(PendingRequest question, Reply reply) {
         question.reply = ReplyWriter.write(reply, isResp3);
         questions.add(question);
     }
@@ -189,7 +189,7 @@ final class Client {
 
     private void flushReplies() {
         while (!questions.isEmpty() && isAnswered(questions.element())) {
-            Question question = questions.remove();
+            PendingRequest question = questions.remove();
             if (lastApart == question) {
                 lastApart = null;
             }
@@ -198,7 +198,7 @@ final class Client {
         }
     }
 
-    private static boolean isAnswered(Question first) {
+    private static boolean isAnswered(PendingRequest first) {
         Runnable due = first.atItsTurn;
         if (due != null) {
             first.atItsTurn = null;

@@ -83,10 +83,10 @@ final class CommonSubsequence {
 
     private static Bytes text(Call call, int index) {
         Keyspace.Entry entry = call.entry(call.arg(index));
-        if (entry != null && !(entry.value() instanceof Text)) {
+        if (entry != null && !(entry.value() instanceof RedisString)) {
             throw new RedisError("ERR The specified keys must contain string values");
         }
-        return Text.contentOf(call.get(call.arg(index), Text.class));
+        return RedisString.contentOf(call.get(call.arg(index), RedisString.class));
     }
 
     /** From the last to the first. */

@@ -32,7 +32,7 @@ final class Dispatch {
 
     /** Requests that go together. */
     static final class Batch {
-        final List<Question> questions = new ArrayList<>();
+        final List<PendingRequest> questions = new ArrayList<>();
         private final boolean isReading;
         private long bytes;
 
@@ -96,7 +96,7 @@ final class Dispatch {
         ready.clear();
     }
 
-    void add(Question question, Request request, boolean isReading) {
+    void add(PendingRequest question, Request request, boolean isReading) {
         Client client = question.client;
         Boolean wasWithReads = round.get(client);
         if (!isReading && wasWithReads != null && wasWithReads) {
@@ -184,7 +184,7 @@ final class Dispatch {
         }
         count(batch, 1);
         List<Request> requests = new ArrayList<>(batch.questions.size());
-        for (Question question : batch.questions) {
+        for (PendingRequest question : batch.questions) {
             if (question.request != null) {
                 requests.add(question.request);
             }

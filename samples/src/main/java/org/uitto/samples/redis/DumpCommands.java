@@ -107,9 +107,9 @@ final class DumpCommands {
         }
         try {
             Value value = dump.at(0) == OWN_TYPE
-                    ? Kind.of(dump.at(1)).read(new Input(dump.shared(), 2, end - 2))
+                    ? RedisType.of(dump.at(1)).read(new Input(dump.shared(), 2, end - 2))
                     : new RedisValues(call).read(new DumpReader(dump.slice(0, end)));
-            if (value.bytes() == 0 && !(value instanceof Text) && !(value instanceof Stream)) {
+            if (value.bytes() == 0 && !(value instanceof RedisString) && !(value instanceof Stream)) {
                 throw new IllegalArgumentException("There are none without elements");
             }
             return value;

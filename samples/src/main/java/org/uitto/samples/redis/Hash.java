@@ -14,7 +14,8 @@ import java.util.Map;
  * @param arrivals how many fields have come so far
  */
 record Hash(Tree<Bytes, Field> fields, boolean isLarge, long arrivals, long bytes) implements Value {
-    static final Kind<Hash> KIND = new Kind<>(2, "hash", Hash.class, (output, hash) -> hash.write(output), Hash::read);
+    static final RedisType<Hash> KIND =
+            new RedisType<>(2, "hash", Hash.class, (output, hash) -> hash.write(output), Hash::read);
     static final Hash EMPTY = new Hash(Tree.empty(Bytes.BY_HASH), false, 0, 0);
 
     private static final int OVERHEAD_BYTES = 40;
@@ -25,13 +26,13 @@ record Hash(Tree<Bytes, Field> fields, boolean isLarge, long arrivals, long byte
     /** With a field that is new, or in the place of what it was. */
     Hash plus(Bytes name, Bytes value, Call call) {
         Field before = fields.get(name);
-        long longest = call.setting(Setting.HASH_MAX_LISTPACK_VALUE);
+        long longest = call.setting(ReplicatedConfig.HASH_MAX_LISTPACK_VALUE);
         long more = before == null ? name.length() + OVERHEAD_BYTES : -before.value.length();
         Tree<Bytes, Field> after = fields.plus(name, new Field(value, before == null ? arrivals : before.arrival));
         return new Hash(
                 after,
                 isLarge
-                        || after.size() > call.setting(Setting.HASH_MAX_LISTPACK_ENTRIES)
+                        || after.size() > call.setting(ReplicatedConfig.HASH_MAX_LISTPACK_ENTRIES)
                         || name.length() > longest
                         || value.length() > longest,
                 arrivals + (before == null ? 1 : 0),
@@ -61,7 +62,7 @@ record Hash(Tree<Bytes, Field> fields, boolean isLarge, long arrivals, long byte
     }
 
     @Override
-    public Kind<?> kind() {
+    public RedisType<?> kind() {
         return KIND;
     }
 

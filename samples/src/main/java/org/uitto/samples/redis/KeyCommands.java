@@ -53,7 +53,7 @@ final class KeyCommands {
                             + " switching between policies at runtime LRU and LFU data will take some time to adjust.");
         });
         all.addContainer("config", "admin noscript", 0);
-        all.addSubcommand("config", "set", -4, Setting::set);
+        all.addSubcommand("config", "set", -4, ReplicatedConfig::set);
         ExpiryCommands.addTo(all);
     }
 
@@ -158,7 +158,7 @@ final class KeyCommands {
 
     /** Whether Redis would have it once only: a number of up to four digits. */
     private static boolean isShared(Value value) {
-        return value instanceof Text text
+        return value instanceof RedisString text
                 && text.encoding().equals("int")
                 && text.bytes() < 5
                 && text.parts().at(0) != '-';

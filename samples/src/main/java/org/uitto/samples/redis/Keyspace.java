@@ -42,12 +42,16 @@ final class Keyspace implements KryoSerializable {
      * What is there beside the keys.
      *
      * @param timeMillis the replicated time of the last event: none of a later one is before it
-     * @param settings what clients have set, of the others {@link Setting#standard()} holds
+     * @param settings what clients have set, of the others {@link ReplicatedConfig#standard()} holds
      */
-    private record Surroundings(long timeMillis, Bulletin bulletin, Map<Setting, Long> settings) {}
+    private record Surroundings(long timeMillis, PubSubBacklog bulletin, Map<ReplicatedConfig, Long> settings) {}
 
     static final Keyspace EMPTY = new Keyspace(
-            Table.empty(), Tree.empty(Deadline.ORDER), 0, EMPTY_BYTES, new Surroundings(0, Bulletin.EMPTY, Map.of()));
+            Table.empty(),
+            Tree.empty(Deadline.ORDER),
+            0,
+            EMPTY_BYTES,
+            new Surroundings(0, PubSubBacklog.EMPTY, Map.of()));
 
     private final Table<Entry> entries;
     private final Tree<Deadline, Boolean> deadlines;
@@ -95,7 +99,7 @@ final class Keyspace implements KryoSerializable {
 
     /** How much it may hold: what clients have set as {@code maxmemory}, but no more than {@code most}. */
     long maxBytes(long most) {
-        long wanted = surroundings.settings.getOrDefault(Setting.MAXMEMORY, 0L);
+        long wanted = surroundings.settings.getOrDefault(ReplicatedConfig.MAXMEMORY, 0L);
         return wanted == 0 ? most : Math.min(wanted, most);
     }
 
@@ -181,20 +185,20 @@ final class Keyspace implements KryoSerializable {
         return with(new Surroundings(timeMillis, surroundings.bulletin, surroundings.settings));
     }
 
-    Bulletin bulletin() {
+    PubSubBacklog bulletin() {
         return surroundings.bulletin;
     }
 
-    Keyspace with(Bulletin bulletin) {
+    Keyspace with(PubSubBacklog bulletin) {
         return with(new Surroundings(surroundings.timeMillis, bulletin, surroundings.settings));
     }
 
-    Map<Setting, Long> settings() {
+    Map<ReplicatedConfig, Long> settings() {
         return surroundings.settings;
     }
 
-    Keyspace with(Setting setting, long value) {
-        Map<Setting, Long> settings = new EnumMap<>(Setting.class);
+    Keyspace with(ReplicatedConfig setting, long value) {
+        Map<ReplicatedConfig, Long> settings = new EnumMap<>(ReplicatedConfig.class);
         settings.putAll(surroundings.settings);
         settings.put(setting, value);
         return with(new Surroundings(surroundings.timeMillis, surroundings.bulletin, settings));
@@ -208,7 +212,7 @@ final class Keyspace implements KryoSerializable {
         output.writeVarLong(changes, true);
         output.writeVarLong(surroundings.timeMillis, true);
         surroundings.bulletin.write(output);
-        Setting.write(output, surroundings.settings);
+        ReplicatedConfig.write(output, surroundings.settings);
         output.writeVarInt(entries.size(), true);
         for (Map.Entry<Bytes, Entry> each : entries) {
             Entry entry = each.getValue();
@@ -224,7 +228,7 @@ final class Keyspace implements KryoSerializable {
     static Keyspace read(Input input) {
         long changes = input.readVarLong(true);
         Surroundings surroundings =
-                new Surroundings(input.readVarLong(true), Bulletin.read(input), Setting.read(input));
+                new Surroundings(input.readVarLong(true), PubSubBacklog.read(input), ReplicatedConfig.read(input));
         Table<Entry> entries = Table.empty();
         TreeMap<Deadline, Boolean> deadlines = new TreeMap<>(Deadline.ORDER);
         long bytes = EMPTY_BYTES;
@@ -232,7 +236,8 @@ final class Keyspace implements KryoSerializable {
             Bytes key = Layout.read(input);
             long expiresAt = input.readVarLong(true);
             long version = input.readVarLong(true);
-            Entry entry = new Entry(Kind.of(input.readByte()).read(input), expiresAt == 0 ? NEVER : expiresAt, version);
+            Entry entry =
+                    new Entry(RedisType.of(input.readByte()).read(input), expiresAt == 0 ? NEVER : expiresAt, version);
             entries = entries.plus(key, entry);
             bytes += bytesOf(key, entry);
             if (expiresAt != 0) {

@@ -19,12 +19,12 @@ final class ListCommands {
         }
         all.add("llen", 2, "readonly fast", call -> Reply.of(items(call).size()));
         all.add("lrange", 4, "readonly", call -> {
-            Span span = span(call);
+            RankRange span = span(call);
             return Reply.bulks(items(call).in(span, false));
         });
         all.add("ltrim", 4, "write", call -> {
-            Span span = span(call);
-            put(call, call.arg(1), items(call), items(call).only(span.size() == 0 ? new Span(0, 0) : span));
+            RankRange span = span(call);
+            put(call, call.arg(1), items(call), items(call).only(span.size() == 0 ? new RankRange(0, 0) : span));
             return Reply.OK;
         });
         all.add("lindex", 3, "readonly", call -> {
@@ -38,13 +38,13 @@ final class ListCommands {
         ListPops.addTo(all);
     }
 
-    private static Items items(Call call) {
-        Items items = call.get(call.arg(1), Items.class);
-        return items == null ? Items.NONE : items;
+    private static RedisList items(Call call) {
+        RedisList items = call.get(call.arg(1), RedisList.class);
+        return items == null ? RedisList.NONE : items;
     }
 
     /** Stores what has become of a list: nothing, if it has no items. */
-    static void put(Call call, Bytes key, Items before, Items after) {
+    static void put(Call call, Bytes key, RedisList before, RedisList after) {
         if (after.size() == 0) {
             call.remove(key);
         } else if (after.size() != before.size()) {
@@ -53,7 +53,7 @@ final class ListCommands {
     }
 
     private static Reply push(Call call, boolean isAtEnd) {
-        Items items = items(call);
+        RedisList items = items(call);
         for (Bytes item : call.args().subList(2, call.count())) {
             items = items.plus(isAtEnd, item);
         }
@@ -61,10 +61,10 @@ final class ListCommands {
         return Reply.of(items.size());
     }
 
-    private static Span span(Call call) {
+    private static RankRange span(Call call) {
         long start = call.integer(2); // That they are numbers comes first.
         long end = call.integer(3);
-        return Span.ofRanks(start, end, items(call).size());
+        return RankRange.ofRanks(start, end, items(call).size());
     }
 
     /** The place that the second argument names; -1 if there is none. */
@@ -78,7 +78,7 @@ final class ListCommands {
     }
 
     private static Reply set(Call call) {
-        Items items = items(call);
+        RedisList items = items(call);
         if (items.size() == 0) {
             throw new RedisError("ERR no such key");
         }
@@ -94,7 +94,7 @@ final class ListCommands {
         if (!call.is(2, "BEFORE") && !call.is(2, "AFTER")) {
             throw RedisError.syntax();
         }
-        Items items = items(call);
+        RedisList items = items(call);
         int index = items.all().indexOf(call.arg(3));
         if (index < 0) {
             return Reply.of(items.size() == 0 ? 0 : -1);
@@ -104,10 +104,10 @@ final class ListCommands {
     }
 
     /** The places of {@code item}, the first ones, or the last ones first. */
-    private static List<Integer> places(Items items, Bytes item, boolean isBackwards, long most, long seen) {
+    private static List<Integer> places(RedisList items, Bytes item, boolean isBackwards, long most, long seen) {
         List<Integer> places = new ArrayList<>();
         int place = 0;
-        for (Bytes each : isBackwards ? items.in(new Span(0, items.size()), true) : items.all()) {
+        for (Bytes each : isBackwards ? items.in(new RankRange(0, items.size()), true) : items.all()) {
             if (places.size() >= most || place >= seen) {
                 break;
             } else if (each.equals(item)) {
@@ -120,11 +120,11 @@ final class ListCommands {
 
     private static Reply remove(Call call) {
         long count = call.integer(2);
-        Items before = items(call);
+        RedisList before = items(call);
         boolean isAll = count == 0 || count == Long.MIN_VALUE; // The latter has no opposite.
         List<Integer> places =
                 places(before, call.arg(3), count < 0, isAll ? Long.MAX_VALUE : Math.abs(count), Long.MAX_VALUE);
-        Items after = before;
+        RedisList after = before;
         for (int i = 0; i < places.size(); i++) { // The last place first, so that the others stay what they are.
             after = after.minus(places.get(count < 0 ? i : places.size() - 1 - i));
         }

@@ -41,15 +41,15 @@ final class ListPops {
 
     /** Takes {@code most} items from one end; null if there is no list. */
     private static @Nullable List<Bytes> pop(Call call, Bytes key, boolean isFromEnd, long most) {
-        Items items = call.await(key, Items.class);
+        RedisList items = call.await(key, RedisList.class);
         if (items == null) {
             return null;
         }
         int size = items.size();
         int count = (int) Math.min(most, size);
-        Span rest = isFromEnd ? new Span(0, size - count) : new Span(count, size);
+        RankRange rest = isFromEnd ? new RankRange(0, size - count) : new RankRange(count, size);
         ListCommands.put(call, key, items, items.only(rest));
-        return items.in(isFromEnd ? new Span(size - count, size) : new Span(0, count), isFromEnd);
+        return items.in(isFromEnd ? new RankRange(size - count, size) : new RankRange(0, count), isFromEnd);
     }
 
     private static Reply pop(Call call, boolean isFromEnd) {
@@ -84,16 +84,16 @@ final class ListPops {
     }
 
     private static Reply move(Call call, boolean isFromEnd, boolean isToEnd) {
-        if (call.await(call.arg(1), Items.class) == null) {
+        if (call.await(call.arg(1), RedisList.class) == null) {
             return Reply.NULL;
         }
-        call.get(call.arg(2), Items.class); // It must be a list, or none.
+        call.get(call.arg(2), RedisList.class); // It must be a list, or none.
         List<Bytes> popped = pop(call, call.arg(1), isFromEnd, 1);
-        Items to = call.get(call.arg(2), Items.class);
+        RedisList to = call.get(call.arg(2), RedisList.class);
         if (popped == null) {
             return Reply.NULL;
         }
-        call.put(call.arg(2), (to == null ? Items.NONE : to).plus(isToEnd, popped.get(0)));
+        call.put(call.arg(2), (to == null ? RedisList.NONE : to).plus(isToEnd, popped.get(0)));
         return Reply.of(popped.get(0));
     }
 

@@ -56,7 +56,7 @@ final class Parameters {
         Map<String, String> all = new TreeMap<>(fixed);
         all.putAll(meaningless);
         all.replaceAll((name, value) -> {
-            Setting setting = Setting.named(Bytes.of(name));
+            ReplicatedConfig setting = ReplicatedConfig.named(Bytes.of(name));
             return setting == null ? value : Long.toString(state.settings().getOrDefault(setting, setting.standard()));
         });
         all.put("maxmemory", Long.toString(state.maxBytes(storeBytes)));

@@ -22,7 +22,8 @@ public final class RedisRegistrar implements KryoRegistrar {
     @Override
     public void register(KryoRegistrations registrations) {
         registrations.register(Keyspace.class, KEYSPACE, layout((output, keys) -> keys.write(output), Keyspace::read));
-        registrations.register(Happened.class, HAPPENED, layout(Happened::write, Happened::read));
+        registrations.register(
+                CommandsExecuted.class, HAPPENED, layout(CommandsExecuted::write, CommandsExecuted::read));
         registrations.register(Request.class, REQUEST, layout(Request::write, Request::read));
         registrations.register(Answer.class, ANSWER, layout(Answer::write, Answer::read));
     }

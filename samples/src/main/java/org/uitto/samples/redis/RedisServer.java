@@ -37,7 +37,7 @@ final class RedisServer implements Connections.Listener {
     private final Router router;
     private final Connections connections;
     private final ServerClock clock = new ServerClock();
-    private final Questions questions = new Questions(this);
+    private final PendingRequests questions = new PendingRequests(this);
     private final Commands commands = Commands.ofKeyspace();
     private final ChannelCommands channels = new ChannelCommands();
     private final Map<Channel, Client> clients = new LinkedHashMap<>();
@@ -154,7 +154,7 @@ final class RedisServer implements Connections.Listener {
     }
 
     /** Hands what was published to those who listen. */
-    void deliver(List<Bulletin.Message> messages) {
+    void deliver(List<PubSubBacklog.Message> messages) {
         Set<Client> receivers = new LinkedHashSet<>();
         messages.forEach(message -> receivers.addAll(channels.deliver(message)));
         receivers.forEach(this::goOn);
@@ -213,7 +213,7 @@ final class RedisServer implements Connections.Listener {
         return channels;
     }
 
-    Questions questions() {
+    PendingRequests questions() {
         return questions;
     }
 

@@ -20,12 +20,12 @@ final class RedisValues {
     Value read(DumpReader dump) {
         int type = dump.oneByte();
         return switch (type) {
-            case 0 -> new Text(dump.string());
-            case 1 -> Items.of(dump.strings(dump.count()));
+            case 0 -> new RedisString(dump.string());
+            case 1 -> RedisList.of(dump.strings(dump.count()));
             case 2 -> set(dump.strings(dump.count()));
             case 4 -> hash(dump.strings(2 * dump.count()));
             case 5 -> {
-                Scores scores = Scores.NONE;
+                RedisSortedSet scores = RedisSortedSet.NONE;
                 for (int left = dump.count(); left > 0; left--) {
                     Bytes member = dump.string();
                     scores = scores.plus(member, dump.real(), call);
@@ -36,7 +36,7 @@ final class RedisValues {
             case 16 -> hash(DumpReader.packedList(dump.string()));
             case 17 ->
                 DumpCommands.collect(
-                        Scores.NONE,
+                        RedisSortedSet.NONE,
                         DumpReader.packedList(dump.string()),
                         (scores, member, score) -> scores.plus(member, Numbers.real(score), call));
             case 18 -> {
@@ -46,7 +46,7 @@ final class RedisValues {
                     Bytes node = dump.string();
                     items.addAll(isPacked ? DumpReader.packedList(node) : List.of(node));
                 }
-                yield Items.of(items);
+                yield RedisList.of(items);
             }
             case 20 -> set(DumpReader.packedList(dump.string()));
             case 15, 19, 21 -> stream(dump, type);
@@ -54,8 +54,8 @@ final class RedisValues {
         };
     }
 
-    private static Members set(List<Bytes> all) {
-        Members members = Members.NONE;
+    private static RedisSet set(List<Bytes> all) {
+        RedisSet members = RedisSet.NONE;
         for (Bytes each : all) {
             members = members.plus(each);
         }
@@ -133,8 +133,8 @@ final class RedisValues {
             if ((flags & DELETED) == 0) {
                 stream = stream.plus(
                         new StreamNode.Entry(id, fields),
-                        call.setting(Setting.STREAM_NODE_MAX_ENTRIES),
-                        call.setting(Setting.STREAM_NODE_MAX_BYTES));
+                        call.setting(ReplicatedConfig.STREAM_NODE_MAX_ENTRIES),
+                        call.setting(ReplicatedConfig.STREAM_NODE_MAX_BYTES));
             }
         }
         return stream;

@@ -30,7 +30,7 @@ import org.uitto.replicated.Timers;
  * come, as with {@code BLPOP}, are known to the leader only; what one of them gets is an event like any other.
  */
 @SuppressWarnings("ReferenceEquality") // What has changed is another object.
-final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Happened, Keyspace>
+final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, CommandsExecuted, Keyspace>
         implements LineageAware {
     /** The name of the actor on every node; of the first, if there are several. */
     static final String NAME = "redis";
@@ -130,10 +130,10 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Hap
     }
 
     @Override
-    protected EventHandler<Keyspace, Happened> eventHandler() {
+    protected EventHandler<Keyspace, CommandsExecuted> eventHandler() {
         return newEventHandlerBuilder()
                 .forAnyState()
-                .onEvent(Happened.class, (state, happened) -> happened.on(state, commands))
+                .onEvent(CommandsExecuted.class, (state, happened) -> happened.on(state, commands))
                 .build();
     }
 
@@ -175,7 +175,7 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Hap
     }
 
     @Override
-    protected CommandHandler<Task, Happened, Keyspace> commandHandler() {
+    protected CommandHandler<Task, CommandsExecuted, Keyspace> commandHandler() {
         return newCommandHandlerBuilder()
                 .forAnyState()
                 .onCommand(Execute.class, this::execute)
@@ -183,7 +183,7 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Hap
                 .build();
     }
 
-    private Effect<Happened, Keyspace> execute(Keyspace state, Execute execute) {
+    private Effect<CommandsExecuted, Keyspace> execute(Keyspace state, Execute execute) {
         if (execute.requests.isEmpty()) { // Somebody asks whether there is a leader.
             return Effect().reply(execute.replyTo, new Answers(List.of()));
         }
@@ -202,7 +202,7 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Hap
         return handling.persist(state, seed).thenReply(execute.replyTo, after -> new Answers(answers));
     }
 
-    private Effect<Happened, Keyspace> removeExpired(Keyspace state) {
+    private Effect<CommandsExecuted, Keyspace> removeExpired(Keyspace state) {
         long seed = 0;
         Handling handling = new Handling(begin(state, seed), true);
         handling.turn.run(StoreCommands.EXPIRE);
@@ -210,7 +210,7 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Hap
         return handling.turn.changes().isEmpty() ? Effect().none() : handling.persist(state, seed);
     }
 
-    private Turn begin(Keyspace state, long seed) {
+    private ExecutionContext begin(Keyspace state, long seed) {
         boolean isRefused = state == changed; // The latest event was too large: nobody has got anything.
         waiters.settle(!isRefused);
         if (isRefused) {
@@ -218,16 +218,16 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Hap
             done.removeAll(promised);
         }
         changed = null;
-        return new Turn(commands, state, clock.applyAsLong(state.timeMillis()), seed);
+        return new ExecutionContext(commands, state, clock.applyAsLong(state.timeMillis()), seed);
     }
 
     /** One command of this actor that is being handled. */
     private final class Handling {
-        private final Turn turn;
+        private final ExecutionContext turn;
         private final boolean isLocal;
         private final Map<Long, Bytes> served = new LinkedHashMap<>();
 
-        Handling(Turn turn, boolean isLocal) {
+        Handling(ExecutionContext turn, boolean isLocal) {
             this.turn = turn;
             this.isLocal = isLocal;
         }
@@ -340,10 +340,10 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Hap
             }
         }
 
-        Effect<Happened, Keyspace> persist(Keyspace before, long seed) {
+        Effect<CommandsExecuted, Keyspace> persist(Keyspace before, long seed) {
             changed = before;
             promised = served.keySet();
-            Effect<Happened, Keyspace> effect = Effect().persist(Happened.in(turn, seed, before));
+            Effect<CommandsExecuted, Keyspace> effect = Effect().persist(CommandsExecuted.in(turn, seed, before));
             if (served.isEmpty()) {
                 return effect;
             }

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param number tells it from others of the same node
  * @param isResp3 what it speaks: it gets its answer ready to be sent
- * @param commands one, or all of a transaction; for {@link Kind#WATCH} one whose arguments are keys
+ * @param commands one, or all of a transaction; for {@link RedisType#WATCH} one whose arguments are keys
  * @param watched for a transaction: which keys must not have changed
  */
 record Request(long number, boolean isResp3, Kind kind, List<List<Bytes>> commands, List<Watched> watched) {

@@ -13,10 +13,10 @@ final class Router {
     private final LocalCommands local;
     private final ClusterView cluster;
     private final ChannelCommands channels;
-    private final Questions questions;
+    private final PendingRequests questions;
     private final CallCounts calls;
     private final Store store;
-    private final Gathering gathering;
+    private final ScatterGather gathering;
 
     Router(RedisServer server, LocalCommands local) {
         this.commands = server.commands();
@@ -26,7 +26,7 @@ final class Router {
         this.questions = server.questions();
         this.calls = server.statistics().calls;
         this.store = server.store();
-        this.gathering = new Gathering(store.slots(), cluster, questions);
+        this.gathering = new ScatterGather(store.slots(), cluster, questions);
     }
 
     void take(Client client, List<Bytes> arguments) {
@@ -115,7 +115,7 @@ final class Router {
                     && (!command.name().startsWith("xread")
                             || arguments.stream().anyMatch(word -> word.is("BLOCK")));
             boolean isReading = command.has(Command.Flag.READONLY) && !isBlocking;
-            Question question =
+            PendingRequest question =
                     questions.ask(client, group, Request.Kind.COMMAND, List.of(stored), List.of(), isReading);
             question.command = command.name();
             if (isBlocking) {

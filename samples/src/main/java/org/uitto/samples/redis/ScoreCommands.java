@@ -3,7 +3,7 @@ package org.uitto.samples.redis;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.uitto.samples.redis.Scores.Scored;
+import org.uitto.samples.redis.RedisSortedSet.Scored;
 
 /** The commands of Redis' sorted sets that are about single members. */
 @SuppressWarnings("ReferenceEquality") // What has changed is another object.
@@ -14,7 +14,7 @@ final class ScoreCommands {
         all.add("zadd", -4, "write denyoom fast", ScoreCommands::add);
         all.add("zincrby", 4, "write denyoom fast", call -> add(call, 2, new Options(), true));
         all.add("zrem", -3, "write fast", call -> {
-            Scores before = scores(call, call.arg(1));
+            RedisSortedSet before = scores(call, call.arg(1));
             return Reply.of(remove(call, call.arg(1), before, call.args().subList(2, call.count())));
         });
         all.add(
@@ -24,7 +24,7 @@ final class ScoreCommands {
                 call -> Reply.of(scores(call, call.arg(1)).size()));
         all.add("zscore", 3, "readonly fast", call -> score(scores(call, call.arg(1)), call.arg(2)));
         all.add("zmscore", -3, "readonly fast", call -> {
-            Scores scores = scores(call, call.arg(1));
+            RedisSortedSet scores = scores(call, call.arg(1));
             return Reply.array(call.args().stream()
                     .skip(2)
                     .map(member -> score(scores, member))
@@ -35,7 +35,7 @@ final class ScoreCommands {
             return rank < 0 ? Reply.NULL : Reply.of(rank);
         });
         all.add("zrevrank", 3, "readonly fast", call -> {
-            Scores scores = scores(call, call.arg(1));
+            RedisSortedSet scores = scores(call, call.arg(1));
             int rank = scores.rank(call.arg(2));
             return rank < 0 ? Reply.NULL : Reply.of(scores.size() - 1 - rank);
         });
@@ -57,19 +57,19 @@ final class ScoreCommands {
         ScoreJoins.addTo(all);
     }
 
-    static Scores scores(Call call, Bytes key) {
-        Scores scores = call.get(key, Scores.class);
-        return scores == null ? Scores.NONE : scores;
+    static RedisSortedSet scores(Call call, Bytes key) {
+        RedisSortedSet scores = call.get(key, RedisSortedSet.class);
+        return scores == null ? RedisSortedSet.NONE : scores;
     }
 
-    private static Reply score(Scores scores, Bytes member) {
+    private static Reply score(RedisSortedSet scores, Bytes member) {
         Double score = scores.score(member);
         return score == null ? Reply.NULL : Reply.of(score);
     }
 
     /** Gives how many were there. */
-    static int remove(Call call, Bytes key, Scores before, List<Bytes> members) {
-        Scores after = before;
+    static int remove(Call call, Bytes key, RedisSortedSet before, List<Bytes> members) {
+        RedisSortedSet after = before;
         for (Bytes member : members) {
             after = after.minus(member);
         }
@@ -148,8 +148,8 @@ final class ScoreCommands {
         for (int i = start; i < call.count(); i += 2) {
             given.add(call.real(i));
         }
-        Scores before = scores(call, call.arg(1));
-        Scores after = before;
+        RedisSortedSet before = scores(call, call.arg(1));
+        RedisSortedSet after = before;
         int changed = 0;
         Reply sum = Reply.NULL;
         for (int i = 0; i < given.size(); i++) {
@@ -161,7 +161,7 @@ final class ScoreCommands {
             } else if (Double.isNaN(score)) {
                 throw new RedisError("ERR resulting score is not a number (NaN)");
             } else if (options.allow(old, score)) {
-                Scores next = after.plus(member, score, call);
+                RedisSortedSet next = after.plus(member, score, call);
                 changed += next == after ? 0 : 1;
                 after = next;
                 sum = Reply.of(score);

@@ -29,12 +29,13 @@ final class ScoreJoins {
             String name = "z" + each.name().toLowerCase(java.util.Locale.ROOT);
             all.add(name, -3, "readonly movablekeys", 0, 0, 0, call -> {
                 ScoreJoins joins = new ScoreJoins(call, 1, each, false);
-                Scores joined = joins.join();
-                List<Scores.Scored> members = new Span(0, joined.size()).of(joined);
+                RedisSortedSet joined = joins.join();
+                List<RedisSortedSet.Scored> members = new RankRange(0, joined.size()).of(joined);
                 return joins.isWithScores
                         ? ScoreCommands.withScores(members)
-                        : Reply.bulks(
-                                members.stream().map(Scores.Scored::member).toList());
+                        : Reply.bulks(members.stream()
+                                .map(RedisSortedSet.Scored::member)
+                                .toList());
             });
             all.add(
                     name + "store",
@@ -50,7 +51,7 @@ final class ScoreJoins {
     }
 
     /** Puts it in the place of what was under the first key, of whatever type. */
-    static Reply store(Call call, Scores scores) {
+    static Reply store(Call call, RedisSortedSet scores) {
         if (scores.size() == 0) {
             call.remove(call.arg(1));
         } else {
@@ -116,10 +117,10 @@ final class ScoreJoins {
 
     private static Tree<Bytes, Double> input(Keyspace.@Nullable Entry entry) {
         if (entry == null) {
-            return Scores.NONE.byMember();
-        } else if (entry.value() instanceof Scores scores) {
+            return RedisSortedSet.NONE.byMember();
+        } else if (entry.value() instanceof RedisSortedSet scores) {
             return scores.byMember();
-        } else if (entry.value() instanceof Members members) {
+        } else if (entry.value() instanceof RedisSet members) {
             List<Map.Entry<Bytes, Double>> all = new ArrayList<>();
             members.all().forEach(each -> all.add(Map.entry(each.getKey(), 1.0)));
             return Tree.ofSorted(Bytes.BY_HASH, all);
@@ -132,7 +133,7 @@ final class ScoreJoins {
         return Double.isNaN(weighted) ? 0 : weighted;
     }
 
-    private Scores join() {
+    private RedisSortedSet join() {
         Map<Bytes, Double> joined = new HashMap<>();
         if (joining == Joining.UNION) {
             for (int i = 0; i < inputs.size(); i++) {
@@ -140,7 +141,7 @@ final class ScoreJoins {
                     joined.merge(each.getKey(), weighted(i, each.getValue()), aggregate::applyAsDouble);
                 }
             }
-            return Scores.of(joined, call);
+            return RedisSortedSet.of(joined, call);
         }
         Tree<Bytes, Double> fewest = joining == Joining.DIFF
                 ? inputs.get(0)
@@ -151,7 +152,7 @@ final class ScoreJoins {
                 joined.put(each.getKey(), score);
             }
         }
-        return Scores.of(joined, call);
+        return RedisSortedSet.of(joined, call);
     }
 
     private @Nullable Double scoreOfOnly(Map.Entry<Bytes, Double> member) {

@@ -2,7 +2,7 @@ package org.uitto.samples.redis;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.uitto.samples.redis.Scores.Scored;
+import org.uitto.samples.redis.RedisSortedSet.Scored;
 
 /** The commands that take the lowest or highest members out of sorted sets, and may wait for some. */
 final class ScorePops {
@@ -55,9 +55,9 @@ final class ScorePops {
     }
 
     private static List<Scored> pop(Call call, Bytes key, boolean isMax, long most) {
-        Scores found = call.await(key, Scores.class);
-        Scores scores = found == null ? Scores.NONE : found;
-        List<Scored> popped = new Span(0, scores.size()).of(scores, isMax, 0, most);
+        RedisSortedSet found = call.await(key, RedisSortedSet.class);
+        RedisSortedSet scores = found == null ? RedisSortedSet.NONE : found;
+        List<Scored> popped = new RankRange(0, scores.size()).of(scores, isMax, 0, most);
         if (!popped.isEmpty()) {
             ScoreCommands.remove(
                     call, key, scores, popped.stream().map(Scored::member).toList());

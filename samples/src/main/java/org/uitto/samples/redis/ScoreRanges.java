@@ -1,8 +1,8 @@
 package org.uitto.samples.redis;
 
 import java.util.List;
-import org.uitto.samples.redis.Scores.Scored;
-import org.uitto.samples.redis.Span.By;
+import org.uitto.samples.redis.RankRange.By;
+import org.uitto.samples.redis.RedisSortedSet.Scored;
 
 /** {@code ZRANGE} and all its older forms: members of a sorted set that follow each other are shown, counted, stored or removed. */
 final class ScoreRanges {
@@ -42,9 +42,9 @@ final class ScoreRanges {
 
     private static void addBounded(Commands all, String name, By by, boolean isRemoving) {
         all.add("z" + name, 4, isRemoving ? "write" : "readonly fast", call -> {
-            Span.Bounds bounds = Span.of(by, call.arg(2), call.arg(3));
-            Scores scores = ScoreCommands.scores(call, call.arg(1));
-            Span span = bounds.in(scores);
+            RankRange.Bounds bounds = RankRange.of(by, call.arg(2), call.arg(3));
+            RedisSortedSet scores = ScoreCommands.scores(call, call.arg(1));
+            RankRange span = bounds.in(scores);
             return Reply.of(
                     isRemoving
                             ? ScoreCommands.remove(
@@ -90,10 +90,10 @@ final class ScoreRanges {
 
     private List<Scored> find() {
         boolean isHighestFirst = isBackwards && by != By.RANK;
-        Span.Bounds bounds =
-                Span.of(by, call.arg(isHighestFirst ? at + 2 : at + 1), call.arg(isHighestFirst ? at + 1 : at + 2));
-        Scores scores = ScoreCommands.scores(call, call.arg(at));
-        Span span = bounds.in(scores);
+        RankRange.Bounds bounds = RankRange.of(
+                by, call.arg(isHighestFirst ? at + 2 : at + 1), call.arg(isHighestFirst ? at + 1 : at + 2));
+        RedisSortedSet scores = ScoreCommands.scores(call, call.arg(at));
+        RankRange span = bounds.in(scores);
         return (isBackwards && by == By.RANK ? span.reversed(scores.size()) : span)
                 .of(scores, isBackwards, skipped, most);
     }
@@ -106,7 +106,7 @@ final class ScoreRanges {
     }
 
     private Reply store() {
-        Scores stored = Scores.NONE;
+        RedisSortedSet stored = RedisSortedSet.NONE;
         for (Scored each : find()) {
             stored = stored.plus(each.member(), each.score(), call);
         }

@@ -21,11 +21,11 @@ final class SetCommands {
 
     static void addTo(Commands all) {
         all.add("sadd", -3, "write denyoom fast", call -> {
-            Members before = members(call, call.arg(1));
+            RedisSet before = members(call, call.arg(1));
             return change(call, before, with(before, call.args().subList(2, call.count())));
         });
         all.add("srem", -3, "write fast", call -> {
-            Members before = members(call, call.arg(1));
+            RedisSet before = members(call, call.arg(1));
             return change(call, before, without(before, call.args().subList(2, call.count())));
         });
         all.add(
@@ -40,7 +40,7 @@ final class SetCommands {
                 call -> shown(members(call, call.arg(1)).listed()));
         all.add("sismember", 3, "readonly fast", call -> contains(members(call, call.arg(1)), call.arg(2)));
         all.add("smismember", -3, "readonly fast", call -> {
-            Members members = members(call, call.arg(1));
+            RedisSet members = members(call, call.arg(1));
             return Reply.array(call.args().stream()
                     .skip(2)
                     .map(each -> contains(members, each))
@@ -76,49 +76,49 @@ final class SetCommands {
                 call -> shown(join(call, joining, call.args().subList(1, call.count()))
                         .listed()));
         all.add(name + "store", -3, "write denyoom", 1, -1, 1, call -> {
-            Members joined = join(call, joining, call.args().subList(2, call.count()));
+            RedisSet joined = join(call, joining, call.args().subList(2, call.count()));
             store(call, call.arg(1), joined);
             return Reply.of(joined.size());
         });
     }
 
-    private static Members members(Call call, Bytes key) {
-        Members members = call.get(key, Members.class);
-        return members == null ? Members.NONE : members;
+    private static RedisSet members(Call call, Bytes key) {
+        RedisSet members = call.get(key, RedisSet.class);
+        return members == null ? RedisSet.NONE : members;
     }
 
     private static Reply shown(List<Bytes> members) {
         return new Reply.Set(members.stream().map(Reply::of).toList());
     }
 
-    private static Reply contains(Members members, Bytes member) {
+    private static Reply contains(RedisSet members, Bytes member) {
         return members.contains(member) ? Reply.ONE : Reply.ZERO;
     }
 
-    private static Members with(Members before, List<Bytes> added) {
-        Members after = before;
+    private static RedisSet with(RedisSet before, List<Bytes> added) {
+        RedisSet after = before;
         for (Bytes each : added) {
             after = after.plus(each);
         }
         return after;
     }
 
-    private static Members without(Members before, List<Bytes> removed) {
-        Members after = before;
+    private static RedisSet without(RedisSet before, List<Bytes> removed) {
+        RedisSet after = before;
         for (Bytes each : removed) {
             after = after.minus(each);
         }
         return after;
     }
 
-    private static Reply change(Call call, Members before, Members after) {
+    private static Reply change(Call call, RedisSet before, RedisSet after) {
         if (after != before) {
             putOrRemove(call, call.arg(1), after);
         }
         return Reply.of(Math.abs(after.size() - before.size()));
     }
 
-    private static void putOrRemove(Call call, Bytes key, Members members) {
+    private static void putOrRemove(Call call, Bytes key, RedisSet members) {
         if (members.size() == 0) {
             call.remove(key);
         } else {
@@ -127,7 +127,7 @@ final class SetCommands {
     }
 
     /** In the place of what was there, of whatever type. */
-    private static void store(Call call, Bytes key, Members members) {
+    private static void store(Call call, Bytes key, RedisSet members) {
         if (members.size() == 0) {
             call.remove(key);
         } else {
@@ -136,11 +136,11 @@ final class SetCommands {
     }
 
     private static Reply move(Call call) {
-        Members from = members(call, call.arg(1));
+        RedisSet from = members(call, call.arg(1));
         if (from.size() == 0) {
             return Reply.ZERO;
         }
-        Members to = members(call, call.arg(2));
+        RedisSet to = members(call, call.arg(2));
         if (!from.contains(call.arg(3)) || call.arg(1).equals(call.arg(2))) {
             return contains(from, call.arg(3));
         }
@@ -156,7 +156,7 @@ final class SetCommands {
             throw RedisError.syntax();
         }
         long count = call.count() == 3 ? ScorePops.notNegative(call.arg(2)) : 1;
-        Members before = members(call, call.arg(1));
+        RedisSet before = members(call, call.arg(1));
         List<Bytes> popped = Sample.of(before.all(), count, call.random()).stream()
                 .map(Map.Entry::getKey)
                 .toList();
@@ -167,32 +167,32 @@ final class SetCommands {
         return popped.isEmpty() ? Reply.NULL : Reply.of(popped.get(0));
     }
 
-    private static Members join(Call call, Joining joining, List<Bytes> keys) {
-        List<Members> sets = new ArrayList<>();
+    private static RedisSet join(Call call, Joining joining, List<Bytes> keys) {
+        List<RedisSet> sets = new ArrayList<>();
         for (Bytes key : keys) {
             sets.add(members(call, key));
         }
-        Members first = sets.remove(0);
+        RedisSet first = sets.remove(0);
         Set<Bytes> joined = new HashSet<>();
         if (joining == Joining.INTERSECTION) {
             joined.addAll(common(first, sets, Long.MAX_VALUE));
-            return Members.of(joined);
+            return RedisSet.of(joined);
         }
         first.all().forEach(each -> joined.add(each.getKey()));
-        for (Members set : sets) {
+        for (RedisSet set : sets) {
             if (joining == Joining.UNION) {
                 set.all().forEach(each -> joined.add(each.getKey()));
             } else {
                 joined.removeIf(set::contains);
             }
         }
-        return Members.of(joined);
+        return RedisSet.of(joined);
     }
 
-    private static List<Bytes> common(Members first, List<Members> others, long most) {
-        List<Members> sets = new ArrayList<>(others);
+    private static List<Bytes> common(RedisSet first, List<RedisSet> others, long most) {
+        List<RedisSet> sets = new ArrayList<>(others);
         sets.add(first);
-        sets.sort(Comparator.comparingInt(Members::size));
+        sets.sort(Comparator.comparingInt(RedisSet::size));
         return sets.remove(0).listed().stream()
                 .filter(member -> sets.stream().allMatch(each -> each.contains(member)))
                 .limit(most)
@@ -213,7 +213,7 @@ final class SetCommands {
             }
             limit = call.integer(i + 1);
         }
-        List<Members> sets = new ArrayList<>();
+        List<RedisSet> sets = new ArrayList<>();
         for (Bytes key : call.args().subList(2, behind)) {
             sets.add(members(call, key));
         }

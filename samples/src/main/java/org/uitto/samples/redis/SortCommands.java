@@ -68,14 +68,14 @@ final class SortCommands {
         Keyspace.Entry entry = call.entry(call.arg(1));
         List<Bytes> elements = entry == null ? new ArrayList<>() : elements(entry.value());
         boolean isAsItIs = by != null && placeOf(by) < 0;
-        if (isAsItIs && target != null && entry != null && entry.value() instanceof Members) {
+        if (isAsItIs && target != null && entry != null && entry.value() instanceof RedisSet) {
             isAsItIs = false; // What is stored has an order that can be told.
             isByText = true;
             by = null;
         }
         if (!isAsItIs) {
             sort(elements);
-        } else if (isBackwards && entry != null && entry.value() instanceof Scores) {
+        } else if (isBackwards && entry != null && entry.value() instanceof RedisSortedSet) {
             Collections.reverse(elements);
         }
         int start = (int) Math.min(skipped, elements.size());
@@ -97,11 +97,11 @@ final class SortCommands {
     }
 
     private static List<Bytes> elements(Value value) {
-        if (value instanceof Items items) {
+        if (value instanceof RedisList items) {
             return new ArrayList<>(items.all());
-        } else if (value instanceof Members members) {
+        } else if (value instanceof RedisSet members) {
             return new ArrayList<>(members.listed());
-        } else if (value instanceof Scores scores) {
+        } else if (value instanceof RedisSortedSet scores) {
             List<Bytes> all = new ArrayList<>();
             scores.inOrder().forEach(each -> all.add(each.getKey().member()));
             return all;
@@ -160,7 +160,7 @@ final class SortCommands {
                     : null;
             return field == null ? null : field.value();
         }
-        return entry.value() instanceof Text text ? text.content() : null;
+        return entry.value() instanceof RedisString text ? text.content() : null;
     }
 
     private void store(Bytes key, List<@Nullable Bytes> found) {
@@ -169,7 +169,7 @@ final class SortCommands {
         } else {
             List<Bytes> items = new ArrayList<>();
             found.forEach(each -> items.add(each == null ? Bytes.EMPTY : each));
-            call.put(key, Items.of(items), Keyspace.NEVER);
+            call.put(key, RedisList.of(items), Keyspace.NEVER);
         }
     }
 }

@@ -29,7 +29,7 @@ final class StoreCommands {
     static void addTo(Commands all) {
         all.add(PUBLISH, 3, "pubsub loading stale fast", 0, 0, 0, call -> publish(call, 0));
         all.add(PUBLISH_COUNTED.toString(), 4, "pubsub", 0, 0, 0, call -> publish(call, call.integer(3)));
-        all.add(SET.toString(), -4, "admin", 0, 0, 0, Setting::set);
+        all.add(SET.toString(), -4, "admin", 0, 0, 0, ReplicatedConfig::set);
         all.add(EXPIRE.get(0).toString(), 1, "write", 0, 0, 0, call -> {
             call.keyspace().expired(call.nowMillis(), EXPIRED_AT_A_TIME).forEach(call::remove);
             return Reply.OK;
@@ -44,13 +44,13 @@ final class StoreCommands {
     }
 
     private static Reply groups(Call call) {
-        Long stored = call.keyspace().settings().get(Setting.GROUPS);
+        Long stored = call.keyspace().settings().get(ReplicatedConfig.GROUPS);
         if (stored != null) {
             return Reply.of(stored);
         } else if (call.keyspace().changes() > 0) {
             return Reply.ONE; // It is older than this command.
         }
-        call.set(Setting.GROUPS, call.integer(1));
+        call.set(ReplicatedConfig.GROUPS, call.integer(1));
         return Reply.of(call.integer(1));
     }
 
@@ -81,7 +81,7 @@ final class StoreCommands {
                 throw new RedisError(
                         "ERR CONFIG SET failed (possibly related to argument '" + name + "') - duplicate parameter");
             }
-            if ((Setting.named(arguments.get(i)) != null) == isAgreed) {
+            if ((ReplicatedConfig.named(arguments.get(i)) != null) == isAgreed) {
                 part.addAll(arguments.subList(i, i + 2));
             }
         }

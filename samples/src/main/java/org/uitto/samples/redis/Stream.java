@@ -28,8 +28,8 @@ record Stream(
         long bytes,
         Tree<Bytes, StreamGroup> groups)
         implements Value {
-    static final Kind<Stream> KIND =
-            new Kind<>(6, "stream", Stream.class, (output, stream) -> stream.write(output), Stream::read);
+    static final RedisType<Stream> KIND =
+            new RedisType<>(6, "stream", Stream.class, (output, stream) -> stream.write(output), Stream::read);
 
     private static final int ENTRY_BYTES = 40;
     private static final int WORD_BYTES = 16;
@@ -44,7 +44,7 @@ record Stream(
             Tree.empty(Comparator.naturalOrder()));
 
     @Override
-    public Kind<?> kind() {
+    public RedisType<?> kind() {
         return KIND;
     }
 

@@ -51,8 +51,8 @@ final class StreamCommands {
         }
         Stream after = before.plus(
                 new Entry(id, List.copyOf(fields)),
-                call.setting(Setting.STREAM_NODE_MAX_ENTRIES),
-                call.setting(Setting.STREAM_NODE_MAX_BYTES));
+                call.setting(ReplicatedConfig.STREAM_NODE_MAX_ENTRIES),
+                call.setting(ReplicatedConfig.STREAM_NODE_MAX_BYTES));
         call.put(call.arg(1), options.trim().apply(after));
         return id.reply();
     }

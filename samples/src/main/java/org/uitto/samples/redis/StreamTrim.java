@@ -53,7 +53,8 @@ record StreamTrim(long maxLength, StreamId minId, boolean isRough, long limit) {
                 throw RedisError.syntax();
             }
         }
-        return new Options(trim.with(limit, isAdding, call.setting(Setting.STREAM_NODE_MAX_ENTRIES)), onlyExisting, i);
+        return new Options(
+                trim.with(limit, isAdding, call.setting(ReplicatedConfig.STREAM_NODE_MAX_ENTRIES)), onlyExisting, i);
     }
 
     private static long notNegative(Call call, int index, String name) {

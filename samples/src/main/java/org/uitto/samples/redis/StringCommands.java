@@ -12,24 +12,24 @@ final class StringCommands {
     private StringCommands() {}
 
     static void addTo(Commands all) {
-        all.add("get", 2, "readonly fast", call -> content(call.get(call.arg(1), Text.class)));
+        all.add("get", 2, "readonly fast", call -> content(call.get(call.arg(1), RedisString.class)));
         all.add("set", -3, "write denyoom", StringCommands::set);
         all.add("setnx", 3, "write denyoom fast", call -> {
             boolean isNew = !call.exists(call.arg(1));
             if (isNew) {
-                call.put(call.arg(1), new Text(call.arg(2)));
+                call.put(call.arg(1), new RedisString(call.arg(2)));
             }
             return Reply.of(isNew ? 1 : 0);
         });
         all.add("setex", 4, "write denyoom", call -> setFor(call, true));
         all.add("psetex", 4, "write denyoom", call -> setFor(call, false));
         all.add("getset", 3, "write denyoom fast", call -> {
-            Text before = call.get(call.arg(1), Text.class);
-            call.put(call.arg(1), new Text(call.arg(2)), Keyspace.NEVER);
+            RedisString before = call.get(call.arg(1), RedisString.class);
+            call.put(call.arg(1), new RedisString(call.arg(2)), Keyspace.NEVER);
             return content(before);
         });
         all.add("getdel", 2, "write fast", call -> {
-            Text before = call.get(call.arg(1), Text.class);
+            RedisString before = call.get(call.arg(1), RedisString.class);
             call.remove(call.arg(1));
             return content(before);
         });
@@ -50,30 +50,33 @@ final class StringCommands {
             return add(call, -call.integer(2));
         });
         all.add("incrbyfloat", 3, "write denyoom fast", call -> {
-            Text before = call.get(call.arg(1), Text.class);
+            RedisString before = call.get(call.arg(1), RedisString.class);
             Bytes sum = Numbers.sum(before == null ? Bytes.of(0) : before.content(), call.arg(2));
-            call.put(call.arg(1), new Text(sum));
+            call.put(call.arg(1), new RedisString(sum));
             return Reply.of(sum);
         });
         all.add("append", 3, "write denyoom fast", call -> {
-            Content before = Text.partsOf(call.get(call.arg(1), Text.class));
+            StringValue before = RedisString.partsOf(call.get(call.arg(1), RedisString.class));
             Bytes more = call.arg(2);
             checkLength((long) before.length() + more.length());
-            call.put(call.arg(1), before.length() == 0 ? new Text(more) : Text.patched(before, before.length(), more));
+            call.put(
+                    call.arg(1),
+                    before.length() == 0 ? new RedisString(more) : RedisString.patched(before, before.length(), more));
             return Reply.of(before.length() + more.length());
         });
         all.add(
                 "strlen",
                 2,
                 "readonly fast",
-                call -> Reply.of(Text.partsOf(call.get(call.arg(1), Text.class)).length()));
+                call -> Reply.of(RedisString.partsOf(call.get(call.arg(1), RedisString.class))
+                        .length()));
         all.add("getrange", 4, "readonly", StringCommands::range);
         all.add("substr", 4, "readonly", StringCommands::range);
         all.add("setrange", 4, "write denyoom", StringCommands::setRange);
         all.add("lcs", -3, "readonly", 1, 2, 1, CommonSubsequence::of);
     }
 
-    private static Reply content(@Nullable Text text) {
+    private static Reply content(@Nullable RedisString text) {
         return text == null ? Reply.NULL : Reply.of(text.content());
     }
 
@@ -106,7 +109,7 @@ final class StringCommands {
                 throw RedisError.syntax();
             }
         }
-        Reply before = isAsking ? content(call.get(key, Text.class)) : Reply.OK;
+        Reply before = isAsking ? content(call.get(key, RedisString.class)) : Reply.OK;
         Keyspace.Entry entry = call.entry(key);
         if (entry == null ? onlyOld : onlyNew) {
             return isAsking ? before : Reply.NULL;
@@ -114,17 +117,17 @@ final class StringCommands {
         if (keepsTime && entry != null) {
             expiresAt = entry.expiresAtMillis();
         }
-        call.put(key, new Text(call.arg(2)), expiresAt == 0 ? Keyspace.NEVER : expiresAt);
+        call.put(key, new RedisString(call.arg(2)), expiresAt == 0 ? Keyspace.NEVER : expiresAt);
         return before;
     }
 
     private static Reply setFor(Call call, boolean isInSeconds) {
-        call.put(call.arg(1), new Text(call.arg(3)), Expiry.of(call, call.integer(2), isInSeconds, false, true));
+        call.put(call.arg(1), new RedisString(call.arg(3)), Expiry.of(call, call.integer(2), isInSeconds, false, true));
         return Reply.OK;
     }
 
     private static Reply getAndExpire(Call call) {
-        Text text = call.get(call.arg(1), Text.class);
+        RedisString text = call.get(call.arg(1), RedisString.class);
         long expiresAt = 0;
         if (call.count() == 3 && call.is(2, "PERSIST")) {
             expiresAt = Keyspace.NEVER;
@@ -144,7 +147,7 @@ final class StringCommands {
         List<Reply> all = new ArrayList<>();
         for (Bytes key : call.args().subList(1, call.count())) {
             Keyspace.Entry entry = call.entry(key);
-            all.add(entry != null && entry.value() instanceof Text text ? Reply.of(text.content()) : Reply.NULL);
+            all.add(entry != null && entry.value() instanceof RedisString text ? Reply.of(text.content()) : Reply.NULL);
         }
         return Reply.array(all);
     }
@@ -159,24 +162,24 @@ final class StringCommands {
             }
         }
         for (int i = 1; i < call.count(); i += 2) {
-            call.put(call.arg(i), new Text(call.arg(i + 1)), Keyspace.NEVER);
+            call.put(call.arg(i), new RedisString(call.arg(i + 1)), Keyspace.NEVER);
         }
         return true;
     }
 
     private static Reply add(Call call, long increment) {
-        Text before = call.get(call.arg(1), Text.class);
+        RedisString before = call.get(call.arg(1), RedisString.class);
         long value = before == null ? 0 : Numbers.integer(before.content());
         long sum = value + increment;
         if (((value ^ sum) & (increment ^ sum)) < 0) {
             throw new RedisError("ERR increment or decrement would overflow");
         }
-        call.put(call.arg(1), new Text(Bytes.of(sum)));
+        call.put(call.arg(1), new RedisString(Bytes.of(sum)));
         return Reply.of(sum);
     }
 
     private static Reply range(Call call) {
-        Content content = Text.partsOf(call.get(call.arg(1), Text.class));
+        StringValue content = RedisString.partsOf(call.get(call.arg(1), RedisString.class));
         long start = call.integer(2);
         long end = call.integer(3);
         if (start < 0 && end < 0 && start > end) {
@@ -192,13 +195,13 @@ final class StringCommands {
         if (offset < 0) {
             throw new RedisError("ERR offset is out of range");
         }
-        Content before = Text.partsOf(call.get(call.arg(1), Text.class));
+        StringValue before = RedisString.partsOf(call.get(call.arg(1), RedisString.class));
         Bytes part = call.arg(3);
         if (part.isEmpty()) {
             return Reply.of(before.length());
         }
         checkLength(Math.max(offset, offset + part.length()));
-        Text after = Text.patched(before, (int) offset, part);
+        RedisString after = RedisString.patched(before, (int) offset, part);
         call.put(call.arg(1), after);
         return Reply.of(after.parts().length());
     }

@@ -2,7 +2,7 @@ package org.uitto.samples.redis;
 
 /** What is under a key: immutable, equal by its content. */
 interface Value {
-    Kind<?> kind();
+    RedisType<?> kind();
 
     /** What {@link Keyspace#bytes} counts for it. Known without looking at all of it. */
     long bytes();

@@ -71,7 +71,7 @@ final class Waiters<W> {
     }
 
     /** After a command has run: serves those for whom there is something in the keys that it has touched, and so on. */
-    void serve(Turn turn, BiConsumer<W, Reply> served) {
+    void serve(ExecutionContext turn, BiConsumer<W, Reply> served) {
         Collection<Bytes> touched = turn.takeTouched();
         boolean isCleared = turn.takeCleared();
         if (waiting.isEmpty()) {

@@ -41,12 +41,12 @@ public final class EnvironmentSettings {
 
     /** Returns a node's settings from {@code file}, or from the environment if that is null. */
     public static Config ofNode(CommandSpec command, @Nullable Path file) {
-        return file != null ? SampleSystem.load(file) : required(command).node();
+        return file != null ? ActorSystems.load(file) : required(command).node();
     }
 
     /** Returns a client's settings from {@code file}, or from the environment if that is null. */
     public static Config ofClient(CommandSpec command, @Nullable Path file) {
-        return file != null ? SampleSystem.load(file) : required(command).client();
+        return file != null ? ActorSystems.load(file) : required(command).client();
     }
 
     /** Returns whether the environment of this process names a cluster. */
@@ -109,7 +109,7 @@ public final class EnvironmentSettings {
         try {
             Config further = ConfigFactory.parseString(
                     value(SETTINGS).orElse(""), ConfigParseOptions.defaults().setOriginDescription(SETTINGS));
-            return SampleSystem.withDefaults(further.withFallback(settings).withFallback(base));
+            return ActorSystems.withDefaults(further.withFallback(settings).withFallback(base));
         } catch (ConfigException e) {
             throw new SettingsRefused(String.valueOf(e.getMessage()));
         }

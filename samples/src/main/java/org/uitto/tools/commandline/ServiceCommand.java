@@ -111,7 +111,7 @@ public abstract class ServiceCommand implements Callable<Integer> {
                     + (isConfigured() ? journal : journal.getParent()));
             out.flush();
             node.system().getWhenTerminated().toCompletableFuture().get();
-            if (SampleSystem.wasStopped(node.system())) {
+            if (ActorSystems.wasStopped(node.system())) {
                 return ExitCode.OK;
             }
             String reason = node.trouble().orElse("nobody knows why. Start it again: its data are as they were.");

@@ -62,7 +62,7 @@ public final class ServingNode implements AutoCloseable {
             InetSocketAddress address,
             Function<ActorSystem<Void>, ReplicaWatch> serve) {
         checkIsFree(name, address); // Before anything touches the data.
-        ActorSystem<Void> system = SampleSystem.start(settings, Behaviors.empty());
+        ActorSystem<Void> system = ActorSystems.start(settings, Behaviors.empty());
         try {
             ReplicaWatch replica = serve.apply(system);
             MonitoringRoutes.serve(system);
@@ -71,11 +71,11 @@ public final class ServingNode implements AutoCloseable {
             replica.halted().thenRun(system::terminate);
             return new ServingNode(system, URI.create(scheme + ServiceSettings.contact(address)), replica);
         } catch (InterruptedException e) {
-            SampleSystem.stop(system);
+            ActorSystems.stop(system);
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted while it started", e);
         } catch (ExecutionException | RuntimeException e) {
-            SampleSystem.stop(system);
+            ActorSystems.stop(system);
             throw refusal(name, e);
         }
     }
@@ -130,6 +130,6 @@ public final class ServingNode implements AutoCloseable {
     /** Ends it. Its data stay. */
     @Override
     public void close() {
-        SampleSystem.stop(system);
+        ActorSystems.stop(system);
     }
 }

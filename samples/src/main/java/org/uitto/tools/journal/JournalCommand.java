@@ -17,9 +17,9 @@ import org.uitto.journal.segment.JournalRefusedException;
 import org.uitto.journal.segment.JournalRepair;
 import org.uitto.journal.segment.JournalReport;
 import org.uitto.journal.segment.ReadOnlyDirectory;
-import org.uitto.tools.commandline.Answer;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.NearestName;
+import org.uitto.tools.commandline.OutputFormat;
 import org.uitto.tools.commandline.SettingsRefused;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -107,7 +107,7 @@ public final class JournalCommand {
                     + " acknowledged events is refused from then on, until it is discarded. Without --yes this only"
                     + " says what it would do, and returns 1 if there is anything.")
     int repair(
-            @Mixin Answer answer,
+            @Mixin OutputFormat answer,
             @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY) Path directory,
             @Option(names = "--yes", description = "Do it.") boolean yes,
             @Option(

@@ -19,9 +19,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.faults.InducedFaults;
+import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.commandline.EnvironmentSettings;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.SampleSystem;
 import org.uitto.tools.commandline.SettingsRefused;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -67,7 +67,7 @@ public final class NodeCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         CompletableFuture<Done> refused = new CompletableFuture<>();
         ActorSystem<NodeGuardian.Input> system =
-                SampleSystem.start(settings, NodeGuardian.create(actors, refused, line -> {
+                ActorSystems.start(settings, NodeGuardian.create(actors, refused, line -> {
                     out.println(line);
                     out.flush();
                 }));
@@ -81,13 +81,13 @@ public final class NodeCommand implements Callable<Integer> {
                     .get();
             return wasStopped(system) ? ExitCode.OK : ExitCode.FAILED;
         } catch (ExecutionException e) {
-            SampleSystem.stop(system);
+            ActorSystems.stop(system);
             throw e.getCause() instanceof SettingsRefused refusal ? refusal : new IllegalStateException(e);
         }
     }
 
     private boolean wasStopped(ActorSystem<?> system) {
-        if (SampleSystem.wasStopped(system)) {
+        if (ActorSystems.wasStopped(system)) {
             return true;
         }
         PrintWriter err = spec.commandLine().getErr();

@@ -111,7 +111,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Input> {
         getContext()
                 .pipeToSelf(
                         CompletableFuture.supplyAsync(
-                                        () -> NodePages.serve(system, node, actors), system.executionContext())
+                                        () -> NodeRoutes.serve(system, node, actors), system.executionContext())
                                 .thenCompose(served -> served),
                         (address, failure) -> new PagesServed(address == null ? Optional.empty() : address, failure));
     }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.backup.BackupReport;
 import org.uitto.backup.Backups.Wanted;
-import org.uitto.tools.commandline.Answer;
 import org.uitto.tools.commandline.ExitCode;
+import org.uitto.tools.commandline.OutputFormat;
 import org.uitto.tools.terminal.Terminal;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -39,7 +39,7 @@ public final class BackupCommand implements Callable<Integer> {
     private ClusterAccess cluster = new ClusterAccess();
 
     @Mixin
-    private Answer answer = new Answer();
+    private OutputFormat answer = new OutputFormat();
 
     @Parameters(
             index = "0",

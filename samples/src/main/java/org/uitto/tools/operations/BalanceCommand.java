@@ -17,9 +17,9 @@ import org.uitto.balance.Balancing;
 import org.uitto.balance.MoveOutcome;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
-import org.uitto.tools.commandline.Answer;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
+import org.uitto.tools.commandline.OutputFormat;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -42,15 +42,15 @@ public final class BalanceCommand implements Callable<Integer> {
     private ClusterAccess cluster = new ClusterAccess();
 
     @Mixin
-    private Answer answer = new Answer();
+    private OutputFormat answer = new OutputFormat();
 
     @Parameters(
             arity = "0..*",
             paramLabel = "NODE=HOST:PORT",
-            converter = Newcomer.Converter.class,
+            converter = NewMemberArgument.Converter.class,
             description =
                     "New nodes that are to have their share. They must be up, with nothing but contact points in their settings.")
-    private List<Newcomer> coming = new ArrayList<>();
+    private List<NewMemberArgument> coming = new ArrayList<>();
 
     @Option(
             names = "--without",
@@ -120,7 +120,7 @@ public final class BalanceCommand implements Callable<Integer> {
                 goal = goal.onNodes(replicas);
             }
             Set<NodeId> named = new HashSet<>();
-            for (Newcomer each : coming) {
+            for (NewMemberArgument each : coming) {
                 if (!named.add(each.node())) {
                     throw new IllegalArgumentException(each.node() + " is named twice. Give each node once.");
                 }

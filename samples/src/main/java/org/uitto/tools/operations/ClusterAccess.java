@@ -6,8 +6,8 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
+import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.commandline.EnvironmentSettings;
-import org.uitto.tools.commandline.SampleSystem;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -47,11 +47,11 @@ final class ClusterAccess {
     /** What {@code question} finds out over an actor system that is there for as long as that takes. */
     <T> T ask(Function<Raft, T> question) {
         timeout();
-        ActorSystem<Void> system = SampleSystem.startClient(EnvironmentSettings.ofClient(spec, config));
+        ActorSystem<Void> system = ActorSystems.startClient(EnvironmentSettings.ofClient(spec, config));
         try {
             return question.apply(Raft.get(system));
         } finally {
-            SampleSystem.leave(system);
+            ActorSystems.leave(system);
         }
     }
 }

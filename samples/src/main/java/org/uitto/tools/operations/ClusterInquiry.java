@@ -47,7 +47,7 @@ final class ClusterInquiry {
     }
 
     /** @param timeouts how long to wait for the node at a contact */
-    ClusterLook look(Function<String, Duration> timeouts) {
+    ClusterSample look(Function<String, Duration> timeouts) {
         SortedMap<String, Optional<Answer>> answers = new TreeMap<>();
         ask(contacts, timeouts, answers);
         if (view(answers).groups().isEmpty()) {
@@ -60,7 +60,7 @@ final class ClusterInquiry {
         if (!view.groups().isEmpty()) {
             members = contactsOfMembers(view);
         }
-        return new ClusterLook(view, nanos);
+        return new ClusterSample(view, nanos);
     }
 
     private static Set<String> contactsOfMembers(ClusterView view) {

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.uitto.log.GroupId;
-import org.uitto.tools.commandline.Answer;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
+import org.uitto.tools.commandline.OutputFormat;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -29,7 +29,7 @@ public final class GroupsCommand implements Callable<Integer> {
     private ClusterAccess cluster = new ClusterAccess();
 
     @Mixin
-    private Answer answer = new Answer();
+    private OutputFormat answer = new OutputFormat();
 
     @Option(names = "--nodes", description = "Show what each node has of each group, and what moves.")
     private boolean byNodes;

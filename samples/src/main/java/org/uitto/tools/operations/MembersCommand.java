@@ -23,9 +23,9 @@ import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.MembershipOutcome;
-import org.uitto.tools.commandline.Answer;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.NearestName;
+import org.uitto.tools.commandline.OutputFormat;
 import org.uitto.tools.operations.ClusterView.Replica;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,7 +52,7 @@ public final class MembersCommand {
     /** Options that all changes have. */
     static final class Changing {
         @Mixin
-        private Answer answer = new Answer();
+        private OutputFormat answer = new OutputFormat();
 
         @Option(
                 names = "--wait",
@@ -84,7 +84,7 @@ public final class MembersCommand {
             description = "Lists the members of GROUP, or of all groups, as the log of whoever leads says.")
     int list(
             @Mixin ClusterAccess cluster,
-            @Mixin Answer answer,
+            @Mixin OutputFormat answer,
             @Parameters(
                             arity = "0..1",
                             paramLabel = AllGroups.LABEL,
@@ -157,11 +157,11 @@ public final class MembersCommand {
                             index = "1",
                             arity = "1..*",
                             paramLabel = HEAD_OF_NODE,
-                            converter = Newcomer.Converter.class,
+                            converter = NewMemberArgument.Converter.class,
                             description = "The nodes, and where they are reached.")
-                    List<Newcomer> nodes) {
+                    List<NewMemberArgument> nodes) {
         MembershipChange change = MembershipChange.NONE;
-        for (Newcomer node : nodes) {
+        for (NewMemberArgument node : nodes) {
             change = learner
                     ? change.addingLearner(node.node(), node.member())
                     : change.adding(node.node(), node.member());

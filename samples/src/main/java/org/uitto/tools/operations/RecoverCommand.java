@@ -13,8 +13,8 @@ import org.uitto.log.NodeId;
 import org.uitto.recovery.Recovery;
 import org.uitto.recovery.RecoveryOutcome;
 import org.uitto.recovery.RecoveryPlan;
-import org.uitto.tools.commandline.Answer;
 import org.uitto.tools.commandline.ExitCode;
+import org.uitto.tools.commandline.OutputFormat;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -36,7 +36,7 @@ public final class RecoverCommand implements Callable<Integer> {
     private ClusterAccess cluster = new ClusterAccess();
 
     @Mixin
-    private Answer answer = new Answer();
+    private OutputFormat answer = new OutputFormat();
 
     @Parameters(
             index = "0",

@@ -5,7 +5,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** A node of a group that another is to take the place of, written {@code old=new=host:port}. */
-record Replacement(NodeId leaving, Newcomer newcomer) {
+record Replacement(NodeId leaving, NewMemberArgument newcomer) {
     static final class Converter implements ITypeConverter<Replacement> {
         @Override
         public Replacement convert(String text) {
@@ -16,7 +16,7 @@ record Replacement(NodeId leaving, Newcomer newcomer) {
             }
             return new Replacement(
                     new NodeConverter().convert(text.substring(0, at)),
-                    new Newcomer.Converter().convert(text.substring(at + 1)));
+                    new NewMemberArgument.Converter().convert(text.substring(at + 1)));
         }
     }
 }

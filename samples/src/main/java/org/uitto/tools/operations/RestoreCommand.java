@@ -18,9 +18,9 @@ import org.uitto.backup.Restore;
 import org.uitto.backup.RestoreChoice;
 import org.uitto.backup.Restored;
 import org.uitto.backup.UnusableBackupException;
-import org.uitto.tools.commandline.Answer;
 import org.uitto.tools.commandline.EnvironmentSettings;
 import org.uitto.tools.commandline.ExitCode;
+import org.uitto.tools.commandline.OutputFormat;
 import org.uitto.tools.commandline.SettingsRefused;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,7 +44,7 @@ public final class RestoreCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private Answer answer = new Answer();
+    private OutputFormat answer = new OutputFormat();
 
     @Parameters(
             paramLabel = "FILE",

@@ -10,10 +10,10 @@ import org.uitto.Raft;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.SnapshotOutcome;
-import org.uitto.tools.commandline.Answer;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.commandline.NearestName;
+import org.uitto.tools.commandline.OutputFormat;
 import org.uitto.tools.operations.ClusterView.Replica;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,7 +36,7 @@ public final class SnapshotCommand implements Callable<Integer> {
     private ClusterAccess cluster = new ClusterAccess();
 
     @Mixin
-    private Answer answer = new Answer();
+    private OutputFormat answer = new OutputFormat();
 
     @Parameters(
             index = "0",

@@ -51,7 +51,7 @@ public final class TopCommand implements Callable<Integer> {
 
     /** What has happened: a look at the cluster is done, a key was pressed, or nothing more can come. */
     private sealed interface Event {
-        record Looked(TopPicture picture) implements Event {}
+        record Looked(TopScreen picture) implements Event {}
 
         record Pressed(int key) implements Event {}
 
@@ -65,11 +65,11 @@ public final class TopCommand implements Callable<Integer> {
     public Integer call() {
         Duration interval = cluster.seconds("--interval", intervalSeconds);
         return cluster.ask(raft -> {
-            TopLooks looks = new TopLooks(ClusterInquiry.of(raft), cluster.timeout(), interval);
+            TopPoller looks = new TopPoller(ClusterInquiry.of(raft), cluster.timeout(), interval);
             Optional<FullScreen> terminal = FullScreen.open(spec.commandLine().getOut());
             if (terminal.isEmpty()) {
                 looks.next(); // How much is written takes two.
-                TopPicture picture = looks.next();
+                TopScreen picture = looks.next();
                 picture.whole().forEach(line -> spec.commandLine().getOut().println(line.text()));
                 return exitCode(Optional.of(picture));
             }
@@ -80,17 +80,17 @@ public final class TopCommand implements Callable<Integer> {
     }
 
     /** @param last what was seen last; nothing if nobody has answered yet */
-    static int exitCode(Optional<TopPicture> last) {
+    static int exitCode(Optional<TopScreen> last) {
         return last.filter(picture -> picture.troubles().isEmpty()).isPresent() ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    private static int show(FullScreen screen, TopLooks looks) {
+    private static int show(FullScreen screen, TopPoller looks) {
         BlockingQueue<Event> events = new LinkedBlockingQueue<>();
         Thread looking = start("top-looks", () -> look(looks, events));
         start("top-keys", () -> read(screen::key, key -> events.add(new Event.Pressed(key))));
         screen.show(List.of(ScreenLine.plain("Asking the nodes ...")), screen.size());
-        Optional<TopPicture> picture = Optional.empty();
-        TopPicture.Order order = TopPicture.Order.WRITES;
+        Optional<TopScreen> picture = Optional.empty();
+        TopScreen.Order order = TopScreen.Order.WRITES;
         int page = 0;
         try {
             while (true) {
@@ -131,7 +131,7 @@ public final class TopCommand implements Callable<Integer> {
         return thread;
     }
 
-    private static void look(TopLooks looks, BlockingQueue<Event> events) {
+    private static void look(TopPoller looks, BlockingQueue<Event> events) {
         try {
             while (!Thread.currentThread().isInterrupted()) {
                 events.add(new Event.Looked(looks.next()));

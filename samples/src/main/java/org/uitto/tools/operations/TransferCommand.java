@@ -8,9 +8,9 @@ import org.uitto.Raft;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.TransferOutcome;
-import org.uitto.tools.commandline.Answer;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
+import org.uitto.tools.commandline.OutputFormat;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,7 +31,7 @@ public final class TransferCommand implements Callable<Integer> {
     private ClusterAccess cluster = new ClusterAccess();
 
     @Mixin
-    private Answer answer = new Answer();
+    private OutputFormat answer = new OutputFormat();
 
     @Parameters(
             index = "0",

@@ -6,9 +6,9 @@ import org.uitto.Raft;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.replicated.MembershipOutcome;
-import org.uitto.tools.commandline.Answer;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
+import org.uitto.tools.commandline.OutputFormat;
 import org.uitto.tools.terminal.LinePrinter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,7 +37,7 @@ public final class UpgradeCommand implements Callable<Integer> {
     private ClusterAccess cluster = new ClusterAccess();
 
     @Mixin
-    private Answer answer = new Answer();
+    private OutputFormat answer = new OutputFormat();
 
     @Option(names = "--yes", description = "Do it.")
     private boolean yes;

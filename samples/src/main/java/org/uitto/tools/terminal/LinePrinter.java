@@ -30,11 +30,11 @@ public final class LinePrinter extends PrintWriter {
     /**
      * For commands that print on and on.
      *
-     * @throws OutputCut if nobody gets it any more
+     * @throws BrokenPipeException if nobody gets it any more
      */
     public static void checkIsHeard(PrintWriter out) {
         if (out.checkError()) {
-            throw new OutputCut();
+            throw new BrokenPipeException();
         }
     }
 

@@ -24,7 +24,7 @@ class BankTest {
     private static final int KILLS = 4;
     private static final int TRANSFERS_BETWEEN = 300;
 
-    private final Books books = new Books(ACCOUNTS, System.out::println);
+    private final BankResults books = new BankResults(ACCOUNTS, System.out::println);
 
     /** Until the test's time is over. */
     private void awaitTransfers() {

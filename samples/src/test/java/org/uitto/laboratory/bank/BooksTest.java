@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** The verdict is ok only if it is. */
 class BooksTest {
-    private final Books books = new Books(2, line -> {});
+    private final BankResults books = new BankResults(2, line -> {});
 
     @Test
     void moneyThatWasMissingOnceIsNotForgotten() {
@@ -33,7 +33,7 @@ class BooksTest {
         books.failed(new TimeoutException());
         assertTrue(books.isOk(), books::verdict);
 
-        books.begin(Books.Phase.MOVES);
+        books.begin(BankResults.Phase.MOVES);
         books.failed(new TimeoutException());
 
         assertFalse(books.isOk());

@@ -16,7 +16,7 @@ class BrokenRulesTest {
     private Path folder;
 
     private Optional<String> saidBy(String node, String... lines) throws IOException {
-        return BrokenRules.saidBy(node, Files.write(folder.resolve(node + ".out"), List.of(lines)));
+        return InvariantViolations.saidBy(node, Files.write(folder.resolve(node + ".out"), List.of(lines)));
     }
 
     @Test
@@ -43,6 +43,6 @@ class BrokenRulesTest {
                 saidBy(
                         "a",
                         "ERROR RoleContext: Node a takes no further part in group kv: its log can't be written: EIO"));
-        assertEquals(Optional.empty(), BrokenRules.saidBy("b", folder.resolve("b.out")));
+        assertEquals(Optional.empty(), InvariantViolations.saidBy("b", folder.resolve("b.out")));
     }
 }

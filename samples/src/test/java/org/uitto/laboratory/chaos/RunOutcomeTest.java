@@ -53,8 +53,8 @@ class RunOutcomeTest {
         assertEquals(
                 "verdict: ok operations=5 acknowledged=3 failed=1 unknown=1 faults=1 longest-pause-ms=10500 seed=7",
                 run.verdict());
-        assertEquals(4 * SECOND, Pauses.of(run).longestNanos(5 * SECOND, 9 * SECOND));
-        assertEquals(1, Pauses.of(run).atLeast(5 * SECOND).size());
+        assertEquals(4 * SECOND, Outages.of(run).longestNanos(5 * SECOND, 9 * SECOND));
+        assertEquals(1, Outages.of(run).atLeast(5 * SECOND).size());
     }
 
     @Test

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.LoopbackPorts;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.web.WebAddress;
 
 /** The demo's page in a real browser: its buttons do what they say, and the page shows it. Skipped without a browser. */
@@ -42,15 +42,15 @@ class DemoPagesTest {
         LocalCluster cluster = DemoPages.newCluster(PAGE);
         started = cluster;
         cluster.startAll();
-        ActorSystem<Void> system = SampleSystem.startClient(SampleSystem.load(cluster.clientConfig()));
+        ActorSystem<Void> system = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
         client = system;
-        DemoPages.serve(system, PAGE, cluster, new Mischief(cluster));
+        DemoPages.serve(system, PAGE, cluster, new ManualFaults(cluster));
     }
 
     @AfterAll
     static void stop() {
         if (client != null) {
-            SampleSystem.stop(client);
+            ActorSystems.stop(client);
         }
         if (started != null) {
             started.close();

@@ -29,7 +29,7 @@ import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** The chat in a real browser, with real nodes that fail. Skipped, saying so, where no browser is installed. */
 @Timeout(600)
@@ -47,13 +47,13 @@ class PagesTest {
         LocalCluster cluster = LocalCluster.create(SampleActor.CHAT);
         started = cluster;
         cluster.startAll();
-        client = SampleSystem.startClient(SampleSystem.load(cluster.clientConfig()));
+        client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
     }
 
     @AfterAll
     static void stop() {
         if (client != null) {
-            SampleSystem.stop(client);
+            ActorSystems.stop(client);
         }
         if (started != null) {
             started.close();

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.uitto.laboratory.queue.QueueWitness.JobId;
+import org.uitto.laboratory.queue.QueueChecker.JobId;
 
 class QueueWitnessTest {
     private static final JobId ONE = JobId.of("1-0");
     private static final JobId TWO = JobId.of("1-1");
 
-    private final QueueWitness ledger = new QueueWitness();
+    private final QueueChecker ledger = new QueueChecker();
 
     @Test
     void isContentWithWhatWasGivenAgainBeforeItsAcknowledgement() {

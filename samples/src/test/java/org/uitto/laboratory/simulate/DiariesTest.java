@@ -20,17 +20,17 @@ import org.uitto.testkit.TestKitFailure;
 class DiariesTest {
     private static final Duration LONG = Duration.ofHours(1);
 
-    private static Result search(long seedCount, Supplier<Diary> made) throws InterruptedException {
+    private static Result search(long seedCount, Supplier<TestEntity> made) throws InterruptedException {
         return SimulationSearch.run(
                 new SimulationSearch.Plan(1, seedCount, LONG, 2),
-                Diaries.kit(made),
-                Diaries.semantics(),
+                EntitySimulation.kit(made),
+                EntitySimulation.semantics(),
                 LONG,
                 soFar -> {});
     }
 
     private static void assertLiveOnce(long seedCount) throws InterruptedException {
-        Result result = search(seedCount, Diary::new);
+        Result result = search(seedCount, TestEntity::new);
 
         assertEquals(Optional.empty(), result.violation());
         assertEquals(seedCount, result.seedCount());
@@ -56,11 +56,11 @@ class DiariesTest {
     @ParameterizedTest
     @ValueSource(longs = 7973)
     void anEntityLivesOnceUnderSeedsThatFoundSomething(long seed) {
-        Diaries.kit(Diary::new).seeds(seed, seed).check(Diaries.semantics());
+        EntitySimulation.kit(TestEntity::new).seeds(seed, seed).check(EntitySimulation.semantics());
     }
 
     /** Goes on with the life that it had on its node, whatever has become of it on others since. */
-    private static final class Ghost extends Diary {
+    private static final class Ghost extends TestEntity {
         private long page = -1;
 
         @Override
@@ -73,16 +73,16 @@ class DiariesTest {
     @Tag("thorough")
     @Test
     void movesAloneShowAnEntityThatLivesTwice() {
-        var ghosts = Diaries.kit(Ghost::new).faults(Faults.of(Faults.Kind.MOVE));
+        var ghosts = EntitySimulation.kit(Ghost::new).faults(Faults.of(Faults.Kind.MOVE));
 
         TestKitFailure failure =
-                assertThrows(TestKitFailure.class, () -> ghosts.seeds(1, 30).check(Diaries.semantics()));
+                assertThrows(TestKitFailure.class, () -> ghosts.seeds(1, 30).check(EntitySimulation.semantics()));
 
         assertTrue(failure.what().startsWith("An entity lives once: "), failure::getMessage);
         assertTrue(failure.story().text().contains("replicas have moved from [n"), failure::getMessage);
         assertTrue(failure.story().steps().size() < 100, failure::getMessage);
         TestKitFailure again =
-                assertThrows(TestKitFailure.class, () -> ghosts.replay(failure.token(), Diaries.semantics()));
+                assertThrows(TestKitFailure.class, () -> ghosts.replay(failure.token(), EntitySimulation.semantics()));
         assertEquals(failure.story().text(), again.story().text());
     }
 

@@ -49,7 +49,7 @@ import org.uitto.samples.accounts.Account.Deposit;
 import org.uitto.samples.accounts.Account.State;
 import org.uitto.samples.accounts.Teller;
 import org.uitto.samples.journals.PostgresqlServer;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** The view in a real PostgreSQL, while those that lead and those that project are killed: no event is missing, none is there twice. */
 @Tag("thorough")
@@ -145,7 +145,7 @@ class BalanceViewTest {
                 System.out.println("Events in the view: " + count);
             } finally {
                 projecting.destroyForcibly().waitFor();
-                SampleSystem.stop(client);
+                ActorSystems.stop(client);
             }
         }
     }

@@ -12,7 +12,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.projection.ProjectionBehavior;
 import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** Keeps the view of the balances up to date, in a process that can be killed. */
 final class ProjectingProcess {
@@ -47,9 +47,9 @@ final class ProjectingProcess {
 
     /** Runs until its standard input ends. */
     public static void main(String[] arguments) throws Exception {
-        ActorSystem<Void> system = SampleSystem.startClient(ConfigFactory.parseString(
+        ActorSystem<Void> system = ActorSystems.startClient(ConfigFactory.parseString(
                         "pekko.projection.restart-backoff {" + " min-backoff = 100 ms, max-backoff = 1 s }")
-                .withFallback(SampleSystem.load(Path.of(arguments[0]))));
+                .withFallback(ActorSystems.load(Path.of(arguments[0]))));
         BalanceView view = new BalanceView(system, connect(arguments[1]));
         view.createTables().toCompletableFuture().get(1, TimeUnit.MINUTES);
         for (ActorRef<?> each : List.of(start(system, view, 0), start(system, view, 1))) {

@@ -37,7 +37,7 @@ import org.uitto.projection.EventProvider;
 import org.uitto.samples.PatientClient;
 import org.uitto.samples.accounts.Account;
 import org.uitto.samples.accounts.Account.Deposit;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** How long after a command was sent its event reaches a projection that runs in the same process, and so how long after its commit at most. */
 @Tag("long")
@@ -132,7 +132,7 @@ class ProjectionDelayTest {
                 System.out.println("From sending a command, ms: its reply " + percentiles(replies)
                         + "; its event in the projection " + percentiles(handled));
             } finally {
-                SampleSystem.stop(client);
+                ActorSystems.stop(client);
             }
         }
     }

@@ -13,7 +13,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** What a browser is told of the messages in a room, by a node that has less of it, more, or another room. */
 class BrowserViewTest {
@@ -28,7 +28,7 @@ class BrowserViewTest {
 
     @AfterAll
     static void stop() {
-        SampleSystem.stop(SYSTEM);
+        ActorSystems.stop(SYSTEM);
     }
 
     private static ChatRoom lobby(int messages) {

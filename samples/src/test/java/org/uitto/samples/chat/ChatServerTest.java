@@ -36,9 +36,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.samples.Heap;
-import org.uitto.tools.commandline.SampleSystem;
-import org.uitto.tools.web.Guard;
+import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.web.RawWebSocket;
+import org.uitto.tools.web.SameOriginFilter;
 import org.uitto.tools.web.WebAddress;
 import org.uitto.tools.web.WebServer;
 import org.uitto.tools.web.WebSettings;
@@ -63,7 +63,7 @@ class ChatServerTest {
 
     @BeforeAll
     static void start() throws IOException {
-        SampleSystem.stop(system);
+        ActorSystems.stop(system);
         int port = LoopbackPorts.one();
         Config config = ConfigFactory.parseString(
                 """
@@ -76,7 +76,7 @@ class ChatServerTest {
                 pekko.remote.artery.advanced.maximum-frame-size = 512 KiB
                 pekko.http.server.idle-timeout = 5 s
                 """.formatted(port, folder.resolve("journal"), folder.resolve("snapshots"), port));
-        system = SampleSystem.start(config.withFallback(ConfigFactory.load()), Behaviors.empty());
+        system = ActorSystems.start(config.withFallback(ConfigFactory.load()), Behaviors.empty());
         address = new WebAddress("127.0.0.1", LoopbackPorts.one());
         WebSettings web = new WebSettings("a", Map.of("a", address));
         Chat chat = Chat.start(system, web);
@@ -84,14 +84,15 @@ class ChatServerTest {
                         system,
                         address,
                         "127.0.0.1",
-                        new Guard(address, List.of(address)).around(Directives.pathPrefix("chat", chat::route)))
+                        new SameOriginFilter(address, List.of(address))
+                                .around(Directives.pathPrefix("chat", chat::route)))
                 .toCompletableFuture()
                 .join();
     }
 
     @AfterAll
     static void stop() {
-        SampleSystem.stop(system);
+        ActorSystems.stop(system);
     }
 
     private static ChatClient join(String name) {

@@ -29,7 +29,7 @@ import org.uitto.Raft;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.samples.counter.Counter;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.web.RawWebSocket;
 import org.uitto.tools.web.WebAddress;
 
@@ -63,7 +63,7 @@ class HostileBrowserTest {
     @Test
     void theOthersAreServedAsBefore() throws Exception {
         cluster.startAll();
-        ActorSystem<Void> system = SampleSystem.startClient(SampleSystem.load(cluster.clientConfig()));
+        ActorSystem<Void> system = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
         try {
             ActorRef<Counter.Command> counter = Raft.get(system).ref(Counter.Command.class, Counter.NAME);
             ChatClient browser = join();
@@ -80,7 +80,7 @@ class HostileBrowserTest {
             browser.close();
             assertTrue(liveBytes() - liveBefore < 100_000_000, "what the attacked node holds has grown");
         } finally {
-            SampleSystem.stop(system);
+            ActorSystems.stop(system);
             cluster.close();
         }
     }

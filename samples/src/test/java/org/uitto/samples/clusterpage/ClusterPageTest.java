@@ -51,9 +51,9 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.samples.Heap;
 import org.uitto.samples.counter.Counter;
-import org.uitto.tools.commandline.SampleSystem;
-import org.uitto.tools.web.Guard;
+import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.web.RawWebSocket;
+import org.uitto.tools.web.SameOriginFilter;
 import org.uitto.tools.web.WebAddress;
 import org.uitto.tools.web.WebServer;
 
@@ -85,7 +85,7 @@ class ClusterPageTest {
                 uitto.snapshot { after-log-bytes = 1 MiB, retained-log-bytes = 1 MiB }
                 pekko.http.server.socket-options.so-send-buffer-size = 8 KiB
                 """.formatted(port, folder.resolve("journal"), folder.resolve("snapshots"), port));
-        ActorSystem<Void> node = SampleSystem.start(config.withFallback(ConfigFactory.load()), Behaviors.<Void>empty());
+        ActorSystem<Void> node = ActorSystems.start(config.withFallback(ConfigFactory.load()), Behaviors.<Void>empty());
         system = node;
         Raft raft = Raft.get(node);
         SampleActor.COUNTER.start(raft, ConfigFactory.empty());
@@ -97,7 +97,8 @@ class ClusterPageTest {
                         node,
                         address,
                         "127.0.0.1",
-                        new Guard(address, List.of(address)).around(Directives.pathPrefix("cluster", page::route)))
+                        new SameOriginFilter(address, List.of(address))
+                                .around(Directives.pathPrefix("cluster", page::route)))
                 .toCompletableFuture()
                 .join();
     }
@@ -105,7 +106,7 @@ class ClusterPageTest {
     @AfterAll
     static void stop() {
         if (system != null) {
-            SampleSystem.stop(system);
+            ActorSystems.stop(system);
         }
     }
 

@@ -31,7 +31,7 @@ import org.uitto.Raft;
 import org.uitto.log.NodeId;
 import org.uitto.samples.docs.Block;
 import org.uitto.settings.SettingsReview;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** The files that run nodes as services, in containers and in pods suit each other, the settings, and what the build makes. */
 class DeploymentFilesTest {
@@ -104,11 +104,11 @@ class DeploymentFilesTest {
         Config settings = manifest.settingsOf("uitto-1");
         assertEquals(List.of(), SettingsReview.of(settings, ConfigFactory.defaultReference()));
 
-        ActorSystem<Void> system = SampleSystem.start(ANY_PORT.withFallback(settings), Behaviors.empty());
+        ActorSystem<Void> system = ActorSystems.start(ANY_PORT.withFallback(settings), Behaviors.empty());
         try {
             assertEquals(Optional.of(new NodeId("uitto-1")), Raft.get(system).node());
         } finally {
-            SampleSystem.stop(system);
+            ActorSystems.stop(system);
         }
     }
 
@@ -251,7 +251,9 @@ class DeploymentFilesTest {
 
         assertEquals(
                 file.substring(file.indexOf("apiVersion")).strip(),
-                Block.with("docs/operate/kubernetes.md", "kind: StatefulSet").text().strip());
+                Block.with("docs/operate/kubernetes.md", "kind: StatefulSet")
+                        .text()
+                        .strip());
     }
 
     /** What the page explains line by line is there. */

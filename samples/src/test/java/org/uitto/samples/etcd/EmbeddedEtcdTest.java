@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.uitto.laboratory.cluster.LoopbackPorts;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.commandline.SettingsRefused;
 
 /** An etcd in a test's own process; docs/services/etcd.md shows the first. */
@@ -137,7 +137,7 @@ class EmbeddedEtcdTest {
 
             assertTrue(String.valueOf(refused.getMessage()).contains("uitto-etcd.addresses"), refused::getMessage);
         } finally {
-            SampleSystem.stop(system);
+            ActorSystems.stop(system);
         }
     }
 

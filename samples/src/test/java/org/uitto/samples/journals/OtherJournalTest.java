@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.samples.CountingClient;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** What a journal must do to hold Raft's log. A subclass says which journal, by a file of {@code config/} alone. */
 @Timeout(600)
@@ -73,7 +73,7 @@ abstract class OtherJournalTest {
     void freesWhatIsDeletedAndKeepsTheHighestSequenceNumber() throws IOException, SQLException, InterruptedException {
         try (LocalCluster cluster = newCluster()) {
             Config settings = ConfigFactory.parseString("pekko.actor.provider = local")
-                    .withFallback(SampleSystem.load(cluster.configOf("a")));
+                    .withFallback(ActorSystems.load(cluster.configOf("a")));
 
             ActorSystem first = ActorSystem.create("first", settings);
             assertEquals(List.of("recovered 0 []", "written 10", "deleted 10"), DeletingWriter.run(first));

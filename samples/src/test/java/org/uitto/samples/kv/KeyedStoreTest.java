@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** What the keyed store answers, on a group of one node. */
 @Timeout(300)
@@ -47,7 +47,7 @@ class KeyedStoreTest {
 
     @BeforeAll
     void start(@TempDir Path folder) {
-        SampleSystem.stop(system);
+        ActorSystems.stop(system);
         settings = ConfigFactory.parseString("""
                         uitto {
                           node = a
@@ -68,13 +68,13 @@ class KeyedStoreTest {
     }
 
     private void startStore() {
-        system = SampleSystem.start(settings, Behaviors.empty());
+        system = ActorSystems.start(settings, Behaviors.empty());
         store = Raft.get(system).start(ReplicatedActor.of(KeyedStore.NAME, KeyedStore::new));
     }
 
     @AfterAll
     void stop() {
-        SampleSystem.stop(system);
+        ActorSystems.stop(system);
     }
 
     @BeforeEach
@@ -158,7 +158,7 @@ class KeyedStoreTest {
         append("last", "word");
         List<String> before = keys();
 
-        SampleSystem.stop(system);
+        ActorSystems.stop(system);
         startStore();
 
         assertEquals(before, keys());

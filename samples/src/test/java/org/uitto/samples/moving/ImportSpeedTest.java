@@ -23,7 +23,7 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.samples.PatientClient;
 import org.uitto.samples.accounts.Account;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 
 /** How long it takes to bring many small accounts to three nodes, and how long to find that nothing is new. */
 @Tag("long")
@@ -58,7 +58,7 @@ class ImportSpeedTest {
                                 .toCompletableFuture()
                                 .join());
             } finally {
-                SampleSystem.stop(client);
+                ActorSystems.stop(client);
             }
         }
     }

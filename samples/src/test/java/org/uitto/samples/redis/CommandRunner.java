@@ -32,7 +32,7 @@ final class CommandRunner {
 
         Client ask(List<Bytes> command) {
             reply = Optional.empty();
-            Turn turn = begin();
+            ExecutionContext turn = begin();
             Reply answer = turn.run(command);
             checkNamesItsKeys(command, answer);
             if (answer instanceof Reply.Waiting question) {
@@ -56,8 +56,8 @@ final class CommandRunner {
         return Arrays.stream(command).map(Bytes::of).toList();
     }
 
-    private Turn begin() {
-        return new Turn(commands, state, timeMillis, seed++);
+    private ExecutionContext begin() {
+        return new ExecutionContext(commands, state, timeMillis, seed++);
     }
 
     /** A command goes to the group of the keys that it names: so it must come to the same without any other. */
@@ -66,7 +66,8 @@ final class CommandRunner {
         try {
             Command command = commands.of(arguments);
             SortCommands.checkNamesAllKeys(command, arguments);
-            if (Gathering.COMMANDS.contains(command.name()) || command.name().startsWith(StoreCommands.PREFIX)) {
+            if (ScatterGather.COMMANDS.contains(command.name())
+                    || command.name().startsWith(StoreCommands.PREFIX)) {
                 return;
             }
             keys = command.keys(arguments);
@@ -77,17 +78,17 @@ final class CommandRunner {
         for (Map.Entry<Bytes, Keyspace.Entry> each : state.entries()) {
             few = keys.contains(each.getKey()) ? few : few.without(each.getKey());
         }
-        Turn alone = new Turn(commands, few, timeMillis, seed - 1);
+        ExecutionContext alone = new ExecutionContext(commands, few, timeMillis, seed - 1);
         assertEquals(answer, alone.run(arguments), () -> arguments + " needs other keys than " + keys);
         assertTrue(keys.containsAll(alone.takeTouched()), () -> arguments + " changes other keys than " + keys);
     }
 
-    private void end(Turn turn) {
+    private void end(ExecutionContext turn) {
         waiters.serve(turn, (client, reply) -> client.reply = Optional.of(reply));
         if (turn.changes().isEmpty()) {
             return;
         }
-        Turn again = new Turn(commands, follower, timeMillis, seed - 1);
+        ExecutionContext again = new ExecutionContext(commands, follower, timeMillis, seed - 1);
         turn.changes().forEach(again::repeat);
         follower = again.state();
         state = turn.state();

@@ -34,7 +34,7 @@ class DispatchTest {
 
     private void add(Client client, boolean isReading) {
         Request request = Request.command(++number, false, List.of(Bytes.of(isReading ? "DBSIZE" : "FLUSHALL")));
-        dispatch.add(new Question(client, request, 0), request, isReading);
+        dispatch.add(new PendingRequest(client, request, 0), request, isReading);
     }
 
     private void write() {

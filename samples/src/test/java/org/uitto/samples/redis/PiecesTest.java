@@ -10,24 +10,24 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class PiecesTest {
-    private static final int MOST = 3 * 128 * Pieces.PIECE_BYTES;
+    private static final int MOST = 3 * 128 * ChunkedString.PIECE_BYTES;
 
     @Test
     void haveWhatWasPutIntoThem() {
         Random random = new Random(1);
         byte[] expected = new byte[0];
-        Pieces pieces = Pieces.of(Bytes.EMPTY);
+        ChunkedString pieces = ChunkedString.of(Bytes.EMPTY);
         for (int i = 0; i < 200; i++) {
-            byte[] part = new byte[1 + random.nextInt(3 * Pieces.PIECE_BYTES)];
+            byte[] part = new byte[1 + random.nextInt(3 * ChunkedString.PIECE_BYTES)];
             random.nextBytes(part);
-            int offset = random.nextInt(Math.min(MOST, expected.length + 5 * Pieces.PIECE_BYTES));
+            int offset = random.nextInt(Math.min(MOST, expected.length + 5 * ChunkedString.PIECE_BYTES));
             expected = Arrays.copyOf(expected, Math.max(expected.length, offset + part.length));
             System.arraycopy(part, 0, expected, offset, part.length);
 
             pieces = pieces.with(offset, Bytes.wrap(part));
 
             assertEquals(Bytes.wrap(expected), pieces.whole());
-            assertEquals(Pieces.of(Bytes.wrap(expected)), pieces);
+            assertEquals(ChunkedString.of(Bytes.wrap(expected)), pieces);
             int at = random.nextInt(expected.length);
             assertEquals(expected[at] & 0xff, pieces.at(at));
         }
@@ -35,7 +35,7 @@ class PiecesTest {
 
     @Test
     void areChangedWithoutACopyOfAll() {
-        Turn turn = new Turn(Commands.ofKeyspace(), Keyspace.EMPTY, 1, 1);
+        ExecutionContext turn = new ExecutionContext(Commands.ofKeyspace(), Keyspace.EMPTY, 1, 1);
         turn.run(words("SETBIT users 100000000 1"));
 
         assertTimeout(Duration.ofSeconds(10), () -> {

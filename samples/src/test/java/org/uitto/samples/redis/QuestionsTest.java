@@ -28,7 +28,7 @@ import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.laboratory.cluster.ReplicaWatch;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.commandline.ServiceSettings;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
@@ -49,7 +49,7 @@ class QuestionsTest {
         Config settings = EmbeddedRedis.single(data);
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), LoopbackPorts.one());
         uri = URI.create("redis://" + ServiceSettings.contact(address));
-        system = SampleSystem.start(settings, Behaviors.empty());
+        system = ActorSystems.start(settings, Behaviors.empty());
         server = new RedisServer(system, RedisSettings.of(settings), address);
         server.start().join();
         ReplicaWatch.of(
@@ -65,7 +65,7 @@ class QuestionsTest {
     @AfterEach
     void stop() {
         server.stop();
-        SampleSystem.stop(system);
+        ActorSystems.stop(system);
     }
 
     /** Somebody whose connection is none. */
@@ -117,7 +117,7 @@ class QuestionsTest {
                 .toCompletableFuture()
                 .join();
         Dispatch.Batch batch = new Dispatch.Batch(false);
-        batch.questions.add(new Question(client(), request, 0));
+        batch.questions.add(new PendingRequest(client(), request, 0));
 
         Throwable late = new ReplicationException.UnknownOutcome("It took too long");
         server.later(() -> server.questions().onAnswered(0, new Dispatch.Answered(batch, null, late)));

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.uitto.Raft;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.RedisClusterClient;
@@ -142,7 +142,7 @@ class RedisClusterTest {
 
     @Test
     void whoWaitsIsServedByTheNextLeader() throws Exception {
-        ActorSystem<Void> operator = SampleSystem.startClient(SampleSystem.load(cluster.clientConfig()));
+        ActorSystem<Void> operator = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
         try (RedisClusterClient worker = client();
                 RedisClusterClient client = client()) {
             CompletableFuture<List<String>> job = Aside.call(() -> worker.blpop(0, "jobs"));
@@ -162,7 +162,7 @@ class RedisClusterTest {
 
             assertEquals(List.of("jobs", "this"), job.get());
         } finally {
-            SampleSystem.leave(operator);
+            ActorSystems.leave(operator);
         }
     }
 

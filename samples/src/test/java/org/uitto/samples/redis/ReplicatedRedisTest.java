@@ -18,7 +18,7 @@ class ReplicatedRedisTest {
 
     private final ReplicatedRedis behavior =
             new ReplicatedRedis("a", state -> state.bytes() > 1_000_000, least -> Math.max(least, 1), new Deaf());
-    private final Rehearsal<ReplicatedRedis.Task, Happened, Keyspace> store = Rehearsal.of(behavior);
+    private final Rehearsal<ReplicatedRedis.Task, CommandsExecuted, Keyspace> store = Rehearsal.of(behavior);
 
     private static final class Deaf implements ReplicatedRedis.Listener {
         @Override

@@ -54,7 +54,7 @@ import org.uitto.samples.seats.Seats.Buy;
 import org.uitto.samples.seats.Seats.Command;
 import org.uitto.samples.seats.Seats.Hold;
 import org.uitto.samples.seats.Seats.Ticket;
-import org.uitto.tools.web.Guard;
+import org.uitto.tools.web.SameOriginFilter;
 import org.uitto.tools.web.WebAddress;
 
 /** Asks and reads as the pages show them, on a real node. */
@@ -159,7 +159,7 @@ class ReadingTest {
         Map<String, WebAddress> nodes = Map.of("a", own);
 
         ClusterPage page = ClusterPage.start(system, nodes, Optional.empty());
-        Guard guard = new Guard(own, List.copyOf(nodes.values()));
+        SameOriginFilter guard = new SameOriginFilter(own, List.copyOf(nodes.values()));
         CompletionStage<ServerBinding> served = Http.get(system)
                 .newServerAt("127.0.0.1", own.port())
                 .bind(guard.around(Directives.pathPrefix("cluster", page::route)));

@@ -27,8 +27,8 @@ class SampleSystemTest {
         Files.writeString(folder.resolve("shared.conf"), ("\ufeff" + SHARED).replace("\n", "\r\n"));
         Path file = Files.writeString(folder.resolve("node.conf"), ("\ufeff" + NODE).replace("\n", "\r\n"));
 
-        assertEquals("a", SampleSystem.load(file).getString("uitto.node"));
-        assertEquals("Gr\u00fcn", SampleSystem.load(file).getString("uitto.cluster"));
+        assertEquals("a", ActorSystems.load(file).getString("uitto.node"));
+        assertEquals("Gr\u00fcn", ActorSystems.load(file).getString("uitto.cluster"));
     }
 
     @Test
@@ -60,7 +60,7 @@ class SampleSystemTest {
         Path nested = Files.writeString(folder.resolve("nested.conf"), "a = 1\ninclude \"node\"");
 
         for (Path file : List.of(shared, including, byPath, nested)) {
-            String message = String.valueOf(assertThrows(SettingsRefused.class, () -> SampleSystem.load(file))
+            String message = String.valueOf(assertThrows(SettingsRefused.class, () -> ActorSystems.load(file))
                     .getMessage());
             assertTrue(message.startsWith(shared + ": line 2 is not valid UTF-8"), message);
         }
@@ -71,11 +71,11 @@ class SampleSystemTest {
         Path file = Files.writeString(
                 folder.resolve("node.conf"), "# gr\u00fcn\nuitto.node = a", StandardCharsets.ISO_8859_1);
 
-        assertEquals("a", SampleSystem.load(file).getString("uitto.node"));
+        assertEquals("a", ActorSystems.load(file).getString("uitto.node"));
     }
 
     private static void assertRefused(Path file, Path named) {
-        SettingsRefused refusal = assertThrows(SettingsRefused.class, () -> SampleSystem.load(file));
+        SettingsRefused refusal = assertThrows(SettingsRefused.class, () -> ActorSystems.load(file));
 
         String message = String.valueOf(refusal.getMessage());
         assertTrue(message.startsWith(named + ": it is saved as UTF-16"), message);

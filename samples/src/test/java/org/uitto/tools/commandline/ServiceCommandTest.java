@@ -28,7 +28,7 @@ class ServiceCommandTest {
 
         @Override
         protected Config single(Path data) {
-            return SampleSystem.withDefaults(ConfigFactory.parseString(settings));
+            return ActorSystems.withDefaults(ConfigFactory.parseString(settings));
         }
 
         @Override

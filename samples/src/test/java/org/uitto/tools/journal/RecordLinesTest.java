@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.uitto.journal.segment.JournalRecord;
 import org.uitto.journal.segment.RecordType;
-import org.uitto.tools.terminal.OutputCut;
+import org.uitto.tools.terminal.BrokenPipeException;
 
 class RecordLinesTest {
     @Test
@@ -22,7 +22,7 @@ class RecordLinesTest {
 
         try (RecordLines lines = new RecordLines(
                 new PrintWriter(closed), new RecordLines.Selection(Optional.empty(), 1, Long.MAX_VALUE))) {
-            assertThrows(OutputCut.class, () -> lines.print(found));
+            assertThrows(BrokenPipeException.class, () -> lines.print(found));
         }
     }
 }

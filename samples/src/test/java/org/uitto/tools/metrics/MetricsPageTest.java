@@ -47,7 +47,7 @@ import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.metrics.UittoMetrics;
 import org.uitto.samples.docs.Block;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.web.WebAddress;
 import org.uitto.tools.web.WebServer;
 
@@ -101,7 +101,7 @@ class MetricsPageTest {
                     .withFallback(ConfigFactory.parseString(
                             Block.with(PAGE, "readiness-checks").text()));
             ActorSystem<Void> system =
-                    SampleSystem.start(settings.withFallback(ConfigFactory.load()), Behaviors.<Void>empty());
+                    ActorSystems.start(settings.withFallback(ConfigFactory.load()), Behaviors.<Void>empty());
             NODES.add(system);
             SampleActor.COUNTER.start(system);
             UittoMetrics.bind(system, BOTH);
@@ -110,7 +110,7 @@ class MetricsPageTest {
 
     @AfterAll
     static void stop() {
-        NODES.forEach(SampleSystem::stop);
+        NODES.forEach(ActorSystems::stop);
     }
 
     private static void await(BooleanSupplier condition, String what) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.samples.docs.OneNode;
-import org.uitto.tools.commandline.SampleSystem;
+import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tracing.UittoTracing;
 
 /** Whoever starts a node or a command with OpenTelemetry's agent gets traces, and has nothing to set. */
@@ -45,25 +45,25 @@ class AgentTracesTest {
     void aNodeIsTraced(@TempDir Path folder) throws Exception {
         Config settings = OneNode.settings(folder);
         CompletableFuture<String> said = new CompletableFuture<>();
-        ActorSystem<NodeGuardian.Input> node = SampleSystem.start(
+        ActorSystem<NodeGuardian.Input> node = ActorSystems.start(
                 settings, NodeGuardian.create(List.of(SampleActor.COUNTER), new CompletableFuture<>(), said::complete));
         try {
             said.get(2, TimeUnit.MINUTES);
             assertIsTraced(node);
         } finally {
-            SampleSystem.stop(node);
+            ActorSystems.stop(node);
         }
     }
 
     @Test
     void aClientIsTraced() {
-        ActorSystem<Void> client = SampleSystem.startClient(
+        ActorSystem<Void> client = ActorSystems.startClient(
                 ConfigFactory.parseString("pekko.remote.artery.canonical { hostname = \"127.0.0.1\", port = 0 }")
-                        .withFallback(SampleSystem.load(Path.of("../config/client.conf"))));
+                        .withFallback(ActorSystems.load(Path.of("../config/client.conf"))));
         try {
             assertIsTraced(client);
         } finally {
-            SampleSystem.stop(client);
+            ActorSystems.stop(client);
         }
     }
 }

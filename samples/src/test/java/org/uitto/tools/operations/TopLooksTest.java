@@ -34,8 +34,8 @@ class TopLooksTest {
 
     @Test
     void onlyWhoWasAwayTheLastTimeIsGivenLessTime() {
-        TopLooks looks =
-                new TopLooks(new ClusterInquiry(List.of("away:1", "there:2"), this::ask), LONG, Duration.ofMillis(1));
+        TopPoller looks =
+                new TopPoller(new ClusterInquiry(List.of("away:1", "there:2"), this::ask), LONG, Duration.ofMillis(1));
 
         looks.next();
         assertEquals(Map.of("away:1", LONG, "there:2", LONG), timeouts);
@@ -71,7 +71,7 @@ class TopLooksTest {
                 .orTimeout(50, TimeUnit.MILLISECONDS)
                 .whenComplete((status, failure) -> gaveUp.set(System.nanoTime()));
 
-        ClusterLook look = new ClusterInquiry(
+        ClusterSample look = new ClusterInquiry(
                         List.of("away:1", "there:2"),
                         (contact, timeout) -> contact.equals("away:1") ? away : ask(contact, timeout))
                 .look(contact -> LONG);

@@ -87,17 +87,17 @@ class TopPictureTest {
     }
 
     /** The second look two seconds after the first. */
-    private static TopPicture picture(ClusterView before, ClusterView now) {
-        return new TopPicture(now, GroupPulse.of(look(now, 2), look(before, 0)), LocalTime.NOON);
+    private static TopScreen picture(ClusterView before, ClusterView now) {
+        return new TopScreen(now, GroupRates.of(look(now, 2), look(before, 0)), LocalTime.NOON);
     }
 
-    private static ClusterLook look(ClusterView view, int second) {
+    private static ClusterSample look(ClusterView view, int second) {
         Map<String, Long> nanos = new TreeMap<>();
         view.answers().keySet().forEach(contact -> nanos.put(contact, TimeUnit.SECONDS.toNanos(second)));
-        return new ClusterLook(view, nanos);
+        return new ClusterSample(view, nanos);
     }
 
-    private static String lastLine(TopPicture picture) {
+    private static String lastLine(TopScreen picture) {
         List<String> lines = texts(picture.whole());
         return lines.get(lines.size() - 1);
     }
@@ -239,10 +239,10 @@ class TopPictureTest {
             ofA.add(leads("group-" + i, i, 0));
             ofB.add(follows("group-" + i, i, Optional.empty()));
         }
-        TopPicture picture = picture(view(ofA, ofB), view(ofA, ofB));
+        TopScreen picture = picture(view(ofA, ofB), view(ofA, ofB));
 
-        List<String> first = texts(picture.part(20, TopPicture.Order.NAME, 0));
-        List<String> last = texts(picture.part(20, TopPicture.Order.NAME, 9));
+        List<String> first = texts(picture.part(20, TopScreen.Order.NAME, 0));
+        List<String> last = texts(picture.part(20, TopScreen.Order.NAME, 9));
 
         assertEquals(20, first.size());
         assertTrue(first.get(7).startsWith("group-10 "), first::toString);

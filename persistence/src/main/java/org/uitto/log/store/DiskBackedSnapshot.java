@@ -1,0 +1,83 @@
+package org.uitto.log.store;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.pattern.Patterns;
+import org.apache.pekko.util.ByteString;
+import org.uitto.log.internal.SnapshotInfo;
+import org.uitto.log.store.SnapshotStorage.Piece;
+import org.uitto.log.store.SnapshotStorage.ReadPiece;
+import scala.concurrent.Await;
+import scala.jdk.javaapi.DurationConverters;
+import scala.jdk.javaapi.FutureConverters;
+
+/**
+ * The bytes of a snapshot that is too large to be held, for which its storage is asked part by part. Whoever reads waits in a way that
+ * dispatchers know of: they go on with another thread, so the storage answers though it had the same.
+ */
+record DiskBackedSnapshot(SnapshotInfo info, ActorRef storage) implements SnapshotBytes {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    @Override
+    public long lengthBytes() {
+        return info.lengthBytes();
+    }
+
+    @Override
+    public InputStream from(long offset) {
+        return new Reader(offset);
+    }
+
+    private ByteString pieceAt(long offset) throws IOException {
+        CompletionStage<Object> answer = Patterns.askWithReplyTo(
+                storage, replyTo -> new ReadPiece(info, offset, Integer.MAX_VALUE, Adapter.toTyped(replyTo)), PATIENCE);
+        ByteString bytes;
+        try {
+            bytes = ((Piece) Await.result(FutureConverters.asScala(answer), DurationConverters.toScala(PATIENCE)))
+                    .bytes();
+        } catch (TimeoutException e) {
+            throw new IOException("The snapshot store does not answer for byte " + offset + " of " + info, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("Interrupted at byte " + offset + " of " + info, e);
+        }
+        if (bytes.isEmpty()) {
+            throw new IOException("The snapshot store no longer has byte " + offset + " of " + info);
+        }
+        return bytes;
+    }
+
+    private final class Reader extends InputStream {
+        private long nextOffset;
+        private ByteString piece = ByteString.emptyByteString();
+
+        Reader(long offset) {
+            this.nextOffset = offset;
+        }
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        }
+
+        @Override
+        public int read(byte[] target, int offset, int count) throws IOException {
+            if (count > 0 && piece.isEmpty()) {
+                if (nextOffset >= lengthBytes()) {
+                    return -1;
+                }
+                piece = pieceAt(nextOffset);
+                nextOffset += piece.length();
+            }
+            int copied = piece.copyToArray(target, offset, count);
+            piece = piece.drop(copied);
+            return copied;
+        }
+    }
+}

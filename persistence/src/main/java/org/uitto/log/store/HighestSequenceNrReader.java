@@ -1,0 +1,50 @@
+package org.uitto.log.store;
+
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.persistence.AbstractPersistentActor;
+import org.apache.pekko.persistence.Recovery;
+
+/** Tells whoever asks, by a {@link Long}, how many events a journal was ever given for a log. Writes nothing itself. */
+final class HighestSequenceNrReader extends AbstractPersistentActor {
+    private final String persistenceId;
+
+    private HighestSequenceNrReader(String persistenceId) {
+        this.persistenceId = persistenceId;
+    }
+
+    static Props props(String persistenceId) {
+        return Props.create(HighestSequenceNrReader.class, () -> new HighestSequenceNrReader(persistenceId));
+    }
+
+    @Override
+    public String persistenceId() {
+        return persistenceId;
+    }
+
+    @Override
+    public String journalPluginId() {
+        return getContext().getSystem().settings().config().getString(LogStore.JOURNAL_SETTING);
+    }
+
+    @Override
+    public String snapshotPluginId() {
+        return "pekko.persistence.no-snapshot-store";
+    }
+
+    @Override
+    public Recovery recovery() {
+        return Recovery.none();
+    }
+
+    @Override
+    public Receive createReceiveRecover() {
+        return receiveBuilder().matchAny(ignored -> {}).build();
+    }
+
+    @Override
+    public Receive createReceive() {
+        return receiveBuilder()
+                .matchAny(question -> getSender().tell(lastSequenceNr(), getSelf()))
+                .build();
+    }
+}

@@ -1,0 +1,144 @@
+package org.uitto.role.internal;
+
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.core.Consequence;
+import org.uitto.core.Consequence.DiskStalled;
+import org.uitto.core.Consequence.ElectionFailed;
+import org.uitto.core.Consequence.EntriesCommitted;
+import org.uitto.core.Consequence.HandoverAbandoned;
+import org.uitto.core.Consequence.HandoverBegun;
+import org.uitto.core.Consequence.LeadershipWon;
+import org.uitto.core.Consequence.OtherLeads;
+import org.uitto.core.Consequence.Quiesced;
+import org.uitto.core.Consequence.ReadsConfirmed;
+import org.uitto.core.Consequence.SayLost;
+import org.uitto.core.Consequence.SayWon;
+import org.uitto.core.Consequence.SnapshotNeeded;
+import org.uitto.core.Consequence.Woken;
+import org.uitto.log.internal.LogView;
+import org.uitto.log.store.SnapshotStorage;
+import org.uitto.role.internal.RaftNotice.Committed;
+import org.uitto.role.internal.RaftNotice.LeaderChanged;
+import org.uitto.role.internal.RaftNotice.LeadershipGained;
+import org.uitto.role.internal.RaftNotice.ReadsReady;
+import org.uitto.role.internal.RaftNotice.TransferAbandoned;
+import org.uitto.role.internal.RaftNotice.TransferBegun;
+
+/** Carries out what follows from a decision for others than the peers: each {@link Consequence} in its turn. */
+final class TransitionEventHandler implements Consequence.Handler {
+    private final RoleContext node;
+    private final RaftSetup given;
+    private final ElectionTimeout electionTimeout;
+    private final ActorRef<RaftNotice> stateMachine;
+    private final LogView log;
+
+    TransitionEventHandler(RoleContext node, ElectionTimeout electionTimeout) {
+        this.node = node;
+        this.given = node.given;
+        this.electionTimeout = electionTimeout;
+        this.stateMachine = given.stateMachine();
+        this.log = node.view().log();
+    }
+
+    @Override
+    public void onQuiesced(Quiesced quiesced) {
+        electionTimeout.stop();
+        boolean leads = quiesced.quiescent().leader().equals(given.self());
+        if (!leads || !quiesced.followers().isEmpty()) { // Else there is no other side.
+            given.transport().quiesce(quiesced.quiescent(), new TreeSet<>(quiesced.followers()), node.actor.getSelf());
+        }
+    }
+
+    @Override
+    public void onWoken(Woken woken) {
+        given.transport().wake();
+        if (!woken.leads()) {
+            electionTimeout.restart();
+        }
+    }
+
+    @Override
+    public void onSayWon(SayWon won) {
+        node.say()
+                .info(
+                        "Node {} has a say in group {} from now on, with storage {}",
+                        given.self(),
+                        given.group(),
+                        node.storages().record().own());
+    }
+
+    @Override
+    public void onSayLost(SayLost lost) {
+        node.fallSilent();
+        node.say()
+                .error(
+                        "The data of node {} in group {} is not what it once was: it lacks what the other members"
+                                + " know it to have had. Was an old copy put in its place? The node has no say until a"
+                                + " leader has admitted it again, as storage {}; nothing has to be done.",
+                        given.self(),
+                        given.group(),
+                        node.storages().record().own());
+    }
+
+    @Override
+    public void onElectionFailed(ElectionFailed failed) {
+        electionTimeout.electionWasVain();
+    }
+
+    @Override
+    public void onEntriesCommitted(EntriesCommitted committed) {
+        stateMachine.tell(new Committed(log.read(committed.firstIndex(), committed.lastIndex(), Long.MAX_VALUE)));
+    }
+
+    @Override
+    public void onLeadershipWon(LeadershipWon won) {
+        electionTimeout.leaderIsKnown();
+        stateMachine.tell(new LeadershipGained(
+                won.term(), log.read(won.commitIndex() + 1, log.last().index(), Long.MAX_VALUE)));
+    }
+
+    @Override
+    public void onOtherLeads(OtherLeads other) {
+        if (other.leader().isPresent()) {
+            electionTimeout.leaderIsKnown();
+        }
+        stateMachine.tell(new LeaderChanged(other.term(), other.leader()));
+    }
+
+    @Override
+    public void onHandoverBegun(HandoverBegun begun) {
+        stateMachine.tell(new TransferBegun());
+    }
+
+    @Override
+    public void onHandoverAbandoned(HandoverAbandoned abandoned) {
+        stateMachine.tell(new TransferAbandoned());
+    }
+
+    @Override
+    public void onReadsConfirmed(ReadsConfirmed confirmed) {
+        stateMachine.tell(new ReadsReady(confirmed.tickets()));
+    }
+
+    @Override
+    public void onDiskStalled(DiskStalled stalled) {
+        node.say()
+                .warn(
+                        "Node {} gives up leading group {}: nothing that it writes has become durable for {} ms. What it"
+                                + " has written is at index {}, its log ends at {}. Its own timers were at most {} ms"
+                                + " late meanwhile, so its processors keep up: look at the disk.",
+                        given.self(),
+                        given.group(),
+                        TimeUnit.NANOSECONDS.toMillis(stalled.sinceNanos()),
+                        stalled.durableIndex(),
+                        log.last().index(),
+                        TimeUnit.NANOSECONDS.toMillis(node.lateness().worstNanos()));
+    }
+
+    @Override
+    public void onSnapshotNeeded(SnapshotNeeded needed) {
+        node.snapshots().tell(new SnapshotStorage.Fetch(needed.snapshot(), needed.source()));
+    }
+}

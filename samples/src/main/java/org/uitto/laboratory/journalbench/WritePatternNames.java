@@ -1,0 +1,16 @@
+package org.uitto.laboratory.journalbench;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Locale;
+
+/** The shapes, as they are typed. */
+final class WritePatternNames extends ArrayList<String> {
+    private static final long serialVersionUID = 1;
+
+    WritePatternNames() {
+        super(Arrays.stream(WritePattern.values())
+                .map(shape -> shape.name().toLowerCase(Locale.ROOT))
+                .toList());
+    }
+}

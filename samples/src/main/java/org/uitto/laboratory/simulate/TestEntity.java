@@ -1,0 +1,164 @@
+package org.uitto.laboratory.simulate;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.entity.Deletable;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.Timers;
+
+/**
+ * An entity to be searched for faults. It keeps numbers, each written once, and reminds itself of some. Whatever replica applies one of its
+ * events sees whether entities are what they are said to be; an {@link AssertionError} ends the run.
+ */
+class TestEntity extends ReplicatedBehavior<TestEntity.Command, TestEntity.Event, TestEntity.Pages>
+        implements Deletable<TestEntity.Pages> {
+    static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Diary");
+
+    static final Config REGISTRATIONS = ConfigFactory.parseString("""
+            uitto.kryo.registrations {
+              "org.uitto.laboratory.simulate.TestEntity$Command" { Write = 1300, Read = 1301, Tear = 1302, Remind = 1303, Finish = 1304 }
+              "org.uitto.laboratory.simulate.TestEntity$Event" { Written = 1305, Reminded = 1306, Torn = 1307 }
+              "org.uitto.laboratory.simulate.TestEntity$Note" = 1308
+              "org.uitto.laboratory.simulate.TestEntity$Pages" = 1309
+              "org.uitto.laboratory.simulate.TestEntity$Contents" = 1310
+            }
+            """);
+
+    /** What a diary is told. */
+    sealed interface Command extends KryoSerializable {}
+
+    /** @param remindAtMillis 0 for no reminder */
+    record Write(long number, long remindAtMillis, ActorRef<Contents> replyTo) implements Command {}
+
+    record Read(ActorRef<Contents> replyTo) implements Command {}
+
+    /** Ends it, and says what was in it. Whoever writes next begins another one. */
+    record Tear(ActorRef<Contents> replyTo) implements Command {}
+
+    /** Comes by itself. */
+    record Remind(long number) implements Command {}
+
+    /** Is rejected as long as a reminder is to come. */
+    record Finish(ActorRef<Boolean> replyTo) implements Command {}
+
+    /** What has happened to a diary. */
+    sealed interface Event extends KryoSerializable {
+        /** How many events there were when this was decided. */
+        long page();
+    }
+
+    record Written(long page, long number, long remindAtMillis) implements Event {}
+
+    record Reminded(long page, long number) implements Event {}
+
+    record Torn(long page) implements Event {}
+
+    /** @param remindAtMillis 0 if no reminder is to come */
+    record Note(long number, long remindAtMillis) implements KryoSerializable {}
+
+    /** @param page how many events there were */
+    record Pages(long page, List<Note> notes, boolean isTorn) implements KryoSerializable {
+        Contents contents() {
+            return new Contents(notes.stream().map(Note::number).toList());
+        }
+
+        private boolean waitsFor(long number) {
+            return notes.stream().anyMatch(note -> note.number() == number && note.remindAtMillis() > 0);
+        }
+    }
+
+    /** The numbers in it, the oldest first. */
+    record Contents(List<Long> numbers) implements KryoSerializable {}
+
+    /** The page on which the next event goes. */
+    long nextPage(Pages pages) {
+        return pages.page();
+    }
+
+    @Override
+    protected Pages emptyState() {
+        return new Pages(0, List.of(), false);
+    }
+
+    @Override
+    public boolean isDeleted(Pages pages) {
+        return pages.isTorn();
+    }
+
+    @Override
+    protected Timers<Command> timers(Pages pages) {
+        Timers<Command> timers = Timers.none();
+        for (Note note : pages.notes()) {
+            if (note.remindAtMillis() > 0) {
+                timers = timers.at(
+                        note.number(), Instant.ofEpochMilli(note.remindAtMillis()), new Remind(note.number()));
+            }
+        }
+        return timers;
+    }
+
+    @Override
+    protected CommandHandler<Command, Event, Pages> commandHandler() {
+        return newCommandHandlerBuilder()
+                .forAnyState()
+                .onCommand(
+                        Write.class,
+                        (pages, write) -> Effect()
+                                .persist(new Written(nextPage(pages), write.number(), write.remindAtMillis()))
+                                .thenReply(write.replyTo(), Pages::contents))
+                .onCommand(Read.class, (pages, read) -> Effect().reply(read.replyTo(), pages.contents()))
+                .onCommand(
+                        Tear.class,
+                        (pages, tear) ->
+                                Effect().persist(new Torn(nextPage(pages))).thenReply(tear.replyTo(), Pages::contents))
+                .onCommand(
+                        Remind.class,
+                        (pages, remind) -> Effect().persist(new Reminded(nextPage(pages), remind.number())))
+                .onCommand(Finish.class, this::finish)
+                .build();
+    }
+
+    private Effect<Event, Pages> finish(Pages pages, Finish finish) {
+        if (pages.notes().stream().anyMatch(note -> note.remindAtMillis() > 0)) {
+            throw new IllegalStateException("Reminders are to come: " + pages.notes());
+        }
+        return Effect().reply(finish.replyTo(), true);
+    }
+
+    @Override
+    protected EventHandler<Pages, Event> eventHandler() {
+        return (pages, event) -> {
+            // Of two lives of one entity the second to decide would not know what the first has decided.
+            require(event.page() == pages.page(), "An entity lives once", event, pages);
+            if (event instanceof Written written) {
+                boolean isNew = pages.notes().stream().noneMatch(note -> note.number() == written.number());
+                require(isNew, "A command takes effect once", event, pages);
+                List<Note> notes = new ArrayList<>(pages.notes());
+                notes.add(new Note(written.number(), written.remindAtMillis()));
+                return new Pages(pages.page() + 1, List.copyOf(notes), false);
+            } else if (event instanceof Reminded reminded) {
+                require(pages.waitsFor(reminded.number()), "A timer rings once", event, pages);
+                List<Note> notes = pages.notes().stream()
+                        .map(note -> note.number() == reminded.number() ? new Note(note.number(), 0) : note)
+                        .toList();
+                return new Pages(pages.page() + 1, notes, false);
+            }
+            return new Pages(pages.page() + 1, pages.notes(), true);
+        };
+    }
+
+    private static void require(boolean holds, String promise, Event event, Pages pages) {
+        if (!holds) {
+            throw new AssertionError(promise + ": " + event + " has come to " + pages);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package org.uitto.samples.redis;
+
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What Redis calls a set. One of few numbers only is shown in their order.
+ *
+ * @param isLarge whether it ever had many members, or one that is no number
+ */
+record RedisSet(Tree<Bytes, Boolean> all, boolean isLarge, long bytes) implements Value {
+    static final RedisType<RedisSet> KIND =
+            new RedisType<>(3, "set", RedisSet.class, (output, members) -> members.write(output), RedisSet::read);
+    private static final int MOST_NUMBERS = 512;
+    private static final int OVERHEAD_BYTES = 24;
+
+    static final RedisSet NONE = new RedisSet(Tree.empty(Bytes.BY_HASH), false, 0);
+
+    /** All of these: quicker than one by one. */
+    static RedisSet of(Set<Bytes> members) {
+        long bytes = 0;
+        boolean isLarge = members.size() > MOST_NUMBERS;
+        List<Map.Entry<Bytes, Boolean>> all = new ArrayList<>(members.size());
+        for (Bytes each : members) {
+            all.add(Map.entry(each, true));
+            isLarge |= !Numbers.isInteger(each);
+            bytes += each.length() + OVERHEAD_BYTES;
+        }
+        all.sort(Map.Entry.comparingByKey(Bytes.BY_HASH));
+        return new RedisSet(Tree.ofSorted(Bytes.BY_HASH, all), isLarge, bytes);
+    }
+
+    RedisSet plus(Bytes member) {
+        if (all.contains(member)) {
+            return this;
+        }
+        return new RedisSet(
+                all.plus(member, true),
+                isLarge || all.size() >= MOST_NUMBERS || !Numbers.isInteger(member),
+                bytes + member.length() + OVERHEAD_BYTES);
+    }
+
+    RedisSet minus(Bytes member) {
+        return all.contains(member)
+                ? new RedisSet(all.minus(member), isLarge, bytes - member.length() - OVERHEAD_BYTES)
+                : this;
+    }
+
+    boolean contains(Bytes member) {
+        return all.contains(member);
+    }
+
+    int size() {
+        return all.size();
+    }
+
+    /** All of them, as they are shown. */
+    List<Bytes> listed() {
+        List<Bytes> listed = new ArrayList<>(all.size());
+        all.forEach(each -> listed.add(each.getKey()));
+        if (!isLarge) {
+            listed.sort(Comparator.comparingLong(Numbers::integer));
+        }
+        return listed;
+    }
+
+    @Override
+    public RedisType<?> kind() {
+        return KIND;
+    }
+
+    @Override
+    public String encoding() {
+        return isLarge ? "hashtable" : "intset";
+    }
+
+    private void write(Output output) {
+        output.writeBoolean(isLarge);
+        output.writeVarInt(all.size(), true);
+        all.forEach(each -> Layout.write(output, each.getKey()));
+    }
+
+    private static RedisSet read(Input input) {
+        boolean isLarge = input.readBoolean();
+        long bytes = 0;
+        List<Map.Entry<Bytes, Boolean>> all = new ArrayList<>();
+        for (int left = Layout.readCount(input); left > 0; left--) {
+            Bytes member = Layout.read(input);
+            all.add(Map.entry(member, true));
+            bytes += member.length() + OVERHEAD_BYTES;
+        }
+        return new RedisSet(Tree.ofSorted(Bytes.BY_HASH, all), isLarge, bytes);
+    }
+}

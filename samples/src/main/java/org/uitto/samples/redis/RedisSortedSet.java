@@ -1,0 +1,137 @@
+package org.uitto.samples.redis;
+
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What Redis calls a sorted set: members in the order of their scores, and those of one score in that of their bytes.
+ *
+ * @param isLarge whether it ever had many members, or a long one
+ */
+record RedisSortedSet(Tree<Bytes, Double> byMember, Tree<Scored, Boolean> inOrder, boolean isLarge, long bytes)
+        implements Value {
+    static final RedisType<RedisSortedSet> KIND = new RedisType<>(
+            4, "zset", RedisSortedSet.class, (output, scores) -> scores.write(output), RedisSortedSet::read);
+    static final RedisSortedSet NONE =
+            new RedisSortedSet(Tree.empty(Bytes.BY_HASH), Tree.empty(Comparator.naturalOrder()), false, 0);
+
+    private static final int OVERHEAD_BYTES = 40;
+
+    /** A member with its score, which is a number. */
+    record Scored(double score, Bytes member) implements Comparable<Scored> {
+        @Override
+        public int compareTo(Scored other) {
+            int byScore = Double.compare(score, other.score);
+            return byScore == 0 ? member.compareTo(other.member) : byScore;
+        }
+    }
+
+    int size() {
+        return byMember.size();
+    }
+
+    @Nullable
+    Double score(Bytes member) {
+        return byMember.get(member);
+    }
+
+    /** Where a member is, the one with the lowest score first; -1 if it is not there. */
+    int rank(Bytes member) {
+        Double score = score(member);
+        return score == null ? -1 : inOrder.rank(new Scored(score, member));
+    }
+
+    /** All of these, each with its score: quicker than one by one. */
+    static RedisSortedSet of(Map<Bytes, Double> all, Call call) {
+        List<Scored> members = new ArrayList<>(all.size());
+        long longest = 0;
+        for (Map.Entry<Bytes, Double> each : all.entrySet()) {
+            members.add(new Scored(each.getValue() + 0.0, each.getKey()));
+            longest = Math.max(longest, each.getKey().length());
+        }
+        return of(
+                members,
+                all.size() > call.setting(ReplicatedConfig.ZSET_MAX_LISTPACK_ENTRIES)
+                        || longest > call.setting(ReplicatedConfig.ZSET_MAX_LISTPACK_VALUE));
+    }
+
+    private static RedisSortedSet of(List<Scored> members, boolean isLarge) {
+        long bytes = 0;
+        List<Map.Entry<Scored, Boolean>> inOrder = new ArrayList<>(members.size());
+        List<Map.Entry<Bytes, Double>> byMember = new ArrayList<>(members.size());
+        for (Scored each : members) {
+            inOrder.add(Map.entry(each, true));
+            byMember.add(Map.entry(each.member, each.score));
+            bytes += each.member.length() + OVERHEAD_BYTES;
+        }
+        inOrder.sort(Map.Entry.comparingByKey());
+        byMember.sort(Map.Entry.comparingByKey(Bytes.BY_HASH));
+        return new RedisSortedSet(
+                Tree.ofSorted(Bytes.BY_HASH, byMember),
+                Tree.ofSorted(Comparator.naturalOrder(), inOrder),
+                isLarge,
+                bytes);
+    }
+
+    /** With a member that is new, or has another score. */
+    RedisSortedSet plus(Bytes member, double newScore, Call call) {
+        double score = newScore + 0.0; // There is one zero only.
+        Double before = score(member);
+        if (before != null && before == score) {
+            return this;
+        }
+        Tree<Scored, Boolean> others = before == null ? inOrder : inOrder.minus(new Scored(before, member));
+        return new RedisSortedSet(
+                byMember.plus(member, score),
+                others.plus(new Scored(score, member), true),
+                isLarge
+                        || others.size() >= call.setting(ReplicatedConfig.ZSET_MAX_LISTPACK_ENTRIES)
+                        || member.length() > call.setting(ReplicatedConfig.ZSET_MAX_LISTPACK_VALUE),
+                before == null ? bytes + member.length() + OVERHEAD_BYTES : bytes);
+    }
+
+    /** The same if it is not there. */
+    RedisSortedSet minus(Bytes member) {
+        Double score = score(member);
+        return score == null
+                ? this
+                : new RedisSortedSet(
+                        byMember.minus(member),
+                        inOrder.minus(new Scored(score, member)),
+                        isLarge,
+                        bytes - member.length() - OVERHEAD_BYTES);
+    }
+
+    @Override
+    public RedisType<?> kind() {
+        return KIND;
+    }
+
+    @Override
+    public String encoding() {
+        return isLarge ? "skiplist" : "listpack";
+    }
+
+    private void write(Output output) {
+        output.writeBoolean(isLarge);
+        output.writeVarInt(size(), true);
+        for (Map.Entry<Scored, Boolean> each : inOrder) {
+            output.writeDouble(each.getKey().score);
+            Layout.write(output, each.getKey().member);
+        }
+    }
+
+    private static RedisSortedSet read(Input input) {
+        boolean isLarge = input.readBoolean();
+        List<Scored> members = new ArrayList<>();
+        for (int left = Layout.readCount(input); left > 0; left--) {
+            members.add(new Scored(input.readDouble(), Layout.read(input)));
+        }
+        return of(members, isLarge);
+    }
+}

@@ -1,0 +1,128 @@
+package org.uitto.samples.redis;
+
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How much may be stored, and how large a value may be before Redis holds it in another form. What commands do depends on it, so it's part of the {@link Keyspace}:
+ * {@code CONFIG SET} changes it on all replicas at once.
+ */
+enum ReplicatedConfig {
+    /** Over how many groups the keys are spread; 0: that is not written down. Not for clients. */
+    GROUPS(0),
+    HASH_MAX_LISTPACK_ENTRIES(512),
+    HASH_MAX_LISTPACK_VALUE(64),
+    /** How much may be stored, if that is less than the nodes' own settings say; 0: as much as they do. */
+    MAXMEMORY(0),
+    STREAM_NODE_MAX_BYTES(4096),
+    STREAM_NODE_MAX_ENTRIES(100),
+    ZSET_MAX_LISTPACK_ENTRIES(128),
+    ZSET_MAX_LISTPACK_VALUE(64);
+
+    private static final Map<String, Long> UNITS = Map.of(
+            "",
+            1L,
+            "b",
+            1L,
+            "k",
+            1000L,
+            "kb",
+            1L << 10,
+            "m",
+            1_000_000L,
+            "mb",
+            1L << 20,
+            "g",
+            1_000_000_000L,
+            "gb",
+            1L << 30);
+
+    private static final int MAX_DIGITS = 18;
+
+    private final long standard;
+
+    ReplicatedConfig(long standard) {
+        this.standard = standard;
+    }
+
+    /** What holds unless a client has said otherwise. */
+    long standard() {
+        return standard;
+    }
+
+    /** The one that clients know by this name, or by its older one, in which a listpack is a ziplist; null if there is none. */
+    static @Nullable ReplicatedConfig named(Bytes name) {
+        ReplicatedConfig setting = stored(name);
+        return setting == GROUPS ? null : setting;
+    }
+
+    private static @Nullable ReplicatedConfig stored(Bytes name) {
+        String wanted = name.toString().toLowerCase(Locale.ROOT).replace("ziplist", "listpack");
+        for (ReplicatedConfig each : values()) {
+            if (each.toString().equals(wanted)) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    /** Changes some, as {@code CONFIG SET} with their names and values does. */
+    static Reply set(Call call) {
+        if (!call.is(1, "SET") || call.count() % 2 != 0) {
+            throw RedisError.syntax();
+        }
+        for (int i = 2; i < call.count(); i += 2) {
+            ReplicatedConfig setting = named(call.arg(i));
+            long value = number(call.arg(i + 1).toString().toLowerCase(Locale.ROOT));
+            if (setting == null || value < 0) {
+                throw new RedisError("ERR CONFIG SET failed (possibly related to argument '" + call.arg(i)
+                        + "') - argument must be a number of 0 or more");
+            }
+            call.set(setting, value);
+        }
+        return Reply.OK;
+    }
+
+    /** A number that may have a unit, such as {@code 100mb}; -1 if it is none. */
+    private static long number(String text) {
+        int digits = 0;
+        while (digits < text.length() && text.charAt(digits) >= '0' && text.charAt(digits) <= '9') {
+            digits++;
+        }
+        Long unit = UNITS.get(text.substring(digits));
+        if (unit == null || digits == 0 || digits > MAX_DIGITS) {
+            return -1;
+        }
+        long number = Long.parseLong(text.substring(0, digits));
+        return number > Long.MAX_VALUE / unit ? -1 : number * unit;
+    }
+
+    static void write(Output output, Map<ReplicatedConfig, Long> settings) {
+        output.writeVarInt(settings.size(), true);
+        settings.forEach((setting, value) -> {
+            Layout.write(output, Bytes.of(setting.toString()));
+            output.writeVarLong(value, true);
+        });
+    }
+
+    static Map<ReplicatedConfig, Long> read(Input input) {
+        Map<ReplicatedConfig, Long> settings = new EnumMap<>(ReplicatedConfig.class);
+        for (int left = Layout.readCount(input); left > 0; left--) {
+            ReplicatedConfig setting = stored(Layout.read(input));
+            long value = input.readVarLong(true);
+            if (setting != null) {
+                settings.put(setting, value);
+            }
+        }
+        return settings;
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

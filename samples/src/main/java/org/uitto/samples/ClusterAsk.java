@@ -19,14 +19,14 @@ import org.uitto.tools.commandline.EnvironmentSettings;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** A client of a running cluster for as long as a command of this jar asks it questions. */
+/** A cluster client that lives for the duration of one CLI command. */
 final class ClusterAsk implements AutoCloseable {
     static final String CONFIG = "The client's settings, such as config/client.conf." + EnvironmentSettings.DEFAULT;
-    static final String TIMEOUT = "How long to wait for the answer. Default: ${DEFAULT-VALUE} s.";
+    static final String TIMEOUT = "How long to wait for the reply. Default: ${DEFAULT-VALUE} s.";
 
     /**
-     * So that a command that no leader takes in time fails as that, and not as of unknown outcome: whoever sends it says so when
-     * its time is over, and on a busy machine a while later.
+     * Added to the ask timeout, so that a command that no leader accepts in time fails with that reason instead of an
+     * unknown outcome. The proxy reports it at its own timeout, or somewhat later on a busy machine.
      */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
@@ -39,11 +39,12 @@ final class ClusterAsk implements AutoCloseable {
     }
 
     /**
-     * A client of the cluster that {@code file} describes, or the environment if that is null.
+     * Starts a client of the cluster that {@code file} describes, or that the environment describes if {@code file} is
+     * null.
      *
-     * @param seconds how long to wait for an answer
-     * @throws ParameterException if it is no time to wait
-     * @throws org.uitto.tools.commandline.SettingsRefused if the file is not one of a client
+     * @param seconds the reply timeout
+     * @throws ParameterException if the timeout is out of range
+     * @throws org.uitto.tools.commandline.SettingsRefused if the file is not a valid client configuration
      */
     static ClusterAsk open(CommandSpec spec, @Nullable Path file, double seconds) {
         if (!(seconds >= 0.001 && seconds <= 1_000_000)) {
@@ -57,7 +58,7 @@ final class ClusterAsk implements AutoCloseable {
     }
 
     /**
-     * Tells the replicated actor {@code name} and waits for its answer.
+     * Sends a command to the replicated actor {@code name} and waits for the reply.
      *
      * @throws CompletionException with the {@link ReplicationException} that the command failed with
      */
@@ -69,7 +70,7 @@ final class ClusterAsk implements AutoCloseable {
                     .join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof TimeoutException) {
-                throw new ReplicationException.UnknownOutcome("No answer came within " + timeout.toMillis() + " ms");
+                throw new ReplicationException.UnknownOutcome("No reply within " + timeout.toMillis() + " ms");
             }
             throw e;
         }

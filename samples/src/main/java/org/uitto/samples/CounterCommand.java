@@ -24,7 +24,7 @@ final class CounterCommand {
     @Command(
             name = "get",
             mixinStandardHelpOptions = true,
-            description = "Prints the value: a linearizable read, which holds all additions acknowledged before.")
+            description = "Prints the value, using a linearizable read, which includes every acknowledged addition.")
     int get(
             @Option(names = "--config", paramLabel = "FILE", description = ClusterAsk.CONFIG) @Nullable Path config,
             @Option(names = "--timeout", defaultValue = "10", paramLabel = "SECONDS", description = ClusterAsk.TIMEOUT)
@@ -35,9 +35,9 @@ final class CounterCommand {
     @Command(
             name = "add",
             mixinStandardHelpOptions = true,
-            description = "Adds N and prints the value after that, when it is on the disks of a majority.")
+            description = "Adds N and prints the new value once the addition is durable on a majority.")
     int add(
-            @Parameters(paramLabel = "N", description = "What to add; may be negative.") long amount,
+            @Parameters(paramLabel = "N", description = "The amount to add; may be negative.") long amount,
             @Option(names = "--config", paramLabel = "FILE", description = ClusterAsk.CONFIG) @Nullable Path config,
             @Option(names = "--timeout", defaultValue = "10", paramLabel = "SECONDS", description = ClusterAsk.TIMEOUT)
                     double timeout) {

@@ -41,18 +41,19 @@ final class KvCommand {
     @Command(
             name = "get",
             mixinStandardHelpOptions = true,
-            description = "Prints the value of KEY: a linearizable read, which sees all that was acknowledged before.")
+            description =
+                    "Prints the value of KEY, using a linearizable read, which includes every acknowledged write.")
     int get(@Parameters(paramLabel = "KEY", description = KEY) String key) {
         Optional<String> value = this.<KeyedStore.Found>ask(replyTo -> new KeyedStore.Get(key, replyTo))
                 .value();
-        value.ifPresentOrElse(this::print, () -> sayThatThereIsNo(key));
+        value.ifPresentOrElse(this::print, () -> printNoSuchKey(key));
         return value.isPresent() ? ExitCode.OK : ExitCode.FAILED;
     }
 
     @Command(
             name = "put",
             mixinStandardHelpOptions = true,
-            description = "Makes VALUE the value of KEY. Returns when that is on the disks of a majority.")
+            description = "Sets KEY to VALUE. Returns once the write is durable on a majority.")
     int put(
             @Parameters(paramLabel = "KEY", description = KEY) String key,
             @Parameters(
@@ -67,10 +68,10 @@ final class KvCommand {
     @Command(
             name = "append",
             mixinStandardHelpOptions = true,
-            description = "Adds SUFFIX at the end of the value of KEY; of a key without a value it becomes the value.")
+            description = "Appends SUFFIX to the value of KEY, creating the key if it does not exist.")
     int append(
             @Parameters(paramLabel = "KEY", description = KEY) String key,
-            @Parameters(paramLabel = "SUFFIX", description = "What to add.") String suffix) {
+            @Parameters(paramLabel = "SUFFIX", description = "The text to append.") String suffix) {
         checkSizes(key, suffix);
         this.<KeyedStore.Changed>ask(replyTo -> new KeyedStore.Append(key, suffix, replyTo));
         return ExitCode.OK;
@@ -79,42 +80,41 @@ final class KvCommand {
     @Command(
             name = "cas",
             mixinStandardHelpOptions = true,
-            description = "Compares and sets: makes VALUE the value of KEY if that is EXPECTED now.")
+            description = "Compare-and-set: sets KEY to VALUE if its current value is EXPECTED.")
     int compareAndSet(
             @Parameters(paramLabel = "KEY", description = KEY) String key,
-            @Parameters(paramLabel = "EXPECTED", description = "What the value must be now.") String expected,
-            @Parameters(paramLabel = "VALUE", description = "What it becomes.") String value) {
+            @Parameters(paramLabel = "EXPECTED", description = "The expected current value.") String expected,
+            @Parameters(paramLabel = "VALUE", description = "The new value.") String value) {
         checkSizes(key, expected);
         checkSizes(key, value);
         boolean swapped = this.<KeyedStore.Swapped>ask(
                         replyTo -> new KeyedStore.CompareAndSet(key, expected, value, replyTo))
                 .swapped();
         if (!swapped) {
-            spec.commandLine().getErr().println("The value of " + key + " is not " + expected + "; it was left alone.");
+            spec.commandLine()
+                    .getErr()
+                    .println("The value of " + key + " is not " + expected + "; it was not changed.");
         }
         return swapped ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    @Command(name = "delete", mixinStandardHelpOptions = true, description = "Takes KEY out, with its value.")
+    @Command(name = "delete", mixinStandardHelpOptions = true, description = "Deletes KEY.")
     int delete(@Parameters(paramLabel = "KEY", description = KEY) String key) {
         boolean existed = this.<KeyedStore.Changed>ask(replyTo -> new KeyedStore.Delete(key, replyTo))
                 .existed();
         if (!existed) {
-            sayThatThereIsNo(key);
+            printNoSuchKey(key);
         }
         return existed ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    @Command(
-            name = "list",
-            mixinStandardHelpOptions = true,
-            description = "Prints the keys in order, a line each: all, or those behind a given one.")
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "Prints the keys in order, one per line.")
     int list(
             @Option(
                             names = "--after",
                             defaultValue = "",
                             paramLabel = "KEY",
-                            description = "Only keys behind this one.")
+                            description = "List only the keys after this one.")
                     String after) {
         try (ClusterAsk cluster = ClusterAsk.open(spec, config, timeout)) {
             String last = after;
@@ -131,7 +131,7 @@ final class KvCommand {
         }
     }
 
-    /** So that nobody has to carry what the store will reject. */
+    /** Checks the size limits locally, to avoid sending a command that the store will reject. */
     private static void checkSizes(String key, String value) {
         try {
             KeyedStore.checkSizes(key, value);
@@ -144,7 +144,7 @@ final class KvCommand {
         LinePrinter.value(spec.commandLine().getOut(), text);
     }
 
-    private void sayThatThereIsNo(String key) {
+    private void printNoSuchKey(String key) {
         spec.commandLine().getErr().println("There is no key " + key + ".");
     }
 

@@ -50,7 +50,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** The command line of the samples. */
 @Command(
         name = "uitto-samples",
-        description = "Replicated actors on Pekko, to try out.",
+        description = "Example applications and tools for Uitto, replicated actors on Pekko.",
         subcommands = {
             NodeCommand.class,
             CounterCommand.class,
@@ -84,22 +84,22 @@ import picocli.CommandLine.UnmatchedArgumentException;
         versionProvider = Main.Version.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:it is done",
-            "1:it failed, was rejected, there is no such key or it has another value, the verdict is not ok, the"
-                    + " journal is damaged, or what it printed was cut",
-            "2:the command line is wrong",
-            "3:settings, port or data were refused, or a journal is in use; the message says what would be right",
-            "4:no leader took the command; it had no effect",
-            "5:too many commands wait; this one had no effect",
-            "6:nobody can tell whether the command took effect",
-            "130, 143:ended by Ctrl-C or SIGTERM, in good order"
+            "0:success",
+            "1:the command failed or was rejected, the key is missing or has another value, the verdict is not ok, the"
+                    + " journal is corrupt, or the output was truncated",
+            "2:invalid command line",
+            "3:invalid settings, port or data, or a journal is in use; the message gives the remedy",
+            "4:no leader accepted the command; it had no effect",
+            "5:overloaded: too many commands are pending; this one had no effect",
+            "6:unknown outcome: the command may or may not have taken effect",
+            "130, 143:stopped gracefully by Ctrl-C or SIGTERM"
         })
 public final class Main {
     private Main() {}
 
-    /** Runs the command in {@code args} and ends the process with its exit code. */
+    /** Runs the command in {@code args} and exits with its exit code. */
     public static void main(String[] args) {
-        LoggerFactory.getILoggerFactory(); // Before several threads want it at once.
+        LoggerFactory.getILoggerFactory(); // Initialize logging before several threads use it concurrently.
         StandardOutput.begin();
         System.exit(commandLine().execute(args));
     }
@@ -113,8 +113,8 @@ public final class Main {
                 .setExecutionExceptionHandler((failure, command, parsed) -> explain(failure, command));
     }
 
-    private static Help.ColorScheme colours(boolean areWanted) {
-        return Help.defaultColorScheme(areWanted ? Help.Ansi.ON : Help.Ansi.OFF);
+    private static Help.ColorScheme colours(boolean enabled) {
+        return Help.defaultColorScheme(enabled ? Help.Ansi.ON : Help.Ansi.OFF);
     }
 
     private static int execute(ParseResult parsed) {
@@ -125,7 +125,7 @@ public final class Main {
         return exitCode == ExitCode.OK && command.getOut().checkError() ? ExitCode.FAILED : exitCode;
     }
 
-    /** As picocli does by itself, but what was typed stays on the line of the message. */
+    /** Prints a usage error as picocli does, but keeps the echoed arguments on one line. */
     private static int explain(ParameterException refusal) {
         CommandLine command = refusal.getCommandLine();
         PrintWriter err = command.getErr();
@@ -146,10 +146,10 @@ public final class Main {
             command.getErr().println(cause.getMessage());
             return ExitCode.REFUSED;
         } else if (cause instanceof ReplicationException replication) {
-            command.getErr().println(inWords(replication));
+            command.getErr().println(describe(replication));
             return ExitCode.of(replication);
         }
-        if (cause instanceof TimeoutException) { // Often with what nodes said last.
+        if (cause instanceof TimeoutException) { // Often includes the last output of the nodes.
             LinePrinter.lines(command.getErr(), "Failed: " + cause);
         } else {
             command.getErr().println("Failed: " + cause);
@@ -157,14 +157,14 @@ public final class Main {
         return ExitCode.FAILED;
     }
 
-    private static String inWords(ReplicationException failure) {
+    private static String describe(ReplicationException failure) {
         String advice;
         if (failure instanceof ReplicationException.Rejected) {
             advice = "It was rejected and had no effect.";
         } else if (failure.isWithoutEffect()) {
-            advice = "It had no effect and can be tried again.";
+            advice = "It had no effect and can be retried.";
         } else {
-            advice = "It may have taken effect, or may yet.";
+            advice = "It may have taken effect, or may still do so.";
         }
         return failure.getMessage() + ". " + advice;
     }

@@ -7,8 +7,8 @@ import org.uitto.tools.terminal.StandardOutput;
 import picocli.CommandLine;
 
 /**
- * The command line of whoever operates a cluster, started by {@code config/uitto}: those commands of {@link Main} that know nothing of
- * the samples, and do for every application with Uitto what they do for these.
+ * The operator's command line, started by {@code config/uitto}. It has the commands of {@link Main} that do not depend
+ * on the samples, and so work with any Uitto application.
  */
 public final class Operate {
     private static final Set<String> COMMANDS = Set.of(
@@ -28,9 +28,9 @@ public final class Operate {
 
     private Operate() {}
 
-    /** Runs the command in {@code args} and ends the process with its exit code. */
+    /** Runs the command in {@code args} and exits with its exit code. */
     public static void main(String[] args) {
-        LoggerFactory.getILoggerFactory(); // Before several threads want it at once.
+        LoggerFactory.getILoggerFactory(); // Initialize logging before several threads use it concurrently.
         StandardOutput.begin();
         System.exit(commandLine().execute(args));
     }
@@ -39,7 +39,7 @@ public final class Operate {
         CommandLine line = Main.commandLine().setCommandName("uitto");
         line.getCommandSpec()
                 .usageMessage()
-                .description("Operates a running cluster with Uitto: that of your application, or of the samples.");
+                .description("Operates a running Uitto cluster: your application's or the samples'.");
         List.copyOf(line.getSubcommands().keySet()).stream()
                 .filter(command -> !COMMANDS.contains(command))
                 .forEach(line.getCommandSpec()::removeSubcommand);

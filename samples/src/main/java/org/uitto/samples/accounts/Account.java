@@ -14,58 +14,58 @@ import org.uitto.replicated.Immutable;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /**
- * An account. Money that it sends to another one is in it until that has received it: {@link Teller} carries it there, as often as need be.
- * The two number what passes from one to the other, so what comes a second time is known.
+ * A bank account. An outgoing transfer stays in the sender's state until the recipient has received it; {@link Teller}
+ * delivers it at least once. Transfers are numbered per pair of accounts, so the recipient can deduplicate them.
  */
 public final class Account extends ReplicatedBehavior<Account.Command, Account.Event, Account.State> {
-    /** The accounts of this bank. */
+    /** The entity type of accounts. */
     public static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Account");
 
-    /** What an account is told. */
+    /** The commands of an account. */
     public sealed interface Command extends KryoSerializable {}
 
-    /** Pays money in; the reply has the balance. */
+    /** Deposits money; the reply has the new balance. */
     public record Deposit(long amount, ActorRef<StatusReply<Long>> replyTo) implements Command {}
 
-    /** Pays money out, if there is as much; the reply has the balance. */
+    /** Withdraws money, if the balance suffices; the reply has the new balance. */
     public record Withdraw(long amount, ActorRef<StatusReply<Long>> replyTo) implements Command {}
 
-    /** Puts money on its way to another account, if there is as much. */
+    /** Starts a transfer to another account, if the balance suffices. */
     public record Send(String to, long amount, ActorRef<StatusReply<Transfer>> replyTo) implements Command {}
 
-    /** Brings money from another account. */
+    /** Credits a transfer from another account. Idempotent. */
     public record Receive(Transfer transfer, ActorRef<StatusReply<Long>> replyTo) implements Command {}
 
-    /** Says that money has arrived. */
+    /** Confirms that the recipient has received a transfer. Idempotent. */
     public record Settle(Transfer transfer, ActorRef<StatusReply<Long>> replyTo) implements Command {}
 
-    /** Asks for all that there is to know. */
+    /** Requests the account's state. */
     public record Look(ActorRef<State> replyTo) implements Command {}
 
-    /** What has happened to an account. */
+    /** The events of an account. */
     public sealed interface Event extends KryoSerializable {}
 
-    /** Money came in or went out over the counter. */
+    /** Money was deposited or withdrawn. */
     public record Paid(long amount) implements Event {}
 
-    /** Money was put on its way. */
+    /** A transfer was started and debited. */
     public record Sent(Transfer transfer) implements Event {}
 
-    /** Money has come from another account. */
+    /** A transfer from another account was credited. */
     public record Received(Transfer transfer) implements Event {}
 
-    /** Money is where it was to go. */
+    /** An outgoing transfer was confirmed. */
     public record Settled(Transfer transfer) implements Event {}
 
-    /** Money on its way: the {@code number}th time from the one to the other. */
+    /** The {@code number}th transfer from one account to another. */
     public record Transfer(String from, String to, long number, long amount) implements KryoSerializable {}
 
     /**
-     * An account.
+     * The state of an account.
      *
-     * @param onTheWay what has left it and is yet to be settled, in the order in which it left
-     * @param sent how often it has sent something, by whom it was for
-     * @param received how often it has received something, by whom it was from
+     * @param onTheWay the outgoing transfers that are not yet settled, oldest first
+     * @param sent the number of transfers sent, by recipient
+     * @param received the number of transfers received, by sender
      */
     @Immutable
     public record State(
@@ -107,7 +107,7 @@ public final class Account extends ReplicatedBehavior<Account.Command, Account.E
 
     private final String id;
 
-    /** The account of this id. */
+    /** Creates the behavior of the account {@code id}. */
     public Account(String id) {
         this.id = id;
     }
@@ -150,7 +150,7 @@ public final class Account extends ReplicatedBehavior<Account.Command, Account.E
         Transfer transfer = receive.transfer();
         long next = state.received().getOrDefault(transfer.from(), 0L) + 1;
         if (transfer.number() < next) {
-            return Effect().reply(receive.replyTo(), StatusReply.success(state.balance())); // It is here already.
+            return Effect().reply(receive.replyTo(), StatusReply.success(state.balance())); // A duplicate.
         } else if (transfer.number() > next) {
             return Effect().reply(receive.replyTo(), StatusReply.error("Number " + next + " is to come before"));
         }

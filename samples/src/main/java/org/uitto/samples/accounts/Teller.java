@@ -24,8 +24,8 @@ import org.uitto.samples.accounts.Account.State;
 import org.uitto.samples.accounts.Account.Transfer;
 
 /**
- * Carries money from one account to another. It may be lost on the way: whatever it had under way another one finishes, and nothing comes of
- * two that do the same. Thread-safe.
+ * Transfers money between accounts. A teller may crash at any point: another one completes its pending transfers, and
+ * it is safe for two to deliver the same transfer. Thread-safe.
  */
 public final class Teller {
     private static final int PAGE = 500;
@@ -37,17 +37,20 @@ public final class Teller {
     /** Runs the callbacks of asks, which would otherwise use the JVM's common pool. */
     private final Executor executor;
 
-    /** One that works on {@code system}, which need host no account. */
+    /** Creates a teller on {@code system}, which need not host any accounts. */
     public Teller(ActorSystem<?> system) {
         this.sharding = ClusterSharding.get(system);
         this.executor = system.executionContext();
     }
 
-    /** Refuses, with an {@link IllegalArgumentException}, what the key of a table in a database could not hold. */
+    /**
+     * Returns the account. Throws {@link IllegalArgumentException} for an id that could not be the key of a database
+     * table.
+     */
     private EntityRef<Command> account(String id) {
         if (id.length() > LONGEST_ID || id.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException(
-                    "The name of an account has at most " + LONGEST_ID + " characters, and none that can't be seen.");
+                    "An account name must have at most " + LONGEST_ID + " characters and no control characters.");
         }
         return sharding.entityRefFor(Account.KEY, id);
     }
@@ -55,17 +58,18 @@ public final class Teller {
     /**
      * Transfers money.
      *
-     * @return done when it is there; a {@link org.apache.pekko.pattern.StatusReply.ErrorMessage} if there is not as much, and after a
-     *     {@link ReplicationException.UnknownOutcome} the account knows whether it was sent
+     * @return a stage that completes when the money has arrived. It fails with a
+     *     {@link org.apache.pekko.pattern.StatusReply.ErrorMessage} if the balance is too low; after a
+     *     {@link ReplicationException.UnknownOutcome}, the account's state shows whether the money was sent
      */
     public CompletionStage<Done> transfer(String from, String to, long amount) {
-        account(to); // Refuses what can be no account before anything has left.
+        account(to); // Validate the recipient's id before any money is debited.
         return account(from)
                 .<Transfer>askWithStatus(replyTo -> new Send(to, amount, replyTo), TIMEOUT)
                 .thenComposeAsync(sent -> finish(from), executor);
     }
 
-    /** Brings all that is on its way from an account to where it is to go. */
+    /** Completes all pending outgoing transfers of an account. */
     public CompletionStage<Done> finish(String from) {
         return account(from)
                 .<State>ask(Account.Look::new, TIMEOUT)
@@ -74,7 +78,7 @@ public final class Teller {
 
     private CompletionStage<Done> bring(List<Transfer> transfers) {
         CompletionStage<Done> all = CompletableFuture.completedFuture(Done.getInstance());
-        for (Transfer transfer : transfers) { // One after the other: the accounts number them.
+        for (Transfer transfer : transfers) { // Sequentially, because transfers must arrive in order.
             all = all.thenCompose(done -> bring(transfer));
         }
         return all;
@@ -86,7 +90,7 @@ public final class Teller {
                 .thenApply(settled -> Done.getInstance());
     }
 
-    /** Asks again if nobody can tell what came of it: this may be done twice. */
+    /** Retries while the outcome is unknown. The command must be idempotent. */
     private CompletionStage<Long> untilKnown(String id, Function<ActorRef<StatusReply<Long>>, Command> command) {
         return account(id)
                 .askWithStatus(command, TIMEOUT)
@@ -103,7 +107,9 @@ public final class Teller {
                 .thenCompose(next -> next);
     }
 
-    /** Does what tellers that were lost have left undone, in all accounts: at a start, and now and then. */
+    /**
+     * Completes the transfers that crashed tellers left pending, in all accounts. Call it at startup and periodically.
+     */
     public CompletionStage<Done> finishAll() {
         return finishFrom(Optional.empty());
     }

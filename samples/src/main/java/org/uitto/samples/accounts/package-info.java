@@ -1,4 +1,4 @@
-/** Accounts as entities, and money that moves between them; docs/guide/entities.md shows parts of it. */
+/** Bank accounts as entities, with transfers between them. Quoted in docs/guide/entities.md. */
 @NullMarked
 package org.uitto.samples.accounts;
 

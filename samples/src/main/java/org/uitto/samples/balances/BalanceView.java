@@ -11,34 +11,34 @@ import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
 import org.uitto.projection.EventProvider;
 import org.uitto.samples.accounts.Account;
 
-/** A table with the balances of all accounts, for questions that no account can answer. */
+/** A read-side table of all account balances, for queries that span accounts. */
 public final class BalanceView {
     private final ActorSystem<?> system;
     private final DataSource database;
 
     /**
-     * One that is in {@code database}.
+     * Creates a view that is stored in {@code database}.
      *
-     * @param system a node, or any other system that reaches the accounts
+     * @param system a node, or any other actor system that can reach the accounts
      */
     public BalanceView(ActorSystem<?> system, DataSource database) {
         this.system = system;
         this.database = database;
     }
 
-    /** Makes the tables that are missing: that of the balances, and Pekko's, for offsets. */
+    /** Creates the balances table and Pekko's offset tables, unless they exist. */
     public CompletionStage<Done> createTables() {
         try (Transaction transaction = new Transaction(database)) {
             transaction.withConnection(Balances::createTable);
             transaction.commit();
         } catch (Exception e) {
-            throw new IllegalStateException("The table of the balances can't be made", e);
+            throw new IllegalStateException("Cannot create the balances table", e);
         }
         return JdbcProjection.createTablesIfNotExists(() -> new Transaction(database), system)
                 .thenApplyAsync(done -> done, system.executionContext());
     }
 
-    /** Keeps the balances of some accounts up to date, as long as it runs. */
+    /** Returns a projection that keeps the balances of a slice range up to date. */
     public Behavior<ProjectionBehavior.Command> projection(int minSlice, int maxSlice) {
         return ProjectionBehavior.create(JdbcProjection.exactlyOnce(
                 ProjectionId.of("balances", minSlice + "-" + maxSlice),

@@ -11,14 +11,17 @@ import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
 import org.uitto.samples.accounts.Account;
 
-/** Writes what happens to accounts into a table that has a row for each. */
+/** Applies account events to a table with one row per account. */
 final class Balances extends JdbcHandler<EventEnvelope<EntityEvent>, Transaction> {
     static final String TABLE = """
             CREATE TABLE IF NOT EXISTS balances (
               account VARCHAR(1000) PRIMARY KEY, balance BIGINT NOT NULL, events BIGINT NOT NULL,
               log_index BIGINT NOT NULL, log_part INT NOT NULL)""";
 
-    /** A row knows the last event that is in it: if two processes do this for a moment, nothing is counted twice. */
+    /**
+     * Each row stores the offset of its last event, so nothing is counted twice if two processes briefly run the same
+     * projection.
+     */
     private static final String ADD = """
             INSERT INTO balances VALUES (?, ?, 1, ?, ?)
             ON CONFLICT (account) DO UPDATE SET
@@ -43,14 +46,17 @@ final class Balances extends JdbcHandler<EventEnvelope<EntityEvent>, Transaction
                     EventOffset offset = envelope.offset();
                     add.setLong(3, offset.index());
                     add.setInt(
-                            4, offset.part() == 0 ? Integer.MAX_VALUE : offset.part()); // The last of a command has 0.
+                            4,
+                            offset.part() == 0
+                                    ? Integer.MAX_VALUE
+                                    : offset.part()); // The last event of a command has part 0.
                     return add.executeUpdate();
                 }
             });
         }
     }
 
-    /** By how much an event changes the balance. */
+    /** Returns the amount by which an event changes the balance. */
     static long change(Account.Event event) {
         if (event instanceof Account.Paid paid) {
             return paid.amount();
@@ -59,6 +65,6 @@ final class Balances extends JdbcHandler<EventEnvelope<EntityEvent>, Transaction
         } else if (event instanceof Account.Received received) {
             return received.transfer().amount();
         }
-        return 0; // It was settled.
+        return 0; // A Settled event.
     }
 }

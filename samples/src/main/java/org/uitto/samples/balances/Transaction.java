@@ -6,7 +6,7 @@ import javax.sql.DataSource;
 import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.projection.jdbc.JdbcSession;
 
-/** A transaction of the database: a change of the view and the offset of its event are in the same one. */
+/** A database transaction that covers both a change to the view and the offset of its event. */
 final class Transaction implements JdbcSession, AutoCloseable {
     private final Connection connection;
 
@@ -15,7 +15,7 @@ final class Transaction implements JdbcSession, AutoCloseable {
             connection = database.getConnection();
             connection.setAutoCommit(false);
         } catch (SQLException e) {
-            throw new IllegalStateException("The database of the balances can't be reached", e);
+            throw new IllegalStateException("Cannot connect to the balances database", e);
         }
     }
 

@@ -1,4 +1,4 @@
-/** The balances of accounts as a table of PostgreSQL, made of their events; docs/guide/events.md shows parts of it. */
+/** A projection of account events into a PostgreSQL table of balances. Quoted in docs/guide/events.md. */
 @NullMarked
 package org.uitto.samples.balances;
 

@@ -11,44 +11,44 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What one browser is to be told. News are made when there is room for them, from what is so by then: however slow the browser
- * is, nothing piles up but answers, which are bounded by who asks. Not thread-safe.
+ * The pending output for one browser. Updates are built on demand from the current state, so only replies queue up for
+ * a slow browser, and the caller limits those. Not thread-safe.
  */
 final class BrowserView {
-    /** How many messages of a room travel together. */
+    /** The number of chat messages sent in one block. */
     static final int BLOCK = 50;
 
-    /** A browser that has missed more than this begins anew with the last block. */
+    /** A browser that has missed more messages than this restarts from the last block. */
     private static final int CATCH_UP = 500;
 
-    private final ArrayDeque<ObjectNode> answers = new ArrayDeque<>();
+    private final ArrayDeque<ObjectNode> replies = new ArrayDeque<>();
     private final Map<String, ChatRoom> rooms = new LinkedHashMap<>();
     private final Map<String, ObjectNode> leaders = new LinkedHashMap<>();
-    private final Map<String, Long> toldUpTo = new LinkedHashMap<>();
+    private final Map<String, Long> announcedSequences = new LinkedHashMap<>();
     private Optional<ObjectNode> present = Optional.empty();
     private boolean ticked;
 
-    // What it looks at.
+    // The room being viewed.
     private String session = "";
     private String room = "";
     private long sentUpTo;
-    private boolean begins;
+    private boolean resets;
 
-    /** A message of this type, to be filled. */
+    /** Creates an empty message of the given type. */
     static ObjectNode message(String type) {
         return JsonNodeFactory.instance.objectNode().put("t", type);
     }
 
-    void answer(ObjectNode answer) {
-        answers.add(answer);
+    void addReply(ObjectNode addReply) {
+        replies.add(addReply);
     }
 
-    int answers() {
-        return answers.size();
+    int replies() {
+        return replies.size();
     }
 
-    /** From here on what {@code by} has posted is its own, if it looks at {@code in}. */
-    void posts(String in, String by) {
+    /** Marks the messages of session {@code by} as the browser's own from now on, if it is viewing room {@code in}. */
+    void setSession(String in, String by) {
         if (in.equals(room)) {
             session = by;
         }
@@ -58,11 +58,11 @@ final class BrowserView {
         return Optional.ofNullable(rooms.get(id));
     }
 
-    void roomIs(ChatRoom changed) {
+    void updateRoom(ChatRoom changed) {
         rooms.put(changed.id(), changed);
     }
 
-    void leaderIs(String of, Optional<String> leader, long term) {
+    void updateLeader(String of, Optional<String> leader, long term) {
         leaders.put(
                 of,
                 message("leader")
@@ -71,11 +71,11 @@ final class BrowserView {
                         .put("term", term));
     }
 
-    void presentAre(String in, List<String> names) {
+    void updatePresence(String in, List<String> names) {
         if (in.equals(room)) {
-            ObjectNode told = message("present").put("room", in);
-            names.forEach(told.putArray("names")::add);
-            present = Optional.of(told);
+            ObjectNode update = message("present").put("room", in);
+            names.forEach(update.putArray("names")::add);
+            present = Optional.of(update);
         }
     }
 
@@ -84,121 +84,122 @@ final class BrowserView {
     }
 
     /**
-     * The browser looks at {@code next} from now on. If it has seen more of the room than this node, it keeps what it shows until
-     * the node has caught up, or {@link #endsAt} tells that it was another room.
+     * Switches the browser to room {@code next}. If it has seen more of the room than this node, it keeps its messages
+     * until the node catches up, or until {@link #endsAt} shows that they came from a different room.
      *
-     * @param after the last message that it has; less than 0 if it has none
-     * @param by the session that it posts there in
+     * @param after the sequence number of its last message; negative if it has none
+     * @param by the session that it uses to post in that room
      */
-    void looksAt(ChatRoom next, long after, String by) {
+    void viewRoom(ChatRoom next, long after, String by) {
         room = next.id();
         session = by;
         present = Optional.empty();
         sentUpTo = after;
-        begins = false;
+        resets = false;
         if (after < next.state().firstSequence() - 1 || after < next.state().lastSequence() - CATCH_UP) {
-            beginAnew(next);
+            reset(next);
         }
     }
 
-    private void beginAnew(ChatRoom looked) {
-        begins = true;
-        sentUpTo = Math.max(0, looked.state().lastSequence() - BLOCK);
+    private void reset(ChatRoom viewed) {
+        resets = true;
+        sentUpTo = Math.max(0, viewed.state().lastSequence() - BLOCK);
     }
 
-    /** The room that is looked at, if the browser has seen more of it than this node has. */
-    Optional<ChatRoom> aheadIn() {
-        return room(room).filter(looked -> looked.state().lastSequence() < sentUpTo);
+    /** Returns the viewed room if the browser has seen more of it than this node. */
+    Optional<ChatRoom> roomAheadOfNode() {
+        return room(room).filter(viewed -> viewed.state().lastSequence() < sentUpTo);
     }
 
     /**
-     * The room was at {@code last} after the browser came to look at it. Who has seen more has seen another room, of another
-     * cluster at this address.
+     * Records that the room's last sequence number was {@code last} after the browser opened it. A browser that has
+     * seen more got its messages from another cluster at this address, and restarts.
      */
     void endsAt(String in, long last) {
         if (in.equals(room) && last < sentUpTo) {
-            aheadIn().ifPresent(this::beginAnew);
+            roomAheadOfNode().ifPresent(this::reset);
         }
     }
 
-    /** The next message, if there is any. */
+    /** Returns the next message to send, if any. */
     Optional<ObjectNode> next() {
-        if (!answers.isEmpty()) {
-            return Optional.of(answers.remove());
+        if (!replies.isEmpty()) {
+            return Optional.of(replies.remove());
         }
-        return roomsNews()
-                .or(this::leaderNews)
+        return roomsUpdate()
+                .or(this::leaderUpdate)
                 .or(this::messages)
                 .or(this::presence)
-                .or(this::tickNews);
+                .or(this::tickUpdate);
     }
 
-    /** Titles, and how far each room is: the browser knows by that where something is unread. */
-    private Optional<ObjectNode> roomsNews() {
+    /** Builds the list of room titles and last sequence numbers, from which the browser finds unread messages. */
+    private Optional<ObjectNode> roomsUpdate() {
         boolean same = rooms.values().stream()
-                .allMatch(known -> Long.valueOf(known.state().lastSequence()).equals(toldUpTo.get(known.id())));
+                .allMatch(
+                        known -> Long.valueOf(known.state().lastSequence()).equals(announcedSequences.get(known.id())));
         if (same) {
             return Optional.empty();
         }
-        ObjectNode news = message("rooms");
-        ArrayNode list = news.putArray("rooms");
+        ObjectNode json = message("rooms");
+        ArrayNode list = json.putArray("rooms");
         rooms.values().forEach(known -> {
-            toldUpTo.put(known.id(), known.state().lastSequence());
+            announcedSequences.put(known.id(), known.state().lastSequence());
             list.addObject()
                     .put("id", known.id())
                     .put("title", known.opened().title())
                     .put("last", known.state().lastSequence());
         });
-        return Optional.of(news);
+        return Optional.of(json);
     }
 
-    private Optional<ObjectNode> leaderNews() {
-        Iterator<ObjectNode> news = leaders.values().iterator();
-        if (!news.hasNext()) {
+    private Optional<ObjectNode> leaderUpdate() {
+        Iterator<ObjectNode> json = leaders.values().iterator();
+        if (!json.hasNext()) {
             return Optional.empty();
         }
-        ObjectNode first = news.next();
-        news.remove();
+        ObjectNode first = json.next();
+        json.remove();
         return Optional.of(first);
     }
 
     private Optional<ObjectNode> messages() {
-        ChatRoom looked = rooms.get(room);
-        if (looked == null || (looked.state().lastSequence() <= sentUpTo && !begins)) {
+        ChatRoom viewed = rooms.get(room);
+        if (viewed == null || (viewed.state().lastSequence() <= sentUpTo && !resets)) {
             return Optional.empty();
         }
-        List<RoomState.Message> block = looked.state().from(sentUpTo + 1, BLOCK);
-        ObjectNode news = history(looked, block).put("begins", begins);
-        begins = false;
+        List<RoomState.Message> block = viewed.state().from(sentUpTo + 1, BLOCK);
+        ObjectNode json = history(viewed, block).put("begins", resets);
+        resets = false;
         sentUpTo = block.isEmpty()
-                ? looked.state().lastSequence()
+                ? viewed.state().lastSequence()
                 : block.get(block.size() - 1).sequence();
-        return Optional.of(news);
+        return Optional.of(json);
     }
 
-    /** Messages of a room, and whether there are older ones. */
+    /** Builds a block of messages, with a flag for whether older ones exist. */
     ObjectNode history(ChatRoom of, List<RoomState.Message> block) {
-        ObjectNode news = message("messages").put("room", of.id());
-        news.put(
+        ObjectNode json = message("messages").put("room", of.id());
+        json.put(
                 "older",
                 !block.isEmpty() && block.get(0).sequence() > of.state().firstSequence());
-        ArrayNode list = news.putArray("list");
+        ArrayNode list = json.putArray("list");
         block.forEach(message -> list.addObject()
                 .put("seq", message.sequence())
                 .put("at", message.atMillis())
                 .put("who", message.author())
                 .put("text", message.text())
                 .put("mine", message.session().equals(session) ? message.number() : 0));
-        return news;
+        return json;
     }
 
     private Optional<ObjectNode> presence() {
-        Optional<ObjectNode> news = present;
+        Optional<ObjectNode> json = present;
         present = Optional.empty();
-        return news;
+        return json;
     }
 
-    private Optional<ObjectNode> tickNews() {
+    private Optional<ObjectNode> tickUpdate() {
         if (!ticked) {
             return Optional.empty();
         }

@@ -31,12 +31,15 @@ import org.uitto.Raft;
 import org.uitto.tools.web.WebFiles;
 import org.uitto.tools.web.WebSettings;
 
-/** The chat of one node: its page, and the connections of browsers. */
+/** The chat of one node: the web page and the WebSocket endpoint. */
 public final class Chat {
-    /** How much too much a message may be for its connection to end with a word, and not at once. */
-    private static final int MAX_PASSED_OVER = 64 * 1024 * 1024;
+    /**
+     * Up to this length, an oversized message is skipped so that the connection can be closed with an explanation.
+     * Beyond it, reading stops immediately.
+     */
+    private static final int MAX_SKIPPED = 64 * 1024 * 1024;
 
-    private static final Duration SPAWN_WITHIN = Duration.ofSeconds(3);
+    private static final Duration SPAWN_TIMEOUT = Duration.ofSeconds(3);
     private static final List<String> FILES =
             List.of("tokens.css", "chat.css", "chat.js", "connection.js", "outbox.js", "history.js", "icon.svg");
 
@@ -60,22 +63,22 @@ public final class Chat {
         return new Chat(system, node);
     }
 
-    /** The page, and below it the connections. */
+    /** Returns the route of the page and its WebSocket. */
     public Route route() {
         return concat(path("socket", this::socket), WebFiles.of("chat", FILES));
     }
 
     private Route socket() {
         CompletionStage<Optional<ActorRef<ChatSocket.Input>>> spawned =
-                AskPattern.ask(node, ChatNode.NewSocket::new, SPAWN_WITHIN, system.scheduler());
+                AskPattern.ask(node, ChatNode.NewSocket::new, SPAWN_TIMEOUT, system.scheduler());
         return onSuccess(
                 spawned,
                 socket -> socket.isPresent()
                         ? handleWebSocketMessages(flow(socket.get()))
                         : complete(
                                 StatusCodes.SERVICE_UNAVAILABLE,
-                                "This node has " + ChatNode.MAX_SOCKETS
-                                        + " browsers already. Try another node, or later."));
+                                "This node has reached its limit of " + ChatNode.MAX_SOCKETS
+                                        + " browsers. Try another node, or retry later."));
     }
 
     private Flow<Message, Message, NotUsed> flow(ActorRef<ChatSocket.Input> socket) {
@@ -86,26 +89,29 @@ public final class Chat {
                         (ready, text) -> new ChatSocket.Received(text, ready),
                         ChatSocket.Opened::new,
                         ChatSocket.Ack.INSTANCE,
-                        ChatSocket.Gone.INSTANCE,
-                        failure -> ChatSocket.Gone.INSTANCE));
+                        ChatSocket.Closed.INSTANCE,
+                        failure -> ChatSocket.Closed.INSTANCE));
         Source<Message, NotUsed> toBrowser = ActorSource.<Outgoing, ChatSocket.Input>actorRefWithBackpressure(
                         socket,
                         ChatSocket.Pulled.INSTANCE,
                         outgoing -> outgoing instanceof Outgoing.End
                                 ? Optional.of(CompletionStrategy.draining())
                                 : Optional.empty(),
-                        outgoing -> outgoing instanceof Outgoing.Abandon abandon
+                        outgoing -> outgoing instanceof Outgoing.Abort abandon
                                 ? Optional.of(new IllegalStateException(abandon.reason()))
                                 : Optional.empty())
                 .mapMaterializedValue(browser -> {
                     socket.tell(new ChatSocket.Connected(browser));
                     return NotUsed.getInstance();
                 })
-                .map(outgoing -> (Message) TextMessage.create(((Outgoing.Say) outgoing).json()));
+                .map(outgoing -> (Message) TextMessage.create(((Outgoing.Text) outgoing).json()));
         return Flow.fromSinkAndSourceCoupled(fromBrowser, toBrowser);
     }
 
-    /** The text of {@code message}; empty if it is none, or too long: then the rest is passed over, so that it can be said. */
+    /**
+     * Reads the text of {@code message}; empty if it is binary or too long. The excess is skipped, so that the error
+     * can be reported to the browser.
+     */
     private CompletionStage<Optional<String>> text(Message message) {
         if (!message.isText()) {
             return CompletableFuture.completedFuture(Optional.empty());
@@ -113,7 +119,7 @@ public final class Chat {
         AtomicInteger length = new AtomicInteger();
         return message.asTextMessage()
                 .getStreamedText()
-                .takeWhile(part -> length.addAndGet(part.length()) <= MAX_PASSED_OVER)
+                .takeWhile(part -> length.addAndGet(part.length()) <= MAX_SKIPPED)
                 .runFold(
                         new StringBuilder(),
                         (text, part) -> length.get() <= ChatSocket.MAX_FRAME_BYTES ? text.append(part) : text,

@@ -24,14 +24,14 @@ import org.uitto.log.NodeId;
 import org.uitto.tools.web.WebSettings;
 
 /**
- * The chat on one node: runs a replica of the directory and of every room in it, and keeps the node's browsers informed. What
- * is in a room comes from this node's replica; what is said goes to the room as a whole.
+ * The chat actor of one node. Runs a replica of the directory and of every room, and pushes updates to the node's
+ * browsers. Messages are read from the local replica; posts go to the room's group.
  */
 final class ChatNode extends AbstractBehavior<ChatNode.Input> {
-    /** The most browsers at a time. */
+    /** The maximum number of connected browsers. */
     static final int MAX_SOCKETS = 500;
 
-    /** What a node of the chat hears. */
+    /** The messages of this actor. */
     sealed interface Input extends NoSerializationVerificationNeeded {}
 
     /** The directory has changed. */
@@ -41,36 +41,36 @@ final class ChatNode extends AbstractBehavior<ChatNode.Input> {
     record RoomChanged(String room, RoomState state) implements Input {}
 
     /**
-     * A browser wants to come in.
+     * Requests an actor for a new browser connection.
      *
-     * @param replyTo gets the actor that speaks with it; nothing if there are too many
+     * @param replyTo receives the actor; empty if there are too many connections
      */
     record NewSocket(ActorRef<Optional<ActorRef<ChatSocket.Input>>> replyTo) implements Input {}
 
-    /** The person behind {@code socket} is {@code name} and looks at {@code room}. */
-    record LooksAt(ActorRef<ChatSocket.Input> socket, String name, String room) implements Input {}
+    /** The user {@code name} on {@code socket} is viewing {@code room}. */
+    record Viewing(ActorRef<ChatSocket.Input> socket, String name, String room) implements Input {}
 
-    private record SocketGone(ActorRef<ChatSocket.Input> socket) implements Input {}
+    private record SocketClosed(ActorRef<ChatSocket.Input> socket) implements Input {}
 
     private record LeaderChanged(RoleChanged change) implements Input {}
 
-    private record PresentAre(String room, Optional<Room.Present> present) implements Input {}
+    private record PresenceReply(String room, Optional<Room.Present> present) implements Input {}
 
     private enum Tick implements Input {
         INSTANCE
     }
 
-    /** Who looks at what by way of one socket. */
-    private record Place(String name, String room) {}
+    /** The user name and viewed room of one socket. */
+    private record Viewer(String name, String room) {}
 
     private static final Duration TICK = Duration.ofSeconds(1);
-    private static final Duration PRESENT_WITHIN = Duration.ofSeconds(3);
+    private static final Duration PRESENCE_TIMEOUT = Duration.ofSeconds(3);
 
     private final WebSettings web;
     private final Raft raft;
     private final ActorRef<Directory.Command> directory;
     private final Map<String, ChatRoom> rooms = new LinkedHashMap<>();
-    private final Map<ActorRef<ChatSocket.Input>, Optional<Place>> sockets = new HashMap<>();
+    private final Map<ActorRef<ChatSocket.Input>, Optional<Viewer>> sockets = new HashMap<>();
     private final Map<String, List<String>> present = new HashMap<>();
     private final Map<String, RoleChanged> leaders = new HashMap<>();
 
@@ -86,7 +86,7 @@ final class ChatNode extends AbstractBehavior<ChatNode.Input> {
         timers.startTimerWithFixedDelay(Tick.INSTANCE, TICK);
     }
 
-    /** The actor; one a node. */
+    /** Creates the actor; one per node. */
     static Behavior<Input> create(WebSettings web) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> new ChatNode(context, timers, web)));
     }
@@ -98,9 +98,9 @@ final class ChatNode extends AbstractBehavior<ChatNode.Input> {
                 .onMessage(RoomChanged.class, this::onRoom)
                 .onMessage(LeaderChanged.class, changed -> onLeader(changed.change()))
                 .onMessage(NewSocket.class, this::onNewSocket)
-                .onMessage(SocketGone.class, this::onSocketGone)
-                .onMessage(LooksAt.class, this::onLooksAt)
-                .onMessage(PresentAre.class, this::onPresent)
+                .onMessage(SocketClosed.class, this::onSocketClosed)
+                .onMessage(Viewing.class, this::onViewing)
+                .onMessage(PresenceReply.class, this::onPresent)
                 .onMessageEquals(Tick.INSTANCE, this::onTick)
                 .build();
     }
@@ -110,7 +110,7 @@ final class ChatNode extends AbstractBehavior<ChatNode.Input> {
             rooms.computeIfAbsent(opened.room(), room -> new ChatRoom(opened, start(opened), RoomState.EMPTY));
         }
         List<ChatRoom> all = List.copyOf(rooms.values());
-        sockets.keySet().forEach(socket -> socket.tell(new ChatSocket.RoomsAre(all)));
+        sockets.keySet().forEach(socket -> socket.tell(new ChatSocket.RoomsUpdate(all)));
         return this;
     }
 
@@ -125,7 +125,7 @@ final class ChatNode extends AbstractBehavior<ChatNode.Input> {
         if (room != null) {
             ChatRoom now = room.with(changed.state());
             rooms.put(changed.room(), now);
-            sockets.keySet().forEach(socket -> socket.tell(new ChatSocket.RoomIs(now)));
+            sockets.keySet().forEach(socket -> socket.tell(new ChatSocket.RoomUpdate(now)));
         }
         return this;
     }
@@ -144,7 +144,7 @@ final class ChatNode extends AbstractBehavior<ChatNode.Input> {
             Optional<NodeId> leads = change.role() == org.uitto.role.GroupStatus.Role.LEADER
                     ? Optional.of(change.node())
                     : change.leader();
-            socket.tell(new ChatSocket.LeaderIs(room.opened().room(), leads.map(NodeId::value), change.term()));
+            socket.tell(new ChatSocket.LeaderUpdate(room.opened().room(), leads.map(NodeId::value), change.term()));
         }
     }
 
@@ -155,27 +155,27 @@ final class ChatNode extends AbstractBehavior<ChatNode.Input> {
         }
         ActorRef<ChatSocket.Input> socket =
                 getContext().spawnAnonymous(ChatSocket.create(web, getContext().getSelf(), directory));
-        getContext().watchWith(socket, new SocketGone(socket));
+        getContext().watchWith(socket, new SocketClosed(socket));
         sockets.put(socket, Optional.empty());
-        socket.tell(new ChatSocket.RoomsAre(List.copyOf(rooms.values())));
+        socket.tell(new ChatSocket.RoomsUpdate(List.copyOf(rooms.values())));
         rooms.values().forEach(room -> tellLeader(socket, room));
         request.replyTo().tell(Optional.of(socket));
         return this;
     }
 
-    private Behavior<Input> onSocketGone(SocketGone gone) {
+    private Behavior<Input> onSocketClosed(SocketClosed gone) {
         sockets.remove(gone.socket());
         return this;
     }
 
-    private Behavior<Input> onLooksAt(LooksAt looks) {
+    private Behavior<Input> onViewing(Viewing viewing) {
         sockets.computeIfPresent(
-                looks.socket(), (socket, before) -> Optional.of(new Place(looks.name(), looks.room())));
-        List<String> names = present.get(looks.room());
+                viewing.socket(), (socket, before) -> Optional.of(new Viewer(viewing.name(), viewing.room())));
+        List<String> names = present.get(viewing.room());
         if (names != null) {
-            looks.socket().tell(new ChatSocket.PresentAre(looks.room(), names));
+            viewing.socket().tell(new ChatSocket.PresenceUpdate(viewing.room(), names));
         }
-        ChatRoom room = rooms.get(looks.room());
+        ChatRoom room = rooms.get(viewing.room());
         if (room != null) {
             report(room);
         }
@@ -184,18 +184,18 @@ final class ChatNode extends AbstractBehavior<ChatNode.Input> {
 
     private Behavior<Input> onTick() {
         sockets.keySet().forEach(socket -> socket.tell(ChatSocket.Tick.INSTANCE));
-        rooms.values().stream().filter(room -> isLookedAt(room.id())).forEach(this::report);
-        present.keySet().removeIf(room -> !isLookedAt(room));
+        rooms.values().stream().filter(room -> isViewed(room.id())).forEach(this::report);
+        present.keySet().removeIf(room -> !isViewed(room));
         return this;
     }
 
-    private boolean isLookedAt(String room) {
+    private boolean isViewed(String room) {
         return sockets.values().stream()
                 .flatMap(Optional::stream)
                 .anyMatch(place -> place.room().equals(room));
     }
 
-    /** Tells the room who is here by way of this node. */
+    /** Reports this node's users to the room. */
     private void report(ChatRoom room) {
         TreeSet<String> names = new TreeSet<>();
         sockets.values().stream()
@@ -206,20 +206,21 @@ final class ChatNode extends AbstractBehavior<ChatNode.Input> {
                 getContext(),
                 Room.Present.class,
                 room.actor(),
-                PRESENT_WITHIN,
+                PRESENCE_TIMEOUT,
                 replyTo -> new Room.Here(web.node(), new ArrayList<>(names), replyTo),
-                (answer, failure) -> new PresentAre(room.id(), Optional.ofNullable(answer)));
+                (reply, failure) -> new PresenceReply(room.id(), Optional.ofNullable(reply)));
     }
 
-    private Behavior<Input> onPresent(PresentAre answer) {
-        answer.present()
-                .filter(told -> told.settled() || !present.containsKey(answer.room()))
-                .ifPresent(told -> {
-                    boolean changed = !told.names().equals(present.put(answer.room(), told.names()));
+    private Behavior<Input> onPresent(PresenceReply reply) {
+        reply.present()
+                .filter(presence -> presence.settled() || !present.containsKey(reply.room()))
+                .ifPresent(presence -> {
+                    boolean changed = !presence.names().equals(present.put(reply.room(), presence.names()));
                     if (changed) {
                         sockets.forEach((socket, place) -> place.filter(
-                                        at -> at.room().equals(answer.room()))
-                                .ifPresent(at -> socket.tell(new ChatSocket.PresentAre(answer.room(), told.names()))));
+                                        at -> at.room().equals(reply.room()))
+                                .ifPresent(at ->
+                                        socket.tell(new ChatSocket.PresenceUpdate(reply.room(), presence.names()))));
                     }
                 });
         return this;

@@ -3,10 +3,10 @@ package org.uitto.samples.chat;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * A room as one node sees it.
+ * One node's view of a room.
  *
- * @param actor the room as a whole
- * @param state what this node's replica has of it
+ * @param actor the reference to the room's group
+ * @param state the state of the local replica
  */
 record ChatRoom(Directory.RoomOpened opened, ActorRef<Room.Command> actor, RoomState state) {
     String id() {

@@ -22,61 +22,61 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.tools.web.WebSettings;
 
 /**
- * Speaks with one browser. What it holds is bounded, whatever the browser does: it takes the next message when the last one is
- * dealt with, tells news when the browser has room for them ({@link BrowserView}), and gives up one that takes nothing.
+ * Handles one browser's WebSocket. Its memory is bounded whatever the browser does: it applies backpressure to incoming
+ * messages, sends updates only on demand ({@link BrowserView}), and drops a browser that stops reading.
  */
 final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
-    /** What the actor hears. */
+    /** The messages of this actor. */
     sealed interface Input extends NoSerializationVerificationNeeded {}
 
-    /** The connection stands; {@code browser} takes one message at once, and one for each {@link Pulled}. */
+    /** The connection is established; {@code browser} accepts one message now, and one more for each {@link Pulled}. */
     record Connected(ActorRef<Outgoing> browser) implements Input {}
 
-    /** The browser's messages begin. */
+    /** The inbound stream has started. */
     record Opened(ActorRef<Ack> ready) implements Input {}
 
     /**
-     * The browser has said something; the next comes after {@code ready}.
+     * A message from the browser; the next one follows after an ack to {@code ready}.
      *
-     * @param text empty if it was no text, or too much of it
+     * @param text empty if the message was binary or too long
      */
     record Received(Optional<String> text, ActorRef<Ack> ready) implements Input {}
 
-    /** The browser has taken the last message. */
+    /** The outbound stream has consumed the last message. */
     enum Pulled implements Input {
         INSTANCE
     }
 
-    /** The connection is gone, or never came. */
-    enum Gone implements Input {
+    /** The connection was closed, or never established. */
+    enum Closed implements Input {
         INSTANCE
     }
 
-    /** These rooms are there. */
-    record RoomsAre(List<ChatRoom> rooms) implements Input {}
+    /** The current list of rooms. */
+    record RoomsUpdate(List<ChatRoom> rooms) implements Input {}
 
     /** A room has changed. */
-    record RoomIs(ChatRoom room) implements Input {}
+    record RoomUpdate(ChatRoom room) implements Input {}
 
-    /** Who leads a room, as far as this node knows. */
-    record LeaderIs(String room, Optional<String> leader, long term) implements Input {}
+    /** The leader of a room, as far as this node knows. */
+    record LeaderUpdate(String room, Optional<String> leader, long term) implements Input {}
 
-    /** Who is in a room. */
-    record PresentAre(String room, List<String> names) implements Input {}
+    /** The users present in a room. */
+    record PresenceUpdate(String room, List<String> names) implements Input {}
 
     /** A second has passed. */
     enum Tick implements Input {
         INSTANCE
     }
 
-    private record Settled(
+    private record PostCompleted(
             Posting posting,
             Room.@Nullable Outcome outcome,
             @Nullable Throwable failure) implements Input {}
 
-    /** Which message of a browser: what an answer to it names. */
+    /** Identifies a post in the reply to the browser. */
     private record Posting(String room, String session, long number) {
-        ObjectNode answer(String type) {
+        ObjectNode reply(String type) {
             return BrowserView.message(type)
                     .put("room", room)
                     .put("session", session)
@@ -84,30 +84,30 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
         }
     }
 
-    private record OpeningEnded(
+    private record OpenRoomCompleted(
             Directory.@Nullable Opening opening, @Nullable Throwable failure) implements Input {}
 
-    /** @param end empty if there was no answer */
-    private record Ends(String room, Optional<Room.EndsAt> end) implements Input {}
+    /** @param end empty if there was no reply */
+    private record LastSequenceReply(String room, Optional<Room.EndsAt> end) implements Input {}
 
-    /** Lets the stream from the browser go on. */
+    /** Acknowledges a message of the inbound stream. */
     enum Ack implements NoSerializationVerificationNeeded {
         INSTANCE
     }
 
-    /** The most bytes of a message from a browser. */
+    /** The maximum size of a message from a browser. */
     static final int MAX_FRAME_BYTES = 16 * 1024;
 
-    private static final int MAX_ANSWERS = 32;
-    private static final int MAX_UNSETTLED = 16;
+    private static final int MAX_REPLIES = 32;
+    private static final int MAX_POSTS_IN_FLIGHT = 16;
     private static final int REFUSAL_BURST = 200;
     private static final int REFUSALS_PER_SECOND = 20;
     private static final int POST_BURST = 20;
     private static final int POSTS_PER_SECOND = 5;
-    private static final int OPENINGS_IN_ALL = 5;
+    private static final int MAX_ROOMS_OPENED = 5;
     private static final long RETRY_MILLIS = 500;
-    private static final Duration COMMAND_WITHIN = Duration.ofSeconds(12);
-    private static final Duration CONNECT_WITHIN = Duration.ofSeconds(10);
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(12);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final long STALLED_AFTER_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -117,15 +117,15 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
     private final TokenBucket posts = new TokenBucket(POST_BURST, POSTS_PER_SECOND, System.nanoTime());
     private final TokenBucket refusals = new TokenBucket(REFUSAL_BURST, REFUSALS_PER_SECOND, System.nanoTime());
     private final BrowserView view = new BrowserView();
-    private final ArrayDeque<ActorRef<Ack>> heldBack = new ArrayDeque<>();
+    private final ArrayDeque<ActorRef<Ack>> pendingAcks = new ArrayDeque<>();
     private Optional<ActorRef<Outgoing>> browser = Optional.empty();
-    private boolean hasRoom;
-    private boolean isEnding;
+    private boolean hasDemand;
+    private boolean isClosing;
     private long sinceNanos = System.nanoTime();
     private String name = "";
-    private int unsettled;
+    private int postsInFlight;
     private int openings;
-    private boolean asksHowFar;
+    private boolean lastSequenceRequested;
 
     private ChatSocket(
             ActorContext<Input> context,
@@ -138,7 +138,7 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
         this.directory = directory;
     }
 
-    /** The actor; one a connection. */
+    /** Creates the actor; one per connection. */
     static Behavior<Input> create(
             WebSettings web, ActorRef<ChatNode.Input> node, ActorRef<Directory.Command> directory) {
         return Behaviors.setup(context -> new ChatSocket(context, web, node, directory));
@@ -151,22 +151,22 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
                 .onMessage(Opened.class, this::onOpened)
                 .onMessage(Received.class, this::onReceived)
                 .onMessageEquals(Pulled.INSTANCE, this::onPulled)
-                .onMessageEquals(Gone.INSTANCE, Behaviors::stopped)
-                .onMessage(RoomsAre.class, this::onRooms)
-                .onMessage(RoomIs.class, this::onRoom)
-                .onMessage(LeaderIs.class, this::onLeader)
-                .onMessage(PresentAre.class, this::onPresent)
+                .onMessageEquals(Closed.INSTANCE, Behaviors::stopped)
+                .onMessage(RoomsUpdate.class, this::onRooms)
+                .onMessage(RoomUpdate.class, this::onRoom)
+                .onMessage(LeaderUpdate.class, this::onLeader)
+                .onMessage(PresenceUpdate.class, this::onPresent)
                 .onMessageEquals(Tick.INSTANCE, this::onTick)
-                .onMessage(Settled.class, this::onSettled)
-                .onMessage(OpeningEnded.class, this::onOpeningEnded)
-                .onMessage(Ends.class, this::onEnds)
+                .onMessage(PostCompleted.class, this::onPostCompleted)
+                .onMessage(OpenRoomCompleted.class, this::onOpenRoomCompleted)
+                .onMessage(LastSequenceReply.class, this::onLastSequence)
                 .build();
     }
 
     private Behavior<Input> onConnected(Connected connected) {
         browser = Optional.of(connected.browser());
-        hasRoom = true;
-        return tell();
+        hasDemand = true;
+        return flush();
     }
 
     private Behavior<Input> onOpened(Opened opened) {
@@ -175,29 +175,29 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
     }
 
     private Behavior<Input> onPulled() {
-        hasRoom = true;
-        return tell();
+        hasDemand = true;
+        return flush();
     }
 
-    /** Tells the browser the next thing, if it has room. */
-    private Behavior<Input> tell() {
-        if (hasRoom && browser.isPresent()) {
+    /** Sends the next message to the browser, if there is demand. */
+    private Behavior<Input> flush() {
+        if (hasDemand && browser.isPresent()) {
             Optional<ObjectNode> next = view.next();
             if (next.isPresent()) {
-                say(browser.get(), new Outgoing.Say(next.get().toString()));
-            } else if (isEnding) {
+                send(browser.get(), new Outgoing.Text(next.get().toString()));
+            } else if (isClosing) {
                 browser.get().tell(new Outgoing.End());
             }
         }
-        if (view.answers() < MAX_ANSWERS && !isEnding) {
-            heldBack.forEach(ready -> ready.tell(Ack.INSTANCE));
-            heldBack.clear();
+        if (view.replies() < MAX_REPLIES && !isClosing) {
+            pendingAcks.forEach(ready -> ready.tell(Ack.INSTANCE));
+            pendingAcks.clear();
         }
         return this;
     }
 
-    private void say(ActorRef<Outgoing> to, Outgoing what) {
-        hasRoom = false;
+    private void send(ActorRef<Outgoing> to, Outgoing what) {
+        hasDemand = false;
         sinceNanos = System.nanoTime();
         to.tell(what);
     }
@@ -205,44 +205,44 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
     private Behavior<Input> onTick() {
         boolean isLate = System.nanoTime() - sinceNanos > STALLED_AFTER_NANOS;
         if (browser.isEmpty()) {
-            return System.nanoTime() - sinceNanos > CONNECT_WITHIN.toNanos() ? Behaviors.stopped() : this;
-        } else if (!hasRoom && isLate) {
+            return System.nanoTime() - sinceNanos > CONNECT_TIMEOUT.toNanos() ? Behaviors.stopped() : this;
+        } else if (!hasDemand && isLate) {
             browser.get()
-                    .tell(new Outgoing.Abandon("the browser has taken nothing for "
+                    .tell(new Outgoing.Abort("the browser has not read anything for "
                             + TimeUnit.NANOSECONDS.toSeconds(STALLED_AFTER_NANOS) + " s"));
             return Behaviors.stopped();
         }
         view.tick();
-        askHowFar();
-        return tell();
+        requestLastSequence();
+        return flush();
     }
 
-    private Behavior<Input> onRooms(RoomsAre news) {
-        news.rooms().forEach(view::roomIs);
-        return tell();
+    private Behavior<Input> onRooms(RoomsUpdate update) {
+        update.rooms().forEach(view::updateRoom);
+        return flush();
     }
 
-    private Behavior<Input> onRoom(RoomIs news) {
-        view.roomIs(news.room());
-        return tell();
+    private Behavior<Input> onRoom(RoomUpdate update) {
+        view.updateRoom(update.room());
+        return flush();
     }
 
-    private Behavior<Input> onLeader(LeaderIs news) {
-        view.leaderIs(news.room(), news.leader(), news.term());
-        return tell();
+    private Behavior<Input> onLeader(LeaderUpdate update) {
+        view.updateLeader(update.room(), update.leader(), update.term());
+        return flush();
     }
 
-    private Behavior<Input> onPresent(PresentAre news) {
-        view.presentAre(news.room(), news.names());
-        return tell();
+    private Behavior<Input> onPresent(PresenceUpdate update) {
+        view.updatePresence(update.room(), update.names());
+        return flush();
     }
 
     private Behavior<Input> onReceived(Received received) {
-        heldBack.add(received.ready());
-        if (isEnding) {
+        pendingAcks.add(received.ready());
+        if (isClosing) {
             return this;
         } else if (received.text().isEmpty()) {
-            return goodbye("too-large", "A message is text of at most " + MAX_FRAME_BYTES + " bytes.");
+            return closeWithError("too-large", "A message must be text of at most " + MAX_FRAME_BYTES + " bytes.");
         }
         try {
             JsonNode request = JSON.readTree(received.text().get());
@@ -253,14 +253,14 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
     }
 
     private Behavior<Input> malformed() {
-        return goodbye("malformed", "A message is a JSON object with a type \"t\" that is known here.");
+        return closeWithError("malformed", "A message must be a JSON object with a known type \"t\".");
     }
 
-    /** The last word to a browser that does not keep to what was agreed. */
-    private Behavior<Input> goodbye(String code, String reason) {
-        view.answer(BrowserView.message("goodbye").put("code", code).put("reason", reason));
-        isEnding = true;
-        return tell();
+    /** Reports a protocol violation to the browser and closes the connection. */
+    private Behavior<Input> closeWithError(String code, String reason) {
+        view.addReply(BrowserView.message("goodbye").put("code", code).put("reason", reason));
+        isClosing = true;
+        return flush();
     }
 
     private Behavior<Input> onRequest(JsonNode request) {
@@ -283,63 +283,66 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
         String called = request.path("name").asText().strip();
         Optional<String> problem = ChatText.problem("name", called, Room.MAX_NAME_LENGTH);
         if (problem.isPresent()) {
-            view.answer(BrowserView.message("unwelcome").put("reason", problem.get()));
-            return tell();
+            view.addReply(BrowserView.message("unwelcome").put("reason", problem.get()));
+            return flush();
         }
         name = called;
         ObjectNode welcome = BrowserView.message("welcome").put("node", web.node());
         ArrayNode nodes = welcome.putArray("nodes");
         web.addresses().forEach((id, address) -> nodes.addObject().put("id", id).put("url", address.url()));
         welcome.putObject("limits").put("text", Room.MAX_TEXT_LENGTH).put("title", Directory.MAX_TITLE_LENGTH);
-        view.answer(welcome);
-        return tell();
+        view.addReply(welcome);
+        return flush();
     }
 
     private Behavior<Input> onLook(JsonNode request) {
         Optional<ChatRoom> room = view.room(request.path("room").asText());
         if (room.isEmpty()) {
-            view.answer(BrowserView.message("no-room")
+            view.addReply(BrowserView.message("no-room")
                     .put("room", request.path("room").asText()));
-            return tell();
+            return flush();
         }
-        view.looksAt(
+        view.viewRoom(
                 room.get(),
                 request.path("after").asLong(-1),
                 request.path("session").asText());
-        node.tell(new ChatNode.LooksAt(getContext().getSelf(), name, room.get().id()));
-        askHowFar();
-        return tell();
+        node.tell(new ChatNode.Viewing(getContext().getSelf(), name, room.get().id()));
+        requestLastSequence();
+        return flush();
     }
 
-    /** Asks the room as a whole how far it is, if the browser has seen more of it than this node: one of the two is wrong. */
-    private void askHowFar() {
-        Optional<ChatRoom> ahead = view.aheadIn();
-        if (asksHowFar || ahead.isEmpty()) {
+    /**
+     * Asks the room's group for its last sequence number if the browser has seen more than this node, to find out which
+     * of the two is out of date.
+     */
+    private void requestLastSequence() {
+        Optional<ChatRoom> ahead = view.roomAheadOfNode();
+        if (lastSequenceRequested || ahead.isEmpty()) {
             return;
         }
-        asksHowFar = true;
+        lastSequenceRequested = true;
         String room = ahead.get().id();
         Asks.toSelf(
                 getContext(),
                 Room.EndsAt.class,
                 ahead.get().actor(),
-                COMMAND_WITHIN,
+                COMMAND_TIMEOUT,
                 Room.HowFar::new,
-                (end, failure) -> new Ends(room, Optional.ofNullable(end)));
+                (end, failure) -> new LastSequenceReply(room, Optional.ofNullable(end)));
     }
 
-    private Behavior<Input> onEnds(Ends ends) {
-        asksHowFar = false;
+    private Behavior<Input> onLastSequence(LastSequenceReply ends) {
+        lastSequenceRequested = false;
         ends.end().ifPresent(end -> view.endsAt(ends.room(), end.sequence()));
-        return tell();
+        return flush();
     }
 
     private Behavior<Input> onHistory(JsonNode request) {
         view.room(request.path("room").asText())
-                .ifPresent(room -> view.answer(view.history(
+                .ifPresent(room -> view.addReply(view.history(
                                 room, room.state().before(request.path("before").asLong(), BrowserView.BLOCK))
                         .put("isHistory", true)));
-        return tell();
+        return flush();
     }
 
     private Behavior<Input> onPost(JsonNode request) {
@@ -355,50 +358,49 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
         Optional<String> problem = Room.problem(posting.session(), posting.number(), text);
         if (problem.isPresent()) {
             return refused(posting, "invalid", problem.get(), false);
-        } else if (unsettled >= MAX_UNSETTLED || !posts.take(System.nanoTime())) {
+        } else if (postsInFlight >= MAX_POSTS_IN_FLIGHT || !posts.take(System.nanoTime())) {
             if (!refusals.take(System.nanoTime())) {
-                return goodbye("flood", "Too many messages, too fast: at most " + POSTS_PER_SECOND + " a second.");
+                return closeWithError("flood", "Too many messages: the limit is " + POSTS_PER_SECOND + " per second.");
             }
             return refused(
-                    posting, "too-fast", "More than " + POSTS_PER_SECOND + " messages a second are held back.", true);
+                    posting, "too-fast", "Messages beyond " + POSTS_PER_SECOND + " per second are delayed.", true);
         }
-        unsettled++;
-        view.posts(posting.room(), posting.session());
+        postsInFlight++;
+        view.setSession(posting.room(), posting.session());
         long since = request.path("since").asLong();
         Asks.toSelf(
                 getContext(),
                 Room.Outcome.class,
                 room.get().actor(),
-                COMMAND_WITHIN,
+                COMMAND_TIMEOUT,
                 replyTo -> new Room.Post(posting.session(), posting.number(), since, name, text, replyTo),
-                (outcome, failure) -> new Settled(posting, outcome, failure));
-        return tell();
+                (outcome, failure) -> new PostCompleted(posting, outcome, failure));
+        return flush();
     }
 
     private Behavior<Input> refused(Posting posting, String code, String reason, boolean again) {
-        ObjectNode answer = posting.answer("refused").put("code", code).put("reason", reason);
-        view.answer(again ? answer.put("retryMillis", RETRY_MILLIS) : answer);
-        return tell();
+        ObjectNode reply = posting.reply("refused").put("code", code).put("reason", reason);
+        view.addReply(again ? reply.put("retryMillis", RETRY_MILLIS) : reply);
+        return flush();
     }
 
-    private Behavior<Input> onSettled(Settled settled) {
-        unsettled--;
-        Room.Outcome outcome = settled.outcome();
+    private Behavior<Input> onPostCompleted(PostCompleted completed) {
+        postsInFlight--;
+        Room.Outcome outcome = completed.outcome();
         if (outcome == null) {
-            return onFailed(settled.posting(), settled.failure());
+            return onFailed(completed.posting(), completed.failure());
         } else if (outcome.verdict() == Room.Verdict.FORGOTTEN) {
-            String reason =
-                    "Nobody can tell any more whether this was posted: so long ago was this page's last message.";
-            return refused(settled.posting(), "forgotten", reason, false);
+            String reason = "The session has expired, so it is unknown whether this message was posted.";
+            return refused(completed.posting(), "forgotten", reason, false);
         }
-        view.answer(
+        view.addReply(
                 outcome.verdict() == Room.Verdict.POSTED
-                        ? settled.posting().answer("posted")
-                        : settled.posting().answer("out-of-turn").put("expected", outcome.expected()));
-        return tell();
+                        ? completed.posting().reply("posted")
+                        : completed.posting().reply("out-of-turn").put("expected", outcome.expected()));
+        return flush();
     }
 
-    /** To post again does no harm, whatever became of it: the number tells. */
+    /** A retry is safe whatever the outcome was, because the room deduplicates by message number. */
     private Behavior<Input> onFailed(Posting posting, @Nullable Throwable failure) {
         if (failure instanceof ReplicationException.Rejected rejected) {
             return refused(posting, "invalid", String.valueOf(rejected.getMessage()), false);
@@ -409,35 +411,35 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
 
     private Behavior<Input> onOpenRoom(JsonNode request) {
         String title = request.path("title").asText().strip();
-        Optional<String> problem = ++openings > OPENINGS_IN_ALL
-                ? Optional.of("That is enough new rooms for now.")
+        Optional<String> problem = ++openings > MAX_ROOMS_OPENED
+                ? Optional.of("This connection has reached its limit of new rooms.")
                 : ChatText.problem("title", title, Directory.MAX_TITLE_LENGTH);
         if (problem.isPresent()) {
-            view.answer(BrowserView.message("not-opened").put("reason", problem.get()));
-            return tell();
+            view.addReply(BrowserView.message("not-opened").put("reason", problem.get()));
+            return flush();
         }
         Asks.toSelf(
                 getContext(),
                 Directory.Opening.class,
                 directory,
-                COMMAND_WITHIN,
+                COMMAND_TIMEOUT,
                 replyTo -> new Directory.OpenRoom(title, replyTo),
-                OpeningEnded::new);
-        return tell();
+                OpenRoomCompleted::new);
+        return flush();
     }
 
-    private Behavior<Input> onOpeningEnded(OpeningEnded ended) {
+    private Behavior<Input> onOpenRoomCompleted(OpenRoomCompleted ended) {
         Directory.Opening opening = ended.opening();
         if (opening == null) {
-            view.answer(BrowserView.message("not-opened")
+            view.addReply(BrowserView.message("not-opened")
                     .put("reason", "The list of rooms has no leader at the moment. Try again."));
         } else if (opening.room().isEmpty()) {
-            view.answer(BrowserView.message("not-opened")
+            view.addReply(BrowserView.message("not-opened")
                     .put("reason", "There are " + Directory.MAX_ROOMS + " rooms, and no more can be opened."));
         } else {
             Directory.RoomOpened room = opening.room().get();
-            view.answer(BrowserView.message("opened").put("room", room.room()).put("title", room.title()));
+            view.addReply(BrowserView.message("opened").put("room", room.room()).put("title", room.title()));
         }
-        return tell();
+        return flush();
     }
 }

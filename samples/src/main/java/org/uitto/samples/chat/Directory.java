@@ -14,17 +14,17 @@ import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
 
-/** Which rooms there are: a replicated actor of its own, which every node follows to run a replica of each room. */
+/** The list of rooms, as a replicated actor. Every node follows it in order to run a replica of each room. */
 final class Directory extends ReplicatedBehavior<Directory.Command, Directory.RoomOpened, Directory.Rooms> {
     /** The name of the actor on every node. */
     static final String NAME = "chat-rooms";
 
-    /** The most rooms; each is a group with a log of its own. */
+    /** The maximum number of rooms; each is a group with its own log. */
     static final int MAX_ROOMS = 50;
 
     static final int MAX_TITLE_LENGTH = 40;
 
-    /** What the directory is told. */
+    /** The commands of the directory. */
     sealed interface Command extends KryoSerializable {}
 
     /**
@@ -35,16 +35,16 @@ final class Directory extends ReplicatedBehavior<Directory.Command, Directory.Ro
     record OpenRoom(String title, ActorRef<Opening> replyTo) implements Command {}
 
     /**
-     * What came of {@link OpenRoom}.
+     * The reply to {@link OpenRoom}.
      *
      * @param room the room; empty if there are too many
      */
     record Opening(Optional<RoomOpened> room) implements KryoSerializable {}
 
     /**
-     * There is a room.
+     * A room was created.
      *
-     * @param room its id, also the end of its group's name
+     * @param room its id, which is also the suffix of its group name
      */
     record RoomOpened(String room, String title) implements KryoSerializable {
         /** The name of the replicated actor that is this room. */
@@ -52,7 +52,7 @@ final class Directory extends ReplicatedBehavior<Directory.Command, Directory.Ro
             return "chat-room-" + room;
         }
 
-        private boolean isCalled(String other) {
+        private boolean hasTitle(String other) {
             return title.toLowerCase(Locale.ROOT).equals(other.toLowerCase(Locale.ROOT));
         }
     }
@@ -70,11 +70,11 @@ final class Directory extends ReplicatedBehavior<Directory.Command, Directory.Ro
         }
     }
 
-    private final Consumer<Rooms> follower;
+    private final Consumer<Rooms> listener;
 
-    /** @param follower is told the rooms when they have changed, on the replica's thread */
-    Directory(Consumer<Rooms> follower) {
-        this.follower = follower;
+    /** @param listener called with the rooms after each change, on the replica's thread */
+    Directory(Consumer<Rooms> listener) {
+        this.listener = listener;
     }
 
     @Override
@@ -93,7 +93,7 @@ final class Directory extends ReplicatedBehavior<Directory.Command, Directory.Ro
     private Effect<RoomOpened, Rooms> open(Rooms state, OpenRoom command) {
         ChatText.check("title", command.title(), MAX_TITLE_LENGTH);
         Optional<RoomOpened> same = state.rooms().stream()
-                .filter(room -> room.isCalled(command.title()))
+                .filter(room -> room.hasTitle(command.title()))
                 .findFirst();
         if (same.isPresent() || state.rooms().size() >= MAX_ROOMS) {
             return Effect().reply(command.replyTo(), new Opening(same));
@@ -113,7 +113,7 @@ final class Directory extends ReplicatedBehavior<Directory.Command, Directory.Ro
     @Override
     protected SignalHandler<Rooms> signalHandler() {
         return newSignalHandlerBuilder()
-                .onSignal(ReplicaSignal.Applied.class, (state, applied) -> follower.accept(state))
+                .onSignal(ReplicaSignal.Applied.class, (state, applied) -> listener.accept(state))
                 .build();
     }
 }

@@ -2,14 +2,14 @@ package org.uitto.samples.chat;
 
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 
-/** What goes out to a browser's connection. */
+/** An element of the outbound stream to a browser. */
 sealed interface Outgoing extends NoSerializationVerificationNeeded {
     /** A message, as JSON. */
-    record Say(String json) implements Outgoing {}
+    record Text(String json) implements Outgoing {}
 
-    /** The connection ends in good order: close code 1000, after what was said before. */
+    /** Closes the connection normally (code 1000) after the preceding messages. */
     record End() implements Outgoing {}
 
-    /** The connection ends because the browser takes nothing: close code 1011. */
-    record Abandon(String reason) implements Outgoing {}
+    /** Aborts the connection (code 1011) because the browser has stopped reading. */
+    record Abort(String reason) implements Outgoing {}
 }

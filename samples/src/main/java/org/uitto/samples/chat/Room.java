@@ -18,12 +18,12 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
 
 /**
- * One chat room: its messages in one order for all, each once.
+ * A chat room: a totally ordered list of messages without duplicates.
  *
- * <p>Who posts numbers what it posts in a session: 1, 2, 3, ... A message whose number was taken before is not taken again,
- * so whoever got no answer posts it once more, on whichever node. One that is out of turn is refused, so the order stays.
+ * <p>A client numbers its posts within a session: 1, 2, 3, ... The room deduplicates by that number, so a client that
+ * got no reply can retry on any node. A post that arrives out of order is rejected, which preserves the order.
  *
- * <p>Who is here is no part of the state: it is what the nodes have told the leader of late.
+ * <p>Presence is not part of the replicated state: the leader derives it from the nodes' recent reports.
  */
 final class Room extends ReplicatedBehavior<Room.Command, Room.Posted, RoomState> {
     static final int MAX_TEXT_LENGTH = 2000;
@@ -32,30 +32,30 @@ final class Room extends ReplicatedBehavior<Room.Command, Room.Posted, RoomState
     private static final Pattern SESSION = Pattern.compile("[A-Za-z0-9_-]{16,64}");
     private static final int MAX_NAMES = 200;
 
-    /** After how long without a word what a node has told counts no more. */
-    private static final long HERE_FOR_NANOS = Duration.ofSeconds(4).toNanos();
+    /** The time after which a node's presence report expires. */
+    private static final long PRESENCE_TTL_NANOS = Duration.ofSeconds(4).toNanos();
 
-    /** After how long a new leader has heard of all nodes. */
+    /** The time after which a new leader has received reports from all nodes. */
     private static final long SETTLED_AFTER_NANOS = Duration.ofSeconds(3).toNanos();
 
-    /** What a room is told. */
+    /** The commands of a room. */
     sealed interface Command extends KryoSerializable {}
 
     /**
      * Posts a message.
      *
-     * @param session drawn by the browser: 16 to 64 letters, digits, dashes or underscores
+     * @param session a random id chosen by the browser: 16 to 64 letters, digits, dashes or underscores
      * @param number of the message in its session; the first is 1
-     * @param since the last sequence number that the browser knew when it drew the session, which bounds how old the session
-     *     can be
+     * @param since the last sequence number that the browser knew when it created the session, which bounds the
+     *     session's age
      */
     record Post(String session, long number, long since, String author, String text, ActorRef<Outcome> replyTo)
             implements Command {}
 
     /**
-     * A node tells who is here by way of it, and asks who is in all.
+     * Reports the users connected to one node, and requests the users of all nodes.
      *
-     * @param node its id
+     * @param node the node's id
      */
     record Here(String node, List<String> names, ActorRef<Present> replyTo) implements Command {
         Here {
@@ -63,33 +63,33 @@ final class Room extends ReplicatedBehavior<Room.Command, Room.Posted, RoomState
         }
     }
 
-    /** Asks how far the room is. */
+    /** Requests the room's last sequence number. */
     record HowFar(ActorRef<EndsAt> replyTo) implements Command {}
 
     /**
-     * How far the room is.
+     * The reply to {@link HowFar}.
      *
-     * @param sequence of its last message; 0 if there was none
+     * @param sequence of the last message; 0 if there is none
      */
     record EndsAt(long sequence) implements KryoSerializable {}
 
-    /** What came of a {@link Post}. */
+    /** The result of a {@link Post}. */
     enum Verdict {
-        /** The message is in the room, since now or since before. */
+        /** The message was posted, by this command or an earlier attempt. */
         POSTED,
-        /** The message before it is missing: {@link Outcome#expected} is what should come next. */
+        /** An earlier message is missing; {@link Outcome#expected} is the next number. */
         OUT_OF_TURN,
-        /** The session is so old that it was forgotten, and nobody can tell what it has posted. Draw another. */
+        /** The session has been evicted, so its earlier posts are unknown. The client must start a new session. */
         FORGOTTEN
     }
 
-    /** The answer to a {@link Post}. */
+    /** The reply to a {@link Post}. */
     record Outcome(Verdict verdict, long expected) implements KryoSerializable {}
 
     /**
-     * Who is here.
+     * The users present in the room.
      *
-     * @param settled whether the leader has led for so long that it has heard of all nodes
+     * @param settled whether the leader has been in office long enough to have reports from all nodes
      */
     record Present(List<String> names, boolean settled) implements KryoSerializable {
         Present {
@@ -100,16 +100,16 @@ final class Room extends ReplicatedBehavior<Room.Command, Room.Posted, RoomState
     /** A message was posted. */
     record Posted(String session, long number, long atMillis, String author, String text) implements KryoSerializable {}
 
-    /** What a node told, and when. */
+    /** A node's presence report and its time of arrival. */
     private record Report(List<String> names, long atNanos) {}
 
-    private final Consumer<RoomState> follower;
+    private final Consumer<RoomState> listener;
     private final Map<String, Report> reports = new TreeMap<>();
     private long leadsSinceNanos = System.nanoTime();
 
-    /** @param follower is told the state when it has changed, on the replica's thread */
-    Room(Consumer<RoomState> follower) {
-        this.follower = follower;
+    /** @param listener called with the state after each change, on the replica's thread */
+    Room(Consumer<RoomState> listener) {
+        this.listener = listener;
     }
 
     @Override
@@ -141,13 +141,13 @@ final class Room extends ReplicatedBehavior<Room.Command, Room.Posted, RoomState
         } else if (post.number() < expected) {
             return Effect().reply(post.replyTo(), new Outcome(Verdict.POSTED, expected));
         }
-        long now = Math.max(System.currentTimeMillis(), state.lastAtMillis()); // Days never go back.
+        long now = Math.max(System.currentTimeMillis(), state.lastAtMillis()); // Timestamps never decrease.
         return Effect()
                 .persist(new Posted(post.session(), post.number(), now, post.author(), post.text()))
                 .thenReply(post.replyTo(), after -> new Outcome(Verdict.POSTED, expected + 1));
     }
 
-    /** What is wrong with a message, in words for whoever wrote it; empty if nothing is. */
+    /** Returns an error message for the user if the post is invalid. */
     static Optional<String> problem(String session, long number, String text) {
         if (!SESSION.matcher(session).matches() || number < 1) {
             return Optional.of(
@@ -159,7 +159,7 @@ final class Room extends ReplicatedBehavior<Room.Command, Room.Posted, RoomState
     private Effect<Posted, RoomState> here(RoomState state, Here here) {
         long now = System.nanoTime();
         reports.put(here.node(), new Report(here.names(), now));
-        reports.values().removeIf(report -> now - report.atNanos() > HERE_FOR_NANOS);
+        reports.values().removeIf(report -> now - report.atNanos() > PRESENCE_TTL_NANOS);
         TreeSet<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         reports.values().forEach(report -> names.addAll(report.names()));
         boolean settled = now - leadsSinceNanos > SETTLED_AFTER_NANOS;
@@ -180,7 +180,7 @@ final class Room extends ReplicatedBehavior<Room.Command, Room.Posted, RoomState
     @Override
     protected SignalHandler<RoomState> signalHandler() {
         return newSignalHandlerBuilder()
-                .onSignal(ReplicaSignal.Applied.class, (state, applied) -> follower.accept(state))
+                .onSignal(ReplicaSignal.Applied.class, (state, applied) -> listener.accept(state))
                 .onSignal(ReplicaSignal.LeadershipGained.class, (state, gained) -> {
                     reports.clear();
                     leadsSinceNanos = System.nanoTime();

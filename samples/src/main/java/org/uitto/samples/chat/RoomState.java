@@ -7,13 +7,13 @@ import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.Immutable;
 
 /**
- * What is in a room: an immutable value, bounded in size. The last {@value #MAX_MESSAGES} messages or more, and where the last
- * {@value #MAX_SESSIONS} sessions are.
+ * The immutable, bounded state of a room: at least the last {@value #MAX_MESSAGES} messages, and the positions of the
+ * last {@value #MAX_SESSIONS} sessions.
  *
- * @param blocks the messages, oldest first, in blocks of {@value #BLOCK}, so that one more copies little
+ * @param blocks the messages, oldest first, in blocks of {@value #BLOCK}, so that an append copies little
  * @param lastSequence the sequence number of the last message: 1, 2, 3, ... within the room; 0 if there was none
- * @param sessions where sessions are, the one that posted last at the end
- * @param forgottenUpTo every session that is not among {@code sessions} any more posted last at this sequence number or before
+ * @param sessions the session positions, most recently active last
+ * @param forgottenUpTo every evicted session last posted at or before this sequence number
  */
 @Immutable
 record RoomState(List<List<Message>> blocks, long lastSequence, List<Session> sessions, long forgottenUpTo)
@@ -22,20 +22,20 @@ record RoomState(List<List<Message>> blocks, long lastSequence, List<Session> se
     static final int MAX_MESSAGES = 2048;
     static final int MAX_SESSIONS = 500;
 
-    /** A room in which nothing was said yet. */
+    /** A room without messages. */
     static final RoomState EMPTY = new RoomState(List.of(), 0, List.of(), 0);
 
     /**
      * One message.
      *
      * @param sequence within the room
-     * @param session who posted it; a secret of that browser
+     * @param session the author's session id, a secret of that browser
      * @param number in its session
      */
     record Message(long sequence, long atMillis, String session, long number, String author, String text) {}
 
     /**
-     * Where one session is.
+     * The position of one session.
      *
      * @param number of its last message
      * @param lastSequence of that message
@@ -56,7 +56,7 @@ record RoomState(List<List<Message>> blocks, long lastSequence, List<Session> se
                 .orElse(1L);
     }
 
-    /** When the last message was posted, in milliseconds since 1970; 0 if there was none. */
+    /** The time of the last message, in epoch milliseconds; 0 if there is none. */
     long lastAtMillis() {
         return last().map(Message::atMillis).orElse(0L);
     }
@@ -74,7 +74,7 @@ record RoomState(List<List<Message>> blocks, long lastSequence, List<Session> se
         return blocks.isEmpty() ? 1 : blocks.get(0).get(0).sequence();
     }
 
-    /** This room with one message more. */
+    /** Returns this state with the message appended. */
     RoomState and(Room.Posted posted) {
         long sequence = lastSequence + 1;
         Message message = new Message(
@@ -105,7 +105,7 @@ record RoomState(List<List<Message>> blocks, long lastSequence, List<Session> se
         return all;
     }
 
-    /** At most {@code limit} messages with sequence numbers from {@code from} on that are kept, oldest first. */
+    /** Returns up to {@code limit} retained messages starting at sequence number {@code from}, oldest first. */
     List<Message> from(long from, int limit) {
         List<Message> found = new ArrayList<>();
         for (List<Message> block : blocks) {
@@ -123,7 +123,7 @@ record RoomState(List<List<Message>> blocks, long lastSequence, List<Session> se
         return found;
     }
 
-    /** The last at most {@code limit} messages before {@code before}, oldest first. */
+    /** Returns up to {@code limit} messages immediately before {@code before}, oldest first. */
     List<Message> before(long before, int limit) {
         long from = Math.max(firstSequence(), Math.min(before, lastSequence + 1) - limit);
         return from(from, (int) Math.max(0, Math.min(before, lastSequence + 1) - from));

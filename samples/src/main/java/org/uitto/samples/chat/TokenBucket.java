@@ -1,6 +1,6 @@
 package org.uitto.samples.chat;
 
-/** Lets so many through at once, and so many more each second. Not thread-safe. */
+/** A token bucket rate limiter with a burst capacity and a refill rate per second. Not thread-safe. */
 final class TokenBucket {
     private final int capacity;
     private final double perNano;

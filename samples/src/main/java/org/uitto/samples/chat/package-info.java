@@ -1,4 +1,4 @@
-/** Chat rooms as replicated actors, and the page of them. */
+/** Chat rooms as replicated actors, with a web page. */
 @NullMarked
 package org.uitto.samples.chat;
 

@@ -30,8 +30,8 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 
 /**
- * Lets the page act. What it asks for must carry a token that only a page of the same origin can have read: another page in
- * the same browser could send a request, but neither that header nor read the token.
+ * The HTTP route for the page's actions. For CSRF protection, a request must carry a token header: a page of another
+ * origin could send a request, but can neither read the token nor set that header.
  */
 final class ActionRoute {
     private static final String HEADER = "X-Uitto-Token";
@@ -69,7 +69,7 @@ final class ActionRoute {
     private Route act() {
         return optionalHeaderValueByName(HEADER, given -> {
             if (!isToken(given)) {
-                return problem(StatusCodes.FORBIDDEN, "The page was served by another process. Load it again.");
+                return problem(StatusCodes.FORBIDDEN, "The page was served by another process. Reload it.");
             }
             return entity(
                     Unmarshaller.entityToString(),
@@ -96,7 +96,7 @@ final class ActionRoute {
                     request.path("target").asText(),
                     request.path("group").asText());
         } catch (JsonProcessingException e) {
-            return CompletableFuture.failedFuture(new IllegalStateException("That was no JSON."));
+            return CompletableFuture.failedFuture(new IllegalStateException("The request is not valid JSON."));
         }
     }
 

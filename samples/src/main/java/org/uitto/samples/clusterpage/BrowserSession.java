@@ -12,29 +12,29 @@ import org.uitto.samples.clusterpage.GroupRecord.Happening;
 import org.uitto.samples.clusterpage.GroupRecord.Sample;
 
 /**
- * One browser that watches a group of this node. It is told what is new when it has room for that, so nothing piles up for a
- * slow one. Asked by one thread at a time.
+ * The session of one browser that watches a group of this node. Updates are built on demand, so nothing queues up for a
+ * slow browser. Used by one thread at a time.
  */
 final class BrowserSession {
-    private static final long SIGN_OF_LIFE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final String node;
     private final NodeRecord record;
     private final String group;
     private final String connections;
     private final Traffic traffic;
-    private final Runnable endOfTap;
-    private boolean greeted;
-    private long toldAtNanos;
-    private List<ReplicaStatus> toldSummaries = List.of();
-    private @Nullable ReplicaStatus toldStatus;
-    private long toldSampleMillis;
-    private long toldHappening;
+    private final Runnable removeTap;
+    private boolean started;
+    private long sentAtNanos;
+    private List<ReplicaStatus> sentSummaries = List.of();
+    private @Nullable ReplicaStatus sentStatus;
+    private long sentSampleMillis;
+    private long sentEventNumber;
 
     /**
-     * An onlooker, until {@link #close}.
+     * Starts a session, which lasts until {@link #close}.
      *
-     * @param group which group it watches; it may come later, or never
+     * @param group the group to watch; it need not exist
      */
     BrowserSession(Raft raft, NodeRecord record, String group) {
         this.node = raft.node().orElseThrow().value();
@@ -42,79 +42,80 @@ final class BrowserSession {
         this.connections = raft.operations().connections().toString();
         this.group = group;
         this.traffic = new Traffic(group);
-        this.endOfTap = raft.operations().tap(traffic);
+        this.removeTap = raft.operations().tap(traffic);
     }
 
-    /** What has happened since it was last asked, or that nothing has; empty if that need not be said yet. */
-    Optional<String> news(long nowNanos, long nowMillis) {
-        boolean isDue = !greeted || nowNanos - toldAtNanos >= SIGN_OF_LIFE_NANOS;
-        ObjectNode news = PageJson.object();
-        traffic.drainTo(news);
-        putStatus(news);
-        putHappenings(news);
-        if (!greeted) {
-            news.put("connections", connections);
+    /** Returns the changes since the last call, or a heartbeat; empty if nothing changed and no heartbeat is due. */
+    Optional<String> update(long nowNanos, long nowMillis) {
+        boolean isDue = !started || nowNanos - sentAtNanos >= HEARTBEAT_NANOS;
+        ObjectNode update = PageJson.object();
+        traffic.drainTo(update);
+        putStatus(update);
+        putEvents(update);
+        if (!started) {
+            update.put("connections", connections);
         }
         if (isDue) {
-            putSummaries(news);
-            putSamples(news);
+            putSummaries(update);
+            putSamples(update);
         }
-        if (news.isEmpty() && !isDue) {
+        if (update.isEmpty() && !isDue) {
             return Optional.empty();
         }
         if (isDue) {
-            toldAtNanos = nowNanos;
-            greeted = true;
+            sentAtNanos = nowNanos;
+            started = true;
         }
-        return Optional.of(
-                news.put("node", node).put("group", group).put("at", nowMillis).toString());
+        return Optional.of(update.put("node", node)
+                .put("group", group)
+                .put("at", nowMillis)
+                .toString());
     }
 
-    private void putStatus(ObjectNode news) {
+    private void putStatus(ObjectNode update) {
         ReplicaStatus status =
                 record.of(group, GroupRecord::status).flatMap(known -> known).orElse(null);
-        if (status != null && !status.equals(toldStatus)) {
-            toldStatus = status;
-            PageJson.putStatus(news.putObject("status"), status);
+        if (status != null && !status.equals(sentStatus)) {
+            sentStatus = status;
+            PageJson.putStatus(update.putObject("status"), status);
         }
     }
 
-    private void putHappenings(ObjectNode news) {
-        List<Happening> happenings =
-                record.of(group, known -> known.happeningsAfter(toldHappening)).orElse(List.of());
-        if (!happenings.isEmpty()) {
-            ArrayNode list = news.putArray("happenings");
-            happenings.forEach(happening -> PageJson.putHappening(list.addObject(), happening));
-            toldHappening = happenings.get(happenings.size() - 1).number();
+    private void putEvents(ObjectNode update) {
+        List<Happening> events = record.of(group, known -> known.happeningsAfter(sentEventNumber))
+                .orElse(List.of());
+        if (!events.isEmpty()) {
+            ArrayNode list = update.putArray("happenings");
+            events.forEach(event -> PageJson.putHappening(list.addObject(), event));
+            sentEventNumber = events.get(events.size() - 1).number();
         }
     }
 
-    private void putSummaries(ObjectNode news) {
+    private void putSummaries(ObjectNode update) {
         List<ReplicaStatus> summaries = record.statuses();
-        if (!summaries.equals(toldSummaries)) {
-            toldSummaries = summaries;
-            ArrayNode list = news.putArray("groups");
+        if (!summaries.equals(sentSummaries)) {
+            sentSummaries = summaries;
+            ArrayNode list = update.putArray("groups");
             summaries.forEach(status -> PageJson.putSummary(list.addObject(), status));
         }
     }
 
-    private void putSamples(ObjectNode news) {
+    private void putSamples(ObjectNode update) {
         List<Sample> samples =
-                record.of(group, known -> known.samplesAfter(toldSampleMillis)).orElse(List.of());
+                record.of(group, known -> known.samplesAfter(sentSampleMillis)).orElse(List.of());
         if (!samples.isEmpty()) {
-            ArrayNode list = news.putArray("samples");
+            ArrayNode list = update.putArray("samples");
             samples.forEach(sample -> PageJson.putSample(list.addObject(), sample));
-            toldSampleMillis = samples.get(samples.size() - 1).atMillis();
+            sentSampleMillis = samples.get(samples.size() - 1).atMillis();
         }
         ObjectNode latency = PageJson.object();
         traffic.drainLatenciesTo(latency);
         if (!latency.isEmpty()) {
-            news.set("latency", latency);
+            update.set("latency", latency);
         }
     }
 
-    /** Ends it. */
     void close() {
-        endOfTap.run();
+        removeTap.run();
     }
 }

@@ -33,14 +33,14 @@ import org.uitto.Raft;
 import org.uitto.tools.web.WebAddress;
 import org.uitto.tools.web.WebFiles;
 
-/** The page of the cluster, as one node serves it, or another process for the nodes. It shows, and does nothing unless told so. */
+/** The cluster page, served by a node or by a separate process. It is read-only unless actions are enabled. */
 public final class ClusterPage {
-    /** The most browsers at a time. */
-    static final int MAX_ONLOOKERS = 100;
+    /** The maximum number of connected browsers. */
+    static final int MAX_SESSIONS = 100;
 
     private static final int MAX_GROUP_LENGTH = 200;
-    private static final Duration LOOK_EVERY = Duration.ofMillis(100);
-    private static final Duration TAKEN_WITHIN = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration BACKPRESSURE_TIMEOUT = Duration.ofSeconds(10);
     private static final List<String> FILES = List.of(
             "tokens.css",
             "cluster.css",
@@ -56,7 +56,7 @@ public final class ClusterPage {
     private final Map<String, WebAddress> nodes;
     private final Optional<ActionRoute> actions;
     private final NodeRecord record = new NodeRecord();
-    private final AtomicInteger onlookers = new AtomicInteger();
+    private final AtomicInteger sessions = new AtomicInteger();
 
     private ClusterPage(Optional<Raft> member, Map<String, WebAddress> nodes, Optional<PageActions> actions) {
         this.member = member;
@@ -65,11 +65,11 @@ public final class ClusterPage {
     }
 
     /**
-     * Begins to keep what the page shows. It asks each replica of this node for its status once a second.
+     * Starts collecting the page's data, by polling each local replica for its status once per second.
      *
      * @param system a member
-     * @param nodes where each node serves its page; the page gathers from all of them
-     * @param actions what the page may do; empty if it only shows
+     * @param nodes the web address of each node; the page collects data from all of them
+     * @param actions the actions that the page offers; empty for a read-only page
      */
     public static ClusterPage start(
             ActorSystem<?> system, Map<String, WebAddress> nodes, Optional<PageActions> actions) {
@@ -80,16 +80,20 @@ public final class ClusterPage {
     }
 
     /**
-     * The page as somebody serves it who is no member. The nodes must let its pages in, see {@code uitto-web.origins}.
+     * Creates the page for a process that is not a member. The nodes must allow its origin, see
+     * {@code uitto-web.origins}.
      *
-     * @param nodes where each node serves its page
-     * @param actions what the page may do
+     * @param nodes the web address of each node
+     * @param actions the actions that the page offers
      */
     public static ClusterPage elsewhere(Map<String, WebAddress> nodes, PageActions actions) {
         return new ClusterPage(Optional.empty(), nodes, Optional.of(actions));
     }
 
-    /** The page, and below it what happens on this node. To be put behind a guard such as {@link org.uitto.tools.web.SameOriginFilter}. */
+    /**
+     * Returns the route of the page and of this node's data feed. Put it behind a filter such as
+     * {@link org.uitto.tools.web.SameOriginFilter}.
+     */
     public Route route() {
         List<Route> more = new ArrayList<>();
         member.ifPresent(raft -> more.add(path("socket", () -> socket(raft))));
@@ -108,39 +112,41 @@ public final class ClusterPage {
     private Route socket(Raft raft) {
         return parameterOptional("group", group -> {
             if (group.orElse("").length() > MAX_GROUP_LENGTH) {
-                return complete(StatusCodes.BAD_REQUEST, "No group has a name of more than " + MAX_GROUP_LENGTH + ".");
-            } else if (onlookers.get() >= MAX_ONLOOKERS) {
+                return complete(
+                        StatusCodes.BAD_REQUEST, "A group name has at most " + MAX_GROUP_LENGTH + " characters.");
+            } else if (sessions.get() >= MAX_SESSIONS) {
                 return complete(
                         StatusCodes.SERVICE_UNAVAILABLE,
-                        "This node has " + MAX_ONLOOKERS + " onlookers already. Close a page, or try later.");
+                        "This node has reached its limit of " + MAX_SESSIONS
+                                + " browsers. Close a page, or retry later.");
             }
             return handleWebSocketMessages(flow(raft, group.orElse("")));
         });
     }
 
-    /** Tells what happens, in one direction: whoever says something to it is not the page. */
+    /** A one-way feed. The page never sends anything, so any incoming message closes the connection. */
     private Flow<Message, Message, NotUsed> flow(Raft raft, String group) {
         Sink<Message, NotUsed> fromBrowser =
                 Flow.of(Message.class).takeWhile(message -> false).to(Sink.ignore());
         Source<Message, NotUsed> toBrowser = Source.fromMaterializer((materializer, attributes) -> watch(raft, group))
-                .map(news -> (Message) TextMessage.create(news))
-                .backpressureTimeout(TAKEN_WITHIN)
+                .map(update -> (Message) TextMessage.create(update))
+                .backpressureTimeout(BACKPRESSURE_TIMEOUT)
                 .mapMaterializedValue(ignored -> NotUsed.getInstance());
         return Flow.fromSinkAndSourceCoupled(fromBrowser, toBrowser);
     }
 
     private Source<String, NotUsed> watch(Raft raft, String group) {
-        BrowserSession onlooker = new BrowserSession(raft, record, group);
-        onlookers.incrementAndGet();
-        return Source.tick(Duration.ZERO, LOOK_EVERY, NotUsed.getInstance())
-                .map(tick -> onlooker.news(System.nanoTime(), System.currentTimeMillis()))
+        BrowserSession session = new BrowserSession(raft, record, group);
+        sessions.incrementAndGet();
+        return Source.tick(Duration.ZERO, POLL_INTERVAL, NotUsed.getInstance())
+                .map(tick -> session.update(System.nanoTime(), System.currentTimeMillis()))
                 .filter(Optional::isPresent)
                 .map(Optional::get)
                 .watchTermination((ticks, done) -> {
                     done.whenCompleteAsync(
                             (ignored, failure) -> {
-                                onlooker.close();
-                                onlookers.decrementAndGet();
+                                session.close();
+                                sessions.decrementAndGet();
                             },
                             Runnable::run);
                     return NotUsed.getInstance();

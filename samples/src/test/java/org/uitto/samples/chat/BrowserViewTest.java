@@ -41,8 +41,8 @@ class BrowserViewTest {
     }
 
     private void looks(ChatRoom room, long after) {
-        view.roomIs(room);
-        view.looksAt(room, after, SESSION);
+        view.updateRoom(room);
+        view.viewRoom(room, after, SESSION);
     }
 
     /** What it is told of messages by now: "anew" where the page begins anew, and the numbers. */
@@ -86,14 +86,14 @@ class BrowserViewTest {
     void whoHasSeenMoreKeepsItUntilTheNodeHasCaughtUp() {
         looks(lobby(100), 120);
         assertEquals(List.of(), told());
-        assertTrue(view.aheadIn().isPresent());
+        assertTrue(view.roomAheadOfNode().isPresent());
 
         view.endsAt("lobby", 122);
-        view.roomIs(lobby(119));
+        view.updateRoom(lobby(119));
         assertEquals(List.of(), told());
-        view.roomIs(lobby(122));
+        view.updateRoom(lobby(122));
         assertEquals(numbers(121, 122), told());
-        assertTrue(view.aheadIn().isEmpty());
+        assertTrue(view.roomAheadOfNode().isEmpty());
     }
 
     @Test
@@ -102,7 +102,7 @@ class BrowserViewTest {
 
         view.endsAt("lobby", 3);
         assertEquals(List.of("anew", "1", "2", "3"), told());
-        assertTrue(view.aheadIn().isEmpty());
+        assertTrue(view.roomAheadOfNode().isEmpty());
     }
 
     @Test
@@ -116,7 +116,7 @@ class BrowserViewTest {
     @Test
     void anAnswerThatWasOvertakenChangesNothing() {
         looks(lobby(100), 120);
-        view.roomIs(lobby(121));
+        view.updateRoom(lobby(121));
         assertEquals(numbers(121, 121), told());
 
         view.endsAt("lobby", 120);

@@ -71,7 +71,7 @@ final class BackupAdapter implements BackupCluster, Recovery.Access {
     }
 
     @Override
-    public Duration patience() {
+    public Duration discoveryTimeout() {
         return settings.proxy().giveUpAfter();
     }
 

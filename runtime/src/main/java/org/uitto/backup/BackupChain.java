@@ -12,10 +12,10 @@ import java.util.Optional;
 import org.uitto.log.LogPosition;
 
 /**
- * A backup with those before it that it goes on from.
+ * A backup together with the earlier backups that it is incremental to.
  *
- * @param files the oldest first
- * @param summaries of each of them
+ * @param files the backup files, oldest first
+ * @param summaries the summary of each file, in the same order
  */
 public record BackupChain(List<Path> files, List<BackupSummary> summaries) {
     public BackupChain {
@@ -24,30 +24,31 @@ public record BackupChain(List<Path> files, List<BackupSummary> summaries) {
     }
 
     /**
-     * Reads {@code newest}, and the earlier ones that it needs, which are beside it, and checks every byte.
+     * Reads {@code newest} and the earlier backups that it depends on, which must be in the same folder, and verifies
+     * all checksums.
      *
-     * @throws UnusableBackupException if one is missing, or is no whole backup
+     * @throws UnusableBackupException if a file is missing, incomplete or corrupt
      */
     public static BackupChain endingWith(Path newest) throws IOException {
         List<Path> files = new ArrayList<>(List.of(newest));
         List<BackupSummary> summaries = new ArrayList<>(List.of(BackupSummary.of(newest)));
-        while (isInNeed(summaries)) {
+        while (needsEarlierBackup(summaries)) {
             BackupSummary later = summaries.get(summaries.size() - 1);
             Path file = files.get(files.size() - 1);
             Optional<BackupLabel.Before> before = later.label().before();
             if (before.isEmpty()) {
-                throw new UnusableBackupException(file + " needs an earlier backup, and does not say which.");
+                throw new UnusableBackupException(
+                        file + " is an incremental backup, but does not name its base backup.");
             }
             Path earlier = file.resolveSibling(before.get().fileName());
             if (!Files.isRegularFile(earlier)) {
-                throw new UnusableBackupException(
-                        file + " has only what came after an earlier backup, and that is not there: " + earlier
-                                + ". Put it into the same folder.");
+                throw new UnusableBackupException(file + " is an incremental backup, and its base backup is missing: "
+                        + earlier + ". Put it into the same folder.");
             }
             BackupSummary found = BackupSummary.of(earlier);
             if (found.label().id() != before.get().id()) {
-                throw new UnusableBackupException(earlier + " is another backup than the one that " + file
-                        + " goes on from. Put that one into the same folder.");
+                throw new UnusableBackupException(
+                        earlier + " is not the base backup of " + file + ". Put the right one into the same folder.");
             }
             files.add(earlier);
             summaries.add(found);
@@ -55,12 +56,15 @@ public record BackupChain(List<Path> files, List<BackupSummary> summaries) {
         Collections.reverse(files);
         Collections.reverse(summaries);
         BackupChain chain = new BackupChain(files, summaries);
-        chain.begins(); // Sees that all fits.
+        chain.fullBackupIndexes(); // Verifies that the chain has no gaps.
         return chain;
     }
 
-    /** Whether an actor of the newest is whole in none of {@code summaries}, of which the newest is the first. */
-    private static boolean isInNeed(List<BackupSummary> summaries) {
+    /**
+     * Returns whether some group of the newest backup has no full backup in {@code summaries}, which are ordered newest
+     * first.
+     */
+    private static boolean needsEarlierBackup(List<BackupSummary> summaries) {
         return summaries.get(0).groups().stream()
                 .anyMatch(group -> summaries.stream()
                         .flatMap(summary -> summary.groups().stream())
@@ -68,34 +72,34 @@ public record BackupChain(List<Path> files, List<BackupSummary> summaries) {
                                 && found.after().isEmpty()));
     }
 
-    /** What the newest has, in the order of its file. */
+    /** Returns the groups of the newest backup, in file order. */
     public List<GroupBackup> newest() {
         return summaries.get(summaries.size() - 1).groups();
     }
 
-    /** In which of the files each actor of the newest begins. */
-    Map<String, Integer> begins() throws UnusableBackupException {
-        Map<String, Integer> begins = new HashMap<>();
+    /** Returns, for each group of the newest backup, the index of the file that has its full backup. */
+    Map<String, Integer> fullBackupIndexes() throws UnusableBackupException {
+        Map<String, Integer> fullBackupIndexes = new HashMap<>();
         for (GroupBackup group : newest()) {
-            LogPosition wanted = group.last();
-            for (int at = files.size() - 1; at >= 0 && !begins.containsKey(group.name()); at--) {
+            LogPosition expected = group.last();
+            for (int at = files.size() - 1; at >= 0 && !fullBackupIndexes.containsKey(group.name()); at--) {
                 Path file = files.get(at);
                 GroupBackup found = summaries.get(at).groups().stream()
                         .filter(each -> each.name().equals(group.name()))
                         .findFirst()
-                        .orElseThrow(() -> new UnusableBackupException(file + " has no " + group.name()
-                                + ", of which a later backup has only what came after it."));
-                if (!found.last().equals(wanted)) {
+                        .orElseThrow(() -> new UnusableBackupException(file + " does not contain " + group.name()
+                                + ", although a later incremental backup depends on it."));
+                if (!found.last().equals(expected)) {
                     throw new UnusableBackupException(file + " ends with entry " + found.last() + " of " + group.name()
-                            + ", and the next backup begins after " + wanted + ".");
+                            + ", but the next backup starts after " + expected + ".");
                 }
                 if (found.after().isEmpty()) {
-                    begins.put(group.name(), at);
+                    fullBackupIndexes.put(group.name(), at);
                 } else {
-                    wanted = found.after().get();
+                    expected = found.after().get();
                 }
             }
         }
-        return begins;
+        return fullBackupIndexes;
     }
 }

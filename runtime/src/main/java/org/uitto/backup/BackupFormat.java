@@ -6,19 +6,20 @@ import org.uitto.backup.internal.BackupLayout;
 import org.uitto.log.GroupId;
 
 /**
- * How a file with a backup is made up. Version 1; all numbers are big endian.
- *
+ * The file format of a backup, version 1. All numbers are big endian.
  * <pre>
  * the text "UittoBak" (8 bytes), version (4)
  * then records: kind (1 byte), length of the body (4), body, checksum (4)
  * </pre>
  *
- * The checksum is CRC-32C of the record's number in the file (8 bytes, from 0), kind, length and body: so none can be missing, stand twice
- * or come from another place. The records are one {@link #LABEL}; for each group one {@link #GROUP}, a {@link #SNAPSHOT} if
- * there is one, the {@link #ENTRIES} that follow it, its {@link #PIECE}s, and {@link #GROUP_END}; at last one {@link #END}, without which a file is cut.
+ * <p>The checksum is the CRC-32C of the record's number in the file (8 bytes, from 0), kind, length and body, so a
+ * missing, duplicated or misplaced record is detected. The records are one {@link #LABEL}; for each group one
+ * {@link #GROUP}, a {@link #SNAPSHOT} if there is one, the {@link #ENTRIES} that follow it, its {@link #CHUNK}s, and
+ * {@link #GROUP_END}; and finally one {@link #END}, without which the file is truncated.
  *
- * <p>The event history of a group follows its {@link #GROUP_END}: a {@link #GROUP} with the name {@link #historyName}, then one {@link #PIECE} for
- * each page of events, and no {@link #GROUP_END}. Version 0.2 skips such a section, so it can still restore the rest.
+ * <p>The event history of a group follows its {@link #GROUP_END}: a {@link #GROUP} with the name {@link #historyName},
+ * then one {@link #CHUNK} for each page of events, and no {@link #GROUP_END}. Version 0.2 skips such a section, so it
+ * can still restore the rest.
  */
 final class BackupFormat {
     static final byte[] MAGIC = {'U', 'i', 't', 't', 'o', 'B', 'a', 'k'};
@@ -37,13 +38,13 @@ final class BackupFormat {
     /** See {@link BackupLayout#ofSnapshot}. */
     static final byte SNAPSHOT = 4;
 
-    /** The next bytes of the snapshot. */
-    static final byte PIECE = 5;
+    /** The next chunk of the snapshot. */
+    static final byte CHUNK = 5;
 
     /** Term and index of the last entry (8 bytes each). */
     static final byte GROUP_END = 6;
 
-    /** How many groups there are (4 bytes). */
+    /** The number of groups (4 bytes). */
     static final byte END = 7;
 
     static final int RECORD_HEADER_BYTES = 5;

@@ -21,36 +21,37 @@ import org.uitto.backup.internal.BackupCluster;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 
-/** One backup on its way to a file: group after group. Blocks its thread. */
+/** Writes one backup to a file, one group at a time. Blocks its thread. */
 final class BackupJob {
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
-    private final BackupCluster reach;
-    private final Backups.Wanted wanted;
-    private final List<String> wholeAgain = new ArrayList<>();
+    private final BackupCluster backupCluster;
+    private final Backups.Wanted request;
+    private final List<String> fullInstead = new ArrayList<>();
     private final Map<String, String> failed = new TreeMap<>();
-    private final Set<String> silent = new TreeSet<>();
+    private final Set<String> unresponsive = new TreeSet<>();
 
-    BackupJob(BackupCluster reach, Backups.Wanted wanted) {
-        this.reach = reach;
-        this.wanted = wanted;
+    BackupJob(BackupCluster backupCluster, Backups.Wanted request) {
+        this.backupCluster = backupCluster;
+        this.request = request;
     }
 
     BackupReport run() throws IOException {
-        Path file = wanted.file();
+        Path file = request.file();
         Collection<GroupId> groups = groups();
-        String cluster = cluster(groups);
-        Optional<Contents> before =
-                wanted.since().isPresent() ? Optional.of(earlier(wanted.since().get(), cluster)) : Optional.empty();
+        String clusterName = clusterName(groups);
+        Optional<Contents> before = request.since().isPresent()
+                ? Optional.of(earlier(request.since().get(), clusterName))
+                : Optional.empty();
         BackupLabel label = new BackupLabel(
                 new SecureRandom().nextLong() | 1, // Never 0.
-                cluster,
+                clusterName,
                 Instant.now(),
                 before.map(earlier -> new BackupLabel.Before(
                         earlier.summary().label().id(),
-                        Objects.requireNonNull(wanted.since().get().getFileName())
+                        Objects.requireNonNull(request.since().get().getFileName())
                                 .toString())));
-        before.ifPresent(earlier -> noteMissing(earlier, groups));
+        before.ifPresent(earlier -> reportMissingGroups(earlier, groups));
         try (BackupWriter writer = BackupWriter.create(file, label)) {
             for (GroupId group : groups) {
                 writeIfPossible(writer, group, before);
@@ -59,16 +60,16 @@ final class BackupJob {
                 throw new UnusableBackupException(String.join(" ", failed.values()));
             }
             BackupSummary summary = writer.finish();
-            return new BackupReport(file, Files.size(file), summary, wholeAgain, failed, silent);
+            return new BackupReport(file, Files.size(file), summary, fullInstead, failed, unresponsive);
         }
     }
 
-    /** The name of the cluster, by any group that somebody leads. */
-    private String cluster(Collection<GroupId> groups) throws IOException {
+    /** Returns the cluster name, as reported by the first group that has a leader. */
+    private String clusterName(Collection<GroupId> groups) throws IOException {
         Optional<UnusableBackupException> first = Optional.empty();
         for (GroupId group : groups) {
             try {
-                return new GroupCopy(reach, group, wanted.timeout(), silent)
+                return new GroupCopy(backupCluster, group, request.timeout(), unresponsive)
                         .source()
                         .extent()
                         .cluster();
@@ -79,71 +80,72 @@ final class BackupJob {
         throw first.orElseThrow();
     }
 
-    /** Whoever makes backups of all wants to know when one is not there any more. */
-    private void noteMissing(Contents earlier, Collection<GroupId> groups) {
-        if (wanted.actors().isEmpty()) {
+    /** Reports groups that have disappeared since the base backup, if all groups were requested. */
+    private void reportMissingGroups(Contents earlier, Collection<GroupId> groups) {
+        if (request.actors().isEmpty()) {
             earlier.endings().keySet().stream()
                     .filter(group -> !groups.contains(group))
                     .forEach(group ->
-                            failed.put(group.value(), "It is in the earlier backup, and no node that answers has it."));
+                            failed.put(group.value(), "It is in the base backup, but no responding node hosts it."));
         }
     }
 
-    /** One that can't be copied is no reason to have none of the others. */
+    /** Writes one group, or records its failure so that the other groups are still backed up. */
     private void writeIfPossible(BackupWriter writer, GroupId group, Optional<Contents> before) throws IOException {
         BackupWriter.Mark begin = writer.mark();
         try {
             write(writer, group, before);
         } catch (UnusableBackupException e) {
-            writer.backTo(begin);
+            writer.truncateTo(begin);
             failed.put(group.value(), String.valueOf(e.getMessage()));
         }
     }
 
-    /** A later backup names the earlier one by its file name alone, so that a folder can be moved. */
-    private Contents earlier(Path since, String cluster) throws IOException {
+    /** Reads the base backup. An incremental backup refers to it by file name only, so that the folder can be moved. */
+    private Contents earlier(Path since, String clusterName) throws IOException {
         Path folder = since.toAbsolutePath().normalize().getParent();
-        if (!Objects.equals(folder, wanted.file().toAbsolutePath().normalize().getParent())) {
-            throw new UnusableBackupException(wanted.file() + " can't go on from " + since
-                    + ": both have to be in one folder, for one is of no use without the other.");
+        if (!Objects.equals(folder, request.file().toAbsolutePath().normalize().getParent())) {
+            throw new UnusableBackupException(request.file() + " cannot be incremental to " + since
+                    + ": both files must be in the same folder, because a restore needs both.");
         }
-        BackupChain.endingWith(since); // What goes on from half a chain could never be restored.
+        BackupChain.endingWith(since); // A backup on top of an incomplete chain could never be restored.
         Contents earlier = BackupSummary.contentsOf(since);
-        if (!earlier.summary().label().cluster().equals(cluster)) {
-            throw new UnusableBackupException(since + " is of cluster \""
-                    + earlier.summary().label().cluster() + "\", and this one is \"" + cluster
-                    + "\" (uitto.cluster). Make a backup without an earlier one.");
+        if (!earlier.summary().label().cluster().equals(clusterName)) {
+            throw new UnusableBackupException(since + " is a backup of cluster \""
+                    + earlier.summary().label().cluster() + "\", but this cluster is \"" + clusterName
+                    + "\" (uitto.cluster). Create a full backup instead.");
         }
         return earlier;
     }
 
     private Collection<GroupId> groups() throws IOException {
-        Backups.Found found = found();
+        Backups.Discovery found = found();
         Collection<GroupId> present = found.groups();
-        silent.addAll(found.silent());
+        unresponsive.addAll(found.silent());
         if (present.isEmpty()) {
-            throw new UnusableBackupException(
-                    "No node at any of " + reach.contacts() + " has named a replicated actor for "
-                            + reach.patience().toMillis() + " ms (uitto.proxy.give-up-after). Are they up?");
+            throw new UnusableBackupException("No node at any of " + backupCluster.contacts()
+                    + " reported a replicated actor within "
+                    + backupCluster.discoveryTimeout().toMillis() + " ms (uitto.proxy.give-up-after). Are they up?");
         }
         TreeSet<GroupId> groups = new TreeSet<>();
-        wanted.actors().forEach(name -> groups.add(new GroupId(name)));
+        request.actors().forEach(name -> groups.add(new GroupId(name)));
         groups.removeAll(present);
         if (!groups.isEmpty()) {
-            throw new UnusableBackupException("No node has " + groups + ". There are " + present + ".");
+            throw new UnusableBackupException("No node hosts " + groups + ". Known groups: " + present + ".");
         }
-        wanted.actors().forEach(name -> groups.add(new GroupId(name)));
+        request.actors().forEach(name -> groups.add(new GroupId(name)));
         return groups.isEmpty() ? present : groups;
     }
 
-    /** Asks until somebody has a group, for as long as others wait who want something of the cluster. */
-    private Backups.Found found() {
-        long beganNanos = System.nanoTime();
-        Backups.Found found = Backups.find(reach, wanted.timeout());
+    /** Retries until some node reports a group, or until the command timeout has passed. */
+    private Backups.Discovery found() {
+        long startNanos = System.nanoTime();
+        Backups.Discovery found = Backups.discover(backupCluster, request.timeout());
         while (found.groups().isEmpty()
-                && System.nanoTime() - beganNanos < reach.patience().toNanos()) {
-            LockSupport.parkNanos(PAUSE.toNanos());
-            found = Backups.find(reach, wanted.timeout());
+                && System.nanoTime() - startNanos
+                        < backupCluster.discoveryTimeout().toNanos()) {
+            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+            found = Backups.discover(backupCluster, request.timeout());
         }
         return found;
     }
@@ -151,29 +153,30 @@ final class BackupJob {
     private void write(BackupWriter writer, GroupId group, Optional<Contents> before) throws IOException {
         Optional<BackupSummary.Ending> earlier = before.flatMap(contents -> contents.endingOf(group));
         BackupWriter.Mark begin = writer.mark();
-        GroupCopy copy = new GroupCopy(reach, group, wanted.timeout(), silent);
+        GroupCopy copy = new GroupCopy(backupCluster, group, request.timeout(), unresponsive);
         for (int attempt = 1; ; attempt++) {
             GroupCopy.Source source = copy.source();
-            boolean goesOn = earlier.isPresent()
+            boolean isIncremental = earlier.isPresent()
                     && copy.reachesBackTo(
                             source, earlier.get().last(), earlier.get().configuration());
-            LogPosition after = goesOn ? earlier.orElseThrow().last() : LogPosition.ZERO;
-            if (isWritten(copy, writer, source, after, attempt)) {
-                if (earlier.isPresent() && !goesOn) {
-                    wholeAgain.add(group.value());
+            LogPosition after = isIncremental ? earlier.orElseThrow().last() : LogPosition.ZERO;
+            if (tryWrite(copy, writer, source, after, attempt)) {
+                if (earlier.isPresent() && !isIncremental) {
+                    fullInstead.add(group.value());
                 }
                 return;
             }
-            writer.backTo(begin);
+            writer.truncateTo(begin);
             if (attempt == GroupCopy.MAX_ATTEMPTS) {
-                throw new UnusableBackupException("The log of " + group + " is compacted faster than it can be read, "
-                        + attempt + " times in a row. Make the backup nearer to the nodes, or when less is written.");
+                throw new UnusableBackupException(
+                        "The log of " + group + " was compacted faster than it could be read, " + attempt
+                                + " times in a row. Run the backup closer to the nodes, or when the write load is lower.");
             }
         }
     }
 
-    /** A node that has gone away meanwhile is no reason to give up: another has the same. */
-    private static boolean isWritten(
+    /** Attempts the copy. If the source has failed, returns false so that the caller retries with another replica. */
+    private static boolean tryWrite(
             GroupCopy copy, BackupWriter writer, GroupCopy.Source source, LogPosition after, int attempt)
             throws IOException {
         try {

@@ -10,23 +10,26 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What a file with a backup says of itself.
+ * The header of a backup file.
  *
- * @param id drawn by chance
- * @param cluster the setting {@code uitto.cluster} of where it was made
- * @param begun when its making began
- * @param before the backup that this one goes on from; empty if it has all
+ * @param id a random identifier
+ * @param cluster the {@code uitto.cluster} setting of the source cluster
+ * @param begun the time at which the backup started
+ * @param before the base backup of an incremental backup; empty for a full backup
  */
 public record BackupLabel(long id, String cluster, Instant begun, Optional<Before> before) {
     /**
-     * The backup that another one goes on from.
+     * A reference to the base backup of an incremental backup.
      *
-     * @param id its id
-     * @param fileName the name that its file had, in the same folder
+     * @param id the id of the base backup
+     * @param fileName its file name, in the same folder
      */
     public record Before(long id, String fileName) {}
 
-    /** Id (8 bytes), time in milliseconds since 1970 (8), cluster, id of the one before or 0 (8), its name; texts as {@link DataOutputStream#writeUTF} has them. */
+    /**
+     * Encodes the id (8 bytes), the time in milliseconds since 1970 (8), the cluster name, the id of the base backup or
+     * 0 (8), and its file name. Strings use {@link DataOutputStream#writeUTF}.
+     */
     byte[] toBytes() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream output = new DataOutputStream(bytes)) {
@@ -36,12 +39,12 @@ public record BackupLabel(long id, String cluster, Instant begun, Optional<Befor
             output.writeLong(before.map(Before::id).orElse(0L));
             output.writeUTF(before.map(Before::fileName).orElse(""));
         } catch (IOException e) {
-            throw new UncheckedIOException("An array can't fail", e);
+            throw new UncheckedIOException("Writing to a byte array failed", e);
         }
         return bytes.toByteArray();
     }
 
-    /** What {@link #toBytes} made. */
+    /** Decodes the output of {@link #toBytes}. */
     static BackupLabel ofBytes(byte[] bytes) throws IOException {
         DataInputStream input = new DataInputStream(new ByteArrayInputStream(bytes));
         long id = input.readLong();

@@ -20,12 +20,12 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.SnapshotInfo;
 
-/** Reads a file as {@link BackupFormat} says, from beginning to end, and believes nothing in it that its checksums don't confirm. */
+/** Reads a file in {@link BackupFormat} sequentially, and verifies each record's checksum before using it. */
 final class BackupReader {
-    private static final String DAMAGED = " is damaged at byte ";
-    private static final int LARGEST_BODY_BYTES = 1 << 30;
+    private static final String CORRUPT_AT = " is corrupt at byte ";
+    private static final int MAX_BODY_BYTES = 1 << 30;
 
-    /** Is shown what a file holds, in its order. */
+    /** Receives the records of a file, in order. */
     interface Visitor {
         default void label(BackupLabel label) throws IOException {}
 
@@ -35,7 +35,7 @@ final class BackupReader {
 
         default void snapshot(SnapshotInfo info) throws IOException {}
 
-        default void piece(byte[] bytes) throws IOException {}
+        default void chunk(byte[] bytes) throws IOException {}
 
         default void endOfGroup(LogPosition last) throws IOException {}
 
@@ -59,13 +59,14 @@ final class BackupReader {
     }
 
     /**
-     * Shows {@code visitor} all that is in {@code file}.
+     * Passes the contents of {@code file} to {@code visitor}.
      *
-     * @throws UnusableBackupException if it is no whole backup of a version that this one reads; the visitor may have seen a part of it
+     * @throws UnusableBackupException if the file is incomplete, corrupt or of an unsupported version; the visitor may
+     *     have received part of it
      */
     static void read(Path file, Visitor visitor) throws IOException {
         if (!Files.isRegularFile(file)) {
-            throw new UnusableBackupException(file + ": there is no such file.");
+            throw new UnusableBackupException(file + ": no such file.");
         }
         try (InputStream bytes = Files.newInputStream(file)) {
             read(file, bytes, visitor);
@@ -83,13 +84,13 @@ final class BackupReader {
         int magicBytes = BackupFormat.MAGIC.length;
         if (header.length < BackupFormat.HEADER_BYTES
                 || !Arrays.equals(header, 0, magicBytes, BackupFormat.MAGIC, 0, magicBytes)) {
-            throw new UnusableBackupException(file + " is no backup of Uitto: it does not begin like one.");
+            throw new UnusableBackupException(file + " is not a Uitto backup: the file header does not match.");
         }
         int version = ByteBuffer.wrap(header).getInt(magicBytes);
         if (version != BackupFormat.VERSION) {
-            throw new UnusableBackupException(file + " has version " + version
-                    + " of the format, and this version of Uitto reads " + BackupFormat.VERSION
-                    + ". Use the version that has written it, or a later one.");
+            throw new UnusableBackupException(
+                    file + " has format version " + version + ", but this release of Uitto reads version "
+                            + BackupFormat.VERSION + ". Use the release that wrote it, or a later one.");
         }
     }
 
@@ -101,42 +102,42 @@ final class BackupReader {
             try {
                 kind = input.readByte();
                 int length = input.readInt();
-                if (length < 0 || length > LARGEST_BODY_BYTES) {
+                if (length < 0 || length > MAX_BODY_BYTES) {
                     throw new UnusableBackupException(
-                            file + DAMAGED + offset + ": no record has " + length + " bytes.");
+                            file + CORRUPT_AT + offset + ": invalid record length of " + length + " bytes.");
                 }
                 body = input.readNBytes(length);
                 if (body.length < length || input.readInt() != BackupFormat.checksum(records, kind, body)) {
-                    throw body.length < length ? new EOFException() : damaged("its checksum does not fit.", null);
+                    throw body.length < length ? new EOFException() : corrupt("checksum mismatch.", null);
                 }
             } catch (EOFException e) {
                 throw new UnusableBackupException(
-                        file + " is cut: it ends in the midst, behind byte " + offset
-                                + ". It was copied in part, or its disk was full. Copy it again, or use another backup.",
+                        file + " is truncated after byte " + offset
+                                + ". The copy was incomplete, or the disk was full. Copy it again, or use another backup.",
                         e);
             }
             try {
-                isEnd = show(kind, body);
+                isEnd = dispatch(kind, body);
             } catch (IllegalArgumentException | BufferUnderflowException | KryoException | EOFException e) {
-                throw damaged(String.valueOf(e.getMessage()), e);
+                throw corrupt(String.valueOf(e.getMessage()), e);
             }
             offset += BackupFormat.RECORD_HEADER_BYTES + body.length + BackupFormat.CHECKSUM_BYTES;
             records++;
         }
         if (input.read() >= 0) {
-            throw damaged("something follows the end of the backup.", null);
+            throw corrupt("unexpected data after the end of the backup.", null);
         }
     }
 
-    private UnusableBackupException damaged(String why, @Nullable Throwable cause) {
-        String message = file + DAMAGED + offset + ": " + why + " Copy it again, or use another backup.";
+    private UnusableBackupException corrupt(String reason, @Nullable Throwable cause) {
+        String message = file + CORRUPT_AT + offset + ": " + reason + " Copy it again, or use another backup.";
         return cause == null ? new UnusableBackupException(message) : new UnusableBackupException(message, cause);
     }
 
-    /** Returns whether this was the last. */
-    private boolean show(byte kind, byte[] body) throws IOException {
+    /** Passes one record to the visitor, and returns whether it was the last. */
+    private boolean dispatch(byte kind, byte[] body) throws IOException {
         if ((kind == BackupFormat.LABEL) != (records == 0)) {
-            throw new IllegalArgumentException("its label is not where it should be.");
+            throw new IllegalArgumentException("the label record is missing or misplaced.");
         }
         switch (kind) {
             case BackupFormat.LABEL -> {
@@ -153,11 +154,11 @@ final class BackupReader {
             }
             case BackupFormat.ENTRIES -> visitor.entries(BackupLayout.toBatches(body));
             case BackupFormat.SNAPSHOT -> visitor.snapshot(BackupLayout.toSnapshot(body));
-            case BackupFormat.PIECE -> {
+            case BackupFormat.CHUNK -> {
                 if (isInHistory) {
                     visitor.history(EventPage.ofBytes(body));
                 } else {
-                    visitor.piece(body);
+                    visitor.chunk(body);
                 }
             }
             case BackupFormat.GROUP_END -> {
@@ -167,11 +168,12 @@ final class BackupReader {
             }
             case BackupFormat.END -> {
                 if (ByteBuffer.wrap(body).getInt() != groups) {
-                    throw new IllegalArgumentException("it has " + groups + " groups, and should have others.");
+                    throw new IllegalArgumentException(
+                            "it has " + groups + " groups, which does not match the count in its end record.");
                 }
                 return true;
             }
-            default -> throw new IllegalArgumentException("there is no record of kind " + kind + ".");
+            default -> throw new IllegalArgumentException("unknown record kind " + kind + ".");
         }
         return false;
     }

@@ -9,14 +9,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A backup that was made.
+ * The result of a backup.
  *
- * @param file where it is
- * @param lengthBytes how large the file is
- * @param contents what is in it
- * @param wholeAgain the actors that were to go on from the earlier backup and are here as a whole instead, since the log no longer reaches back to it
- * @param failed the actors that are missing in it, each with the reason
- * @param silent where a node was expected and none answered: actors that only such nodes know of are missing too
+ * @param file the backup file
+ * @param lengthBytes the size of the file
+ * @param contents a summary of its contents
+ * @param wholeAgain the actors that got a full backup instead of an incremental one, because the log no longer reaches
+ *     back to the base backup
+ * @param failed the actors that are missing from the backup, each with the reason
+ * @param silent the addresses of unresponsive nodes; actors that only these nodes know of are missing too
  */
 public record BackupReport(
         Path file,

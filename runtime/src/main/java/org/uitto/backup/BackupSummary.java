@@ -18,10 +18,10 @@ import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.SnapshotInfo;
 
 /**
- * What is in a file with a backup.
+ * A summary of the contents of a backup file.
  *
- * @param label what it says of itself
- * @param groups what it holds, in the order of the file
+ * @param label the file's header
+ * @param groups the groups that it contains, in file order
  */
 public record BackupSummary(BackupLabel label, List<GroupBackup> groups) {
     public BackupSummary {
@@ -29,9 +29,9 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups) {
     }
 
     /**
-     * Reads all of {@code file} and checks every byte of it.
+     * Reads the whole of {@code file} and verifies all checksums.
      *
-     * @throws UnusableBackupException if it is no whole backup
+     * @throws UnusableBackupException if the backup is incomplete or corrupt
      */
     public static BackupSummary of(Path file) throws IOException {
         return contentsOf(file).summary();
@@ -39,29 +39,32 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups) {
 
     /** Reads and checks {@code file} from {@code bytes}, which stays open. */
     static BackupSummary of(Path file, InputStream bytes) throws IOException {
-        Look look = new Look();
-        BackupReader.read(file, bytes, look);
-        return look.summary();
+        SummaryCollector collector = new SummaryCollector();
+        BackupReader.read(file, bytes, collector);
+        return collector.summary();
     }
 
     static Contents contentsOf(Path file) throws IOException {
-        Look look = new Look();
-        BackupReader.read(file, look);
-        return new Contents(look.summary(), Map.copyOf(look.endings));
+        SummaryCollector collector = new SummaryCollector();
+        BackupReader.read(file, collector);
+        return new Contents(collector.summary(), Map.copyOf(collector.endings));
     }
 
-    /** The same with what only a later backup asks for. */
+    /** A summary with the additional data that an incremental backup needs. */
     record Contents(BackupSummary summary, Map<GroupId, Ending> endings) {
         Optional<Ending> endingOf(GroupId group) {
             return Optional.ofNullable(endings.get(group));
         }
     }
 
-    /** With which entry a backup of a group ends, and who took part then. */
+    /** The last entry of a group's backup, and the group's configuration at that time. */
     record Ending(LogPosition last, Configuration configuration) {}
 
-    /** Sees that all fits together. What does not is a mistake of whoever has written it: the bytes are as they were. */
-    private static final class Look implements BackupReader.Visitor {
+    /**
+     * Collects the summary and checks that the records are consistent. The checksums have been verified, so an
+     * inconsistency is a bug in the writer.
+     */
+    private static final class SummaryCollector implements BackupReader.Visitor {
         final Map<String, GroupBackup> groups = new LinkedHashMap<>();
         final Map<GroupId, Ending> endings = new LinkedHashMap<>();
         BackupLabel label = new BackupLabel(0, "", Instant.EPOCH, Optional.empty());
@@ -69,7 +72,7 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups) {
         private @Nullable GroupLabel group;
         private @Nullable SnapshotInfo snapshot;
         private CRC32C sum = new CRC32C();
-        private long pieceBytes;
+        private long chunkBytes;
         private LogPosition last = LogPosition.ZERO;
         private long entryCount;
         private long entryBytes;
@@ -88,7 +91,7 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups) {
             group = found;
             snapshot = null;
             sum = new CRC32C();
-            pieceBytes = 0;
+            chunkBytes = 0;
             last = found.after();
             entryCount = 0;
             entryBytes = 0;
@@ -106,15 +109,15 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups) {
 
         @Override
         public void snapshot(SnapshotInfo info) {
-            check(snapshot == null && entryCount == 0, "a state is not where it should be");
+            check(snapshot == null && entryCount == 0, "a snapshot record is misplaced");
             snapshot = info;
             last = info.position();
         }
 
         @Override
-        public void piece(byte[] bytes) {
+        public void chunk(byte[] bytes) {
             sum.update(bytes);
-            pieceBytes += bytes.length;
+            chunkBytes += bytes.length;
         }
 
         @Override
@@ -126,8 +129,8 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups) {
             }
             SnapshotInfo state = snapshot;
             check(
-                    state == null || (pieceBytes == state.lengthBytes() && sum.getValue() == state.checksum()),
-                    "the state is not as it was");
+                    state == null || (chunkBytes == state.lengthBytes() && sum.getValue() == state.checksum()),
+                    "the snapshot's length or checksum does not match");
             check(last.equals(end), "the last entries are missing");
             endings.put(found.group(), new Ending(end, found.configuration()));
             TreeSet<String> voters = new TreeSet<>();
@@ -138,16 +141,16 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups) {
                             found.group().value(),
                             found.source().value(),
                             voters,
-                            Optional.of(found.after()).filter(after -> !found.isWhole()),
+                            Optional.of(found.after()).filter(after -> !found.isFull()),
                             end,
-                            pieceBytes,
+                            chunkBytes,
                             entryCount,
                             entryBytes));
         }
 
-        private void check(boolean fits, String otherwise) {
-            if (!fits) {
-                throw new IllegalArgumentException(otherwise + (group == null ? "" : " in " + group.group()) + ".");
+        private void check(boolean condition, String problem) {
+            if (!condition) {
+                throw new IllegalArgumentException(problem + (group == null ? "" : " in " + group.group()) + ".");
             }
         }
     }

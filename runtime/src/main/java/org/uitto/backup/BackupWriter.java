@@ -11,12 +11,14 @@ import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 
 /**
- * Writes a file as {@link BackupFormat} says. Until {@link #finish} it has another name, so that half a backup is never taken for one. Not
- * thread-safe.
+ * Writes a file in {@link BackupFormat}. The file has a temporary name until {@link #finish}, so that a partial backup
+ * is never mistaken for a complete one. Not thread-safe.
  */
 final class BackupWriter implements Closeable {
-    /** How much is brought to the disk at once: all of a large file at its end would hold up whatever else the disk has to do. */
-    private static final int SYNCED_BYTES = 4 * 1024 * 1024;
+    /**
+     * The number of bytes between fsyncs. Syncing a large file only at its end would stall other writes to the disk.
+     */
+    private static final int SYNC_INTERVAL_BYTES = 4 * 1024 * 1024;
 
     private final PartFile file;
     private final FileChannel channel;
@@ -26,7 +28,7 @@ final class BackupWriter implements Closeable {
     private long syncedBytes;
     private int groups;
 
-    /** Where the file can be cut to. */
+    /** A position to which the file can be truncated. */
     record Mark(long position, long records, int groups) {}
 
     private BackupWriter(PartFile file, BackupLabel label) {
@@ -36,9 +38,9 @@ final class BackupWriter implements Closeable {
     }
 
     /**
-     * Begins a file.
+     * Creates the file and writes its header.
      *
-     * @throws UnusableBackupException if {@code target} is there, or is being written
+     * @throws UnusableBackupException if {@code target} exists or is being written
      */
     static BackupWriter create(Path target, BackupLabel label) throws IOException {
         BackupWriter writer = new BackupWriter(PartFile.create(target), label);
@@ -64,13 +66,13 @@ final class BackupWriter implements Closeable {
             channel.write(buffer);
         }
         records++;
-        if (channel.position() - syncedBytes >= SYNCED_BYTES) {
+        if (channel.position() - syncedBytes >= SYNC_INTERVAL_BYTES) {
             channel.force(false);
             syncedBytes = channel.position();
         }
     }
 
-    /** All of a group is written, up to {@code last}. */
+    /** Ends the current group, whose last entry is {@code last}. */
     void endGroup(LogPosition last) throws IOException {
         record(
                 BackupFormat.GROUP_END,
@@ -90,15 +92,15 @@ final class BackupWriter implements Closeable {
                     BackupFormat.GROUP,
                     new GroupLabel(historyName, group.source(), group.after(), group.configuration()).toBytes());
         }
-        record(BackupFormat.PIECE, page.toBytes());
+        record(BackupFormat.CHUNK, page.toBytes());
     }
 
     Mark mark() throws IOException {
         return new Mark(channel.position(), records, groups);
     }
 
-    /** Forgets what was written behind {@code mark}. */
-    void backTo(Mark mark) throws IOException {
+    /** Discards everything written after {@code mark}. */
+    void truncateTo(Mark mark) throws IOException {
         channel.truncate(mark.position());
         channel.position(mark.position());
         records = mark.records();
@@ -106,7 +108,7 @@ final class BackupWriter implements Closeable {
         syncedBytes = Math.min(syncedBytes, mark.position());
     }
 
-    /** All is written: brings it to the disk, reads it back, and gives the file its name. */
+    /** Ends the file, fsyncs it, verifies it by reading it back, and gives it its final name. */
     BackupSummary finish() throws IOException {
         record(
                 BackupFormat.END,

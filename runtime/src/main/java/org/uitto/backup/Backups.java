@@ -22,25 +22,26 @@ import org.apache.pekko.annotation.InternalApi;
 import org.uitto.backup.internal.BackupCluster;
 import org.uitto.log.GroupId;
 
-/** Makes backups of a running cluster, from any actor system that reaches it. Thread-safe. */
+/** Creates backups of a running cluster, from any actor system that can reach it. Thread-safe. */
 public final class Backups {
-    private final BackupCluster reach;
-    private final Executor threads;
+    private final BackupCluster cluster;
+    private final Executor executor;
 
-    /** For Uitto alone: see {@link org.uitto.Operations#backups()}. */
+    /** Internal API: use {@link org.uitto.Operations#backups()}. */
     @InternalApi
-    public Backups(ActorSystem<?> system, BackupCluster reach) {
-        this.reach = reach;
-        this.threads = system.dispatchers().lookup(DispatcherSelector.blocking());
+    public Backups(ActorSystem<?> system, BackupCluster cluster) {
+        this.cluster = cluster;
+        this.executor = system.dispatchers().lookup(DispatcherSelector.blocking());
     }
 
     /**
-     * What is wanted of a backup.
+     * A backup request.
      *
-     * @param actors the names of the replicated actors; none for all that the cluster has
-     * @param file where it is to be: a file that is not there yet, in a folder that is
-     * @param since an earlier backup in the same folder: only what has been committed since then is read. Empty for all
-     * @param timeout how long to wait for each answer of a node
+     * @param actors the names of the replicated actors to back up; empty for all
+     * @param file the file to create; it must not exist, and its folder must exist
+     * @param since the base backup for an incremental backup, in the same folder: only entries committed since then are
+     *     read. Empty for a full backup
+     * @param timeout the timeout for each request to a node
      */
     public record Wanted(Collection<String> actors, Path file, Optional<Path> since, Duration timeout) {
         public Wanted {
@@ -49,47 +50,50 @@ public final class Backups {
     }
 
     /**
-     * Makes a backup. Of each actor it holds the state, the sessions and the timers of one moment, and all that was acknowledged before this was
-     * called. The file has its name once it is whole and on the disk. Only its owner can read it (mode 600).
+     * Creates a backup. For each actor it holds a consistent copy of the state, sessions and timers that includes
+     * everything acknowledged before this call. The file gets its final name once it is complete and durable. Only its
+     * owner can read it (mode 600).
      *
-     * @return fails with an {@link IOException} if the file can't be written, and if a node or a leader that is needed does not answer. Then no
-     *     file is there
+     * @return a stage that fails with an {@link IOException} if the file cannot be written, or if a required node or
+     *     leader does not reply. No file is left in that case
      */
     public CompletionStage<BackupReport> make(Wanted wanted) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return new BackupJob(reach, wanted).run();
+                        return new BackupJob(cluster, wanted).run();
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
                 },
-                threads);
+                executor);
     }
 
     /**
-     * What the cluster has.
+     * The result of discovering the cluster's groups.
      *
-     * @param groups of which any node that answers has a replica
-     * @param silent where nobody answers, though a member is expected there
+     * @param groups the groups that any responding node has a replica of
+     * @param silent the addresses of members that did not reply
      */
-    record Found(SortedSet<GroupId> groups, SortedSet<String> silent) {}
+    record Discovery(SortedSet<GroupId> groups, SortedSet<String> silent) {}
 
-    /** Asks on from node to node, for groups may have members of their own. */
-    static Found find(BackupCluster reach, Duration timeout) {
-        Found found = new Found(new TreeSet<>(), new TreeSet<>());
+    /**
+     * Discovers all groups. Follows the member lists from node to node, because each group may have different members.
+     */
+    static Discovery discover(BackupCluster cluster, Duration timeout) {
+        Discovery found = new Discovery(new TreeSet<>(), new TreeSet<>());
         Set<String> asked = new HashSet<>();
-        Set<String> next = new TreeSet<>(reach.contacts());
+        Set<String> next = new TreeSet<>(cluster.contacts());
         while (!next.isEmpty()) {
-            Map<String, CompletableFuture<Optional<Map<GroupId, Set<String>>>>> answers = new TreeMap<>();
-            next.forEach(contact -> answers.put(
+            Map<String, CompletableFuture<Optional<Map<GroupId, Set<String>>>>> replies = new TreeMap<>();
+            next.forEach(contact -> replies.put(
                     contact,
-                    reach.groups(contact, timeout)
-                            .handle((groups, silence) -> Optional.ofNullable(groups))
+                    cluster.groups(contact, timeout)
+                            .handle((groups, failure) -> Optional.ofNullable(groups))
                             .toCompletableFuture()));
             asked.addAll(next);
             next.clear();
-            answers.forEach((contact, answer) -> answer.join()
+            replies.forEach((contact, reply) -> reply.join()
                     .ifPresentOrElse(
                             groups -> groups.forEach((group, members) -> {
                                 found.groups().add(group);

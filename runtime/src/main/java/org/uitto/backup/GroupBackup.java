@@ -5,16 +5,16 @@ import java.util.Set;
 import org.uitto.log.LogPosition;
 
 /**
- * What a file holds of a replicated actor.
+ * The backup of one replicated actor within a file.
  *
- * @param name of the actor
- * @param source the node that the data are from
- * @param voters the ids of the nodes that decided
- * @param after up to where an earlier backup is needed; empty if all of the actor is here
- * @param last the position of the last entry: what was committed up to it is in the backup
- * @param snapshotBytes the size of the state, as it was some entries before; 0 if the entries go back to the beginning, or to the earlier backup
- * @param entryCount how many entries of the log follow
- * @param entryBytes their size
+ * @param name the name of the actor
+ * @param source the node that the data was copied from
+ * @param voters the ids of the group's voters
+ * @param after the last position of the base backup; empty for a full backup
+ * @param last the position of the last entry; everything committed up to it is in the backup
+ * @param snapshotBytes the size of the snapshot; 0 if the entries go back to the start of the log or to the base backup
+ * @param entryCount the number of log entries after the snapshot
+ * @param entryBytes the total size of these entries
  */
 public record GroupBackup(
         String name,

@@ -32,102 +32,112 @@ import org.uitto.log.internal.SnapshotInfo;
 import org.uitto.tls.internal.OperatorRefusedException;
 
 /**
- * Copies what one replica has on its disk: the snapshot in use, and the committed entries behind it. So nothing has to be made for a backup, and no
- * node has a large state in memory once more. Blocks its thread.
+ * Copies one replica's current snapshot and the committed entries after it from its disk. A backup therefore needs no
+ * new snapshot, and no node holds a second copy of a large state in memory. Blocks its thread.
  */
 final class GroupCopy {
     static final int MAX_ATTEMPTS = 5;
-    private static final int ATTEMPTS_TO_ASK = 2;
+    private static final int MAX_REQUEST_ATTEMPTS = 2;
 
-    /** How soon the snapshot is asked for again, lest it be written over: less than {@link org.uitto.log.store.SnapshotStorage} keeps it for. */
-    private static final long TOUCH_NANOS = Duration.ofSeconds(3).toNanos();
+    /**
+     * The interval at which the snapshot is read to keep it from being overwritten. Shorter than the time for which
+     * {@link org.uitto.log.store.SnapshotStorage} retains it.
+     */
+    private static final long KEEP_ALIVE_NANOS = Duration.ofSeconds(3).toNanos();
 
-    private static final Duration PAUSE = Duration.ofMillis(50);
-    private static final long LONGEST_REST_NANOS = Duration.ofMillis(100).toNanos();
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
+    private static final long MAX_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** Then a copy is made without rest: while a node's snapshot is read, its log grows. */
-    private static final long RESTS_FOR_NANOS = Duration.ofSeconds(60).toNanos();
+    /** The copy is throttled only for this long, because the node's log grows while its snapshot is being read. */
+    private static final long THROTTLE_DURATION_NANOS = Duration.ofSeconds(60).toNanos();
 
-    /** Whose data are copied, and up to where they were committed. */
+    /** A replica to copy from, with the range of its committed data. */
     record Source(String contact, Extent extent, Optional<SnapshotInfo> snapshot) {
         Configuration configuration() {
             return Configuration.ofBytes(extent.configuration());
         }
     }
 
-    private final BackupCluster reach;
+    private final BackupCluster cluster;
     private final GroupId group;
     private final Duration timeout;
-    private final Set<String> silent;
-    private long touchedNanos;
+    private final Set<String> unresponsive;
+    private long lastKeepAliveNanos;
 
     /** The intact replicas that replied when the source was chosen. */
     private List<Source> intact = List.of();
 
     private volatile Optional<String> refusal = Optional.empty();
 
-    /** @param silent where nobody has answered a moment ago: with many groups it would take hours to ask there for each */
-    GroupCopy(BackupCluster reach, GroupId group, Duration timeout, Set<String> silent) {
-        this.silent = Set.copyOf(silent);
-        this.reach = reach;
+    /**
+     * Creates a copy of one group.
+     *
+     * @param unresponsive the addresses that recently did not reply; with many groups, waiting for them each time would
+     *     take hours
+     */
+    GroupCopy(BackupCluster cluster, GroupId group, Duration timeout, Set<String> unresponsive) {
+        this.unresponsive = Set.copyOf(unresponsive);
+        this.cluster = cluster;
         this.group = group;
         this.timeout = timeout;
     }
 
-    /** A replica that has all that was acknowledged before this was called: one that does not lead, if there is one, for it has less to do. */
+    /**
+     * Returns a replica that has everything acknowledged before this call. Prefers a follower, which is less busy than
+     * the leader.
+     */
     Source source() throws IOException {
         long committed;
         try {
-            committed = reach.committedIndex(group).toCompletableFuture().join();
+            committed = cluster.committedIndex(group).toCompletableFuture().join();
         } catch (CompletionException e) {
             throw new UnusableBackupException(
-                    "Nobody leads " + group + ", so nobody can tell what was acknowledged: "
-                            + String.valueOf(e.getCause())
-                            + ". If more than half of its nodes are lost, see \"recover\".",
+                    "Group " + group + " has no leader, so its commit index is unknown: " + String.valueOf(e.getCause())
+                            + ". If a majority of its nodes is lost, see \"recover\".",
                     e);
         }
-        long untilNanos = System.nanoTime() + timeout.toNanos();
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         while (true) {
-            List<Source> answers = answers();
-            List<Source> current = CurrentHistory.among(group, answers);
+            List<Source> replies = replies();
+            List<Source> current = CurrentHistory.among(group, replies);
             Optional<Source> best = current.stream()
-                    .filter(answer -> answer.extent().sound() && answer.extent().commitIndex() >= committed)
-                    .max(Comparator.comparing(
-                                    (Source answer) -> !answer.extent().leads())
-                            .thenComparing(answer -> answer.extent().commitIndex()));
+                    .filter(reply -> reply.extent().sound() && reply.extent().commitIndex() >= committed)
+                    .max(Comparator.comparing((Source reply) -> !reply.extent().leads())
+                            .thenComparing(reply -> reply.extent().commitIndex()));
             if (best.isPresent()) {
-                intact = current.stream()
-                        .filter(answer -> answer.extent().sound())
-                        .toList();
+                intact =
+                        current.stream().filter(reply -> reply.extent().sound()).toList();
                 return best.get();
             } else if (refusal.isPresent()) {
                 throw new UnusableBackupException(refusal.get() + ".");
-            } else if (System.nanoTime() > untilNanos) {
+            } else if (System.nanoTime() > deadlineNanos) {
                 throw new UnusableBackupException(
-                        answers.isEmpty()
-                                ? "No node of " + group + " at " + contacts()
-                                        + " answers questions for a backup. Nodes of version 0.1 can't: update one."
-                                : "No replica of " + group + " has all that is committed, up to index " + committed
+                        replies.isEmpty()
+                                ? "No node of " + group + " at " + addresses()
+                                        + " replies to backup requests. Nodes of version 0.1 do not support backups: update one."
+                                : "No replica of " + group + " has all committed entries up to index " + committed
                                         + ". See \"status " + group + "\".");
             }
-            LockSupport.parkNanos(PAUSE.toNanos());
+            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
         }
     }
 
-    private List<String> contacts() {
-        List<String> all = reach.contactsOf(group).stream()
-                .map(contact -> contact.replaceFirst("~.*", "")) // What follows names a start.
+    private List<String> addresses() {
+        List<String> all = cluster.contactsOf(group).stream()
+                .map(contact -> contact.replaceFirst("~.*", "")) // The suffix identifies an incarnation.
                 .distinct()
                 .toList();
-        return silent.containsAll(all)
+        return unresponsive.containsAll(all)
                 ? all
-                : all.stream().filter(contact -> !silent.contains(contact)).toList();
+                : all.stream()
+                        .filter(contact -> !unresponsive.contains(contact))
+                        .toList();
     }
 
-    private List<Source> answers() {
+    private List<Source> replies() {
         List<CompletableFuture<Optional<Source>>> asked = new ArrayList<>();
-        for (String contact : contacts()) {
-            asked.add(reach.<Extent>ask(contact, answer -> new GetExtent(group, answer), timeout)
+        for (String contact : addresses()) {
+            asked.add(cluster.<Extent>ask(contact, reply -> new GetExtent(group, reply), timeout)
                     .thenApply(extent -> new Source(
                             contact,
                             extent,
@@ -140,56 +150,59 @@ final class GroupCopy {
                     })
                     .toCompletableFuture());
         }
-        return asked.stream().flatMap(answer -> answer.join().stream()).toList();
+        return asked.stream().flatMap(reply -> reply.join().stream()).toList();
     }
 
-    private <T> T answer(Source source, Function<ActorRef<T>, KeeperMessage> question) throws IOException {
+    private <T> T request(Source source, Function<ActorRef<T>, KeeperMessage> message) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return reach.<T>ask(source.contact(), question, timeout)
+                return cluster.<T>ask(source.contact(), message, timeout)
                         .toCompletableFuture()
                         .join();
             } catch (CompletionException e) {
-                boolean isSilent = e.getCause() instanceof TimeoutException;
-                if (isSilent && attempt < ATTEMPTS_TO_ASK) {
-                    continue; // A message may get lost.
+                boolean isTimeout = e.getCause() instanceof TimeoutException;
+                if (isTimeout && attempt < MAX_REQUEST_ATTEMPTS) {
+                    continue; // The message may have been lost.
                 }
                 throw new UnusableBackupException(
-                        "The node at " + source.contact() + ", from which " + group + " was copied, "
-                                + (isSilent ? "did not answer in time" : "has failed: " + e.getCause())
-                                + ". Try again.",
+                        "The node at " + source.contact() + ", from which " + group + " was being copied, "
+                                + (isTimeout ? "did not reply in time" : "failed: " + e.getCause()) + ". Try again.",
                         e);
             }
         }
     }
 
     /**
-     * Whether the log of {@code source} has all that follows {@code last}, the end of an earlier backup. That must be of the same group, not of one
-     * that had its name: so it is compared which storages took part.
+     * Returns whether the log of {@code source} has all entries after {@code last}, the end of the base backup. The
+     * storage ids are compared to make sure that the base backup is of the same group, and not of an earlier one with
+     * the same name.
      */
-    boolean reachesBackTo(Source source, LogPosition last, Configuration then) throws IOException {
+    boolean reachesBackTo(Source source, LogPosition last, Configuration baseConfiguration) throws IOException {
         Extent extent = source.extent();
-        boolean isSameGroup = CurrentHistory.shareStorage(then, source.configuration());
+        boolean isSameGroup = CurrentHistory.shareStorage(baseConfiguration, source.configuration());
         if (!isSameGroup || last.index() < extent.base().index() || last.index() > extent.commitIndex()) {
             return false;
         } else if (last.index() == extent.base().index()) {
             return last.equals(extent.base());
         }
-        Entries found = answer(source, replyTo -> new GetEntries(group, last.index(), last.index(), replyTo));
+        Entries found = request(source, replyTo -> new GetEntries(group, last.index(), last.index(), replyTo));
         List<EntryBatch> batches = BackupLayout.toBatches(found.batches());
         return found.firstIndex() == last.index()
                 && !batches.isEmpty()
                 && batches.get(0).first().equals(last);
     }
 
-    /** Writes all of the group, or what follows {@code after}; false if the log or the snapshot went away meanwhile. */
+    /**
+     * Writes the whole group, or the entries after {@code after}. Returns false if the log was compacted or the
+     * snapshot replaced during the copy.
+     */
     boolean write(BackupWriter writer, Source source, LogPosition after) throws IOException {
-        boolean isWhole = after.equals(LogPosition.ZERO);
+        boolean isFull = after.equals(LogPosition.ZERO);
         GroupLabel label = new GroupLabel(group, new NodeId(source.extent().node()), after, source.configuration());
         writer.record(BackupFormat.GROUP, label.toBytes());
-        Optional<SnapshotInfo> snapshot = isWhole ? source.snapshot() : Optional.empty();
+        Optional<SnapshotInfo> snapshot = isFull ? source.snapshot() : Optional.empty();
         LogPosition before = snapshot.map(SnapshotInfo::position).orElse(after);
-        touchedNanos = 0;
+        lastKeepAliveNanos = 0;
         if (snapshot.isPresent()) {
             writer.record(BackupFormat.SNAPSHOT, BackupLayout.ofSnapshot(snapshot.get()));
         }
@@ -207,7 +220,7 @@ final class GroupCopy {
     }
 
     private Optional<EventPage> historyPage(Source source, long index) throws IOException {
-        Entries reply = answer(source, replyTo -> new GetEntries(group, index, GetEntries.EVENT_HISTORY, replyTo));
+        Entries reply = request(source, replyTo -> new GetEntries(group, index, GetEntries.EVENT_HISTORY, replyTo));
         return Optional.of(reply.batches()).filter(bytes -> bytes.length > 0).map(EventPage::ofBytes);
     }
 
@@ -217,11 +230,11 @@ final class GroupCopy {
         long lastIndex = source.extent().commitIndex();
         LogPosition reached = before;
         while (reached.index() < lastIndex) {
-            if (snapshot.isPresent() && !isStillThere(source, snapshot.get())) {
+            if (snapshot.isPresent() && !keepSnapshotAlive(source, snapshot.get())) {
                 return Optional.empty();
             }
             long next = reached.index() + 1;
-            Entries found = answer(source, replyTo -> new GetEntries(group, next, lastIndex, replyTo));
+            Entries found = request(source, replyTo -> new GetEntries(group, next, lastIndex, replyTo));
             List<EntryBatch> batches = BackupLayout.toBatches(found.batches());
             if (found.firstIndex() != next || batches.isEmpty()) {
                 return Optional.empty();
@@ -232,38 +245,38 @@ final class GroupCopy {
         return Optional.of(reached);
     }
 
-    private boolean isStillThere(Source source, SnapshotInfo snapshot) throws IOException {
+    private boolean keepSnapshotAlive(Source source, SnapshotInfo snapshot) throws IOException {
         long now = System.nanoTime();
-        if (snapshot.lengthBytes() == 0 || (touchedNanos != 0 && now - touchedNanos < TOUCH_NANOS)) {
+        if (snapshot.lengthBytes() == 0 || (lastKeepAliveNanos != 0 && now - lastKeepAliveNanos < KEEP_ALIVE_NANOS)) {
             return true;
         }
-        touchedNanos = now;
-        return piece(source, BackupLayout.ofSnapshot(snapshot), 0).bytes().length > 0;
+        lastKeepAliveNanos = now;
+        return fetchChunk(source, BackupLayout.ofSnapshot(snapshot), 0).bytes().length > 0;
     }
 
-    private Piece piece(Source source, byte[] snapshot, long offset) throws IOException {
-        return answer(source, replyTo -> new GetPiece(group, snapshot, offset, replyTo));
+    private Piece fetchChunk(Source source, byte[] snapshot, long offset) throws IOException {
+        return request(source, replyTo -> new GetPiece(group, snapshot, offset, replyTo));
     }
 
-    /** For as long as the last step took, since the cluster answers others meanwhile. */
-    private static void rest(long begunNanos) {
-        LockSupport.parkNanos(Math.min(System.nanoTime() - begunNanos, LONGEST_REST_NANOS));
+    /** Pauses for as long as the last step took, to leave capacity for the cluster's clients. */
+    private static void throttle(long startNanos) {
+        LockSupport.parkNanos(Math.min(System.nanoTime() - startNanos, MAX_PAUSE_NANOS));
     }
 
     private boolean writeSnapshot(BackupWriter writer, Source source, SnapshotInfo snapshot) throws IOException {
         byte[] name = BackupLayout.ofSnapshot(snapshot);
         long offset = 0;
-        long restsUntilNanos = System.nanoTime() + RESTS_FOR_NANOS;
+        long throttleUntilNanos = System.nanoTime() + THROTTLE_DURATION_NANOS;
         while (offset < snapshot.lengthBytes()) {
-            long begunNanos = System.nanoTime();
-            byte[] bytes = piece(source, name, offset).bytes();
+            long startNanos = System.nanoTime();
+            byte[] bytes = fetchChunk(source, name, offset).bytes();
             if (bytes.length == 0) {
                 return false;
             }
-            writer.record(BackupFormat.PIECE, bytes);
+            writer.record(BackupFormat.CHUNK, bytes);
             offset += bytes.length;
-            if (System.nanoTime() - restsUntilNanos < 0) {
-                rest(begunNanos);
+            if (System.nanoTime() - throttleUntilNanos < 0) {
+                throttle(startNanos);
             }
         }
         return true;

@@ -12,20 +12,23 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 
 /**
- * What a backup says of a group before its data.
+ * The header of one group's section in a backup.
  *
- * @param group its name
- * @param source the node that the data are from
- * @param after the position that the backup before ends with; {@link LogPosition#ZERO} if all of the group is here
- * @param configuration who took part
+ * @param group the group's name
+ * @param source the node that the data was copied from
+ * @param after the last position of the base backup; {@link LogPosition#ZERO} for a full backup
+ * @param configuration the group's configuration
  */
 record GroupLabel(GroupId group, NodeId source, LogPosition after, Configuration configuration) {
-    /** Whether nothing is needed before it. */
-    boolean isWhole() {
+    /** Returns whether this is a full backup of the group. */
+    boolean isFull() {
         return after.equals(LogPosition.ZERO);
     }
 
-    /** Group and source as {@link DataOutputStream#writeUTF} has them, term and index (8 bytes each), the configuration as it is in a log. */
+    /**
+     * Encodes group and source with {@link DataOutputStream#writeUTF}, then term and index (8 bytes each), then the
+     * configuration as in a log.
+     */
     byte[] toBytes() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream output = new DataOutputStream(bytes)) {
@@ -35,12 +38,12 @@ record GroupLabel(GroupId group, NodeId source, LogPosition after, Configuration
             output.writeLong(after.index());
             output.write(configuration.toBytes());
         } catch (IOException e) {
-            throw new UncheckedIOException("An array can't fail", e);
+            throw new UncheckedIOException("Writing to a byte array failed", e);
         }
         return bytes.toByteArray();
     }
 
-    /** What {@link #toBytes} made. */
+    /** Decodes the output of {@link #toBytes}. */
     static GroupLabel ofBytes(byte[] bytes) throws IOException {
         DataInputStream input = new DataInputStream(new ByteArrayInputStream(bytes));
         return new GroupLabel(

@@ -8,31 +8,31 @@ import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 
 /**
- * What whoever makes a backup and the {@link BackupSource} of a node say to each other. A version that knows nothing of backups does not
- * answer.
+ * The backup protocol, between a backup client and the {@link BackupSource} of a node. Versions without backup support
+ * do not reply.
  */
 public sealed interface KeeperMessage extends NoSerializationVerificationNeeded {
-    /** A question; one that is about a group that the node does not host is not answered. */
+    /** A request. A node does not reply to requests for a group that it does not host. */
     sealed interface Question extends KeeperMessage {
-        /** Whom it is about. */
+        /** Returns the group that the request is for. */
         GroupId group();
     }
 
-    /** How far do snapshot and log reach? */
+    /** Requests the range of a replica's snapshot and log. */
     record GetExtent(GroupId group, ActorRef<Extent> replyTo) implements Question {}
 
     /**
-     * How far a node's data of a group reach.
+     * The range of a node's data for one group.
      *
      * @param cluster the name of its cluster, {@code uitto.cluster}
-     * @param node its id
-     * @param leads whether it leads the group
-     * @param sound whether it takes part, and nothing is known to be wrong with its state
+     * @param node the node's id
+     * @param leads whether it is the group's leader
+     * @param sound whether it is participating, and its state is not known to be faulty
      * @param base the position before the first entry of its log
-     * @param last the position of the last
-     * @param commitIndex the last index that it knows to be committed
-     * @param configuration who takes part, as {@link org.uitto.log.Configuration#toBytes} writes it
-     * @param snapshot which snapshot is in use, as {@link BackupLayout} writes it; empty if there is none
+     * @param last the position of the last entry
+     * @param commitIndex its commit index
+     * @param configuration the group's configuration, encoded by {@link org.uitto.log.Configuration#toBytes}
+     * @param snapshot the descriptor of the current snapshot, encoded by {@link BackupLayout}; empty if there is none
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Extent(
@@ -47,7 +47,7 @@ public sealed interface KeeperMessage extends NoSerializationVerificationNeeded 
             byte[] snapshot)
             implements KeeperMessage {}
 
-    /** Wanted: entries from the first to the last of these indexes, as many as are convenient. */
+    /** Requests the entries from {@code firstIndex} to {@code lastIndex}, inclusive. The reply may contain fewer. */
     record GetEntries(GroupId group, long firstIndex, long lastIndex, ActorRef<Entries> replyTo) implements Question {
         /**
          * The {@code lastIndex} that asks for a page of the event history instead. The reply has no bytes if the node keeps no events, or is
@@ -57,19 +57,20 @@ public sealed interface KeeperMessage extends NoSerializationVerificationNeeded 
     }
 
     /**
-     * Entries of a log.
+     * A range of log entries.
      *
-     * @param firstIndex of the first, or of the first that there could be: later than asked for if the log was compacted
-     * @param batches as {@link BackupLayout} writes them
+     * @param firstIndex the index of the first entry, or of the first available one; greater than requested if the log
+     *     was compacted
+     * @param batches the entries, encoded by {@link BackupLayout}
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Entries(long firstIndex, byte[] batches) implements KeeperMessage {}
 
-    /** Wanted: bytes of this snapshot from here on. */
+    /** Requests a chunk of the given snapshot, starting at {@code offset}. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record GetPiece(GroupId group, byte[] snapshot, long offset, ActorRef<Piece> replyTo) implements Question {}
 
-    /** Bytes of a snapshot; none if it is not there any more. */
+    /** A chunk of a snapshot; empty if the snapshot no longer exists. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Piece(byte[] bytes) implements KeeperMessage {}
 }

@@ -18,7 +18,7 @@ import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 import org.uitto.log.store.LogLayout;
 
-/** The layouts of {@link KeeperMessage}; named in {@code uitto.kryo.registrars}. */
+/** Registers the serializers of the backup protocol, {@link KeeperMessage}. Listed in {@code uitto.kryo.registrars}. */
 public final class KeeperRegistrar implements KryoRegistrar {
     /** Called when the actor system starts. */
     public KeeperRegistrar() {}
@@ -30,16 +30,16 @@ public final class KeeperRegistrar implements KryoRegistrar {
         registrations.register(
                 GetExtent.class,
                 240,
-                new Layout<GetExtent>(
-                        (output, question) -> {
-                            LogLayout.writeGroup(output, question.group());
-                            refs.writeRef(output, question.replyTo());
+                new FunctionSerializer<GetExtent>(
+                        (output, request) -> {
+                            LogLayout.writeGroup(output, request.group());
+                            refs.writeRef(output, request.replyTo());
                         },
                         input -> new GetExtent(LogLayout.readGroup(input), refs.readRef(input))));
         registrations.register(
                 Extent.class,
                 241,
-                new Layout<Extent>(
+                new FunctionSerializer<Extent>(
                         (output, extent) -> {
                             output.writeString(extent.cluster());
                             output.writeString(extent.node());
@@ -64,12 +64,12 @@ public final class KeeperRegistrar implements KryoRegistrar {
         registrations.register(
                 GetEntries.class,
                 242,
-                new Layout<GetEntries>(
-                        (output, question) -> {
-                            LogLayout.writeGroup(output, question.group());
-                            output.writeVarLong(question.firstIndex(), true);
-                            output.writeVarLong(question.lastIndex(), true);
-                            refs.writeRef(output, question.replyTo());
+                new FunctionSerializer<GetEntries>(
+                        (output, request) -> {
+                            LogLayout.writeGroup(output, request.group());
+                            output.writeVarLong(request.firstIndex(), true);
+                            output.writeVarLong(request.lastIndex(), true);
+                            refs.writeRef(output, request.replyTo());
                         },
                         input -> new GetEntries(
                                 LogLayout.readGroup(input),
@@ -79,7 +79,7 @@ public final class KeeperRegistrar implements KryoRegistrar {
         registrations.register(
                 Entries.class,
                 243,
-                new Layout<Entries>(
+                new FunctionSerializer<Entries>(
                         (output, entries) -> {
                             output.writeVarLong(entries.firstIndex(), true);
                             writeBytes(output, limits, entries.batches());
@@ -88,12 +88,12 @@ public final class KeeperRegistrar implements KryoRegistrar {
         registrations.register(
                 GetPiece.class,
                 244,
-                new Layout<GetPiece>(
-                        (output, question) -> {
-                            LogLayout.writeGroup(output, question.group());
-                            writeBytes(output, limits, question.snapshot());
-                            output.writeVarLong(question.offset(), true);
-                            refs.writeRef(output, question.replyTo());
+                new FunctionSerializer<GetPiece>(
+                        (output, request) -> {
+                            LogLayout.writeGroup(output, request.group());
+                            writeBytes(output, limits, request.snapshot());
+                            output.writeVarLong(request.offset(), true);
+                            refs.writeRef(output, request.replyTo());
                         },
                         input -> new GetPiece(
                                 LogLayout.readGroup(input),
@@ -103,7 +103,7 @@ public final class KeeperRegistrar implements KryoRegistrar {
         registrations.register(
                 Piece.class,
                 245,
-                new Layout<Piece>(
+                new FunctionSerializer<Piece>(
                         (output, piece) -> writeBytes(output, limits, piece.bytes()),
                         input -> new Piece(readBytes(input, limits))));
     }
@@ -117,23 +117,23 @@ public final class KeeperRegistrar implements KryoRegistrar {
         return input.readBytes(limits.readLength(input));
     }
 
-    private static final class Layout<T> extends ImmutableSerializer<T> {
-        private final BiConsumer<Output, T> writing;
-        private final Function<Input, T> reading;
+    private static final class FunctionSerializer<T> extends ImmutableSerializer<T> {
+        private final BiConsumer<Output, T> writer;
+        private final Function<Input, T> reader;
 
-        Layout(BiConsumer<Output, T> writing, Function<Input, T> reading) {
-            this.writing = writing;
-            this.reading = reading;
+        FunctionSerializer(BiConsumer<Output, T> writer, Function<Input, T> reader) {
+            this.writer = writer;
+            this.reader = reader;
         }
 
         @Override
         public void write(Kryo kryo, Output output, T value) {
-            writing.accept(output, value);
+            writer.accept(output, value);
         }
 
         @Override
         public T read(Kryo kryo, Input input, Class<? extends T> type) {
-            return reading.apply(input);
+            return reader.apply(input);
         }
     }
 }

@@ -23,13 +23,13 @@ import org.uitto.journal.SegmentJournal;
 import org.uitto.snapshot.FileSnapshotStore;
 
 /**
- * The folders of a node's embedded journal and snapshot store, which get their names once all is in them: so a node never starts with half of
- * what it was to get. Other stores have no folders that could be renamed.
+ * The folders of a node's embedded journal and snapshot store during a restore. They get their final names only when
+ * complete, so a node never starts with a partial restore. Other stores have no folders to rename.
  */
 final class NodeFolders {
-    private static final String UNFINISHED = ".restoring";
+    private static final String TEMPORARY_SUFFIX = ".restoring";
 
-    /** The final folders, by the settings that name them; snapshots first, for without a log they are of no effect. */
+    /** The final folders, keyed by setting. Snapshots come first, because they have no effect without a log. */
     private final Map<String, Path> folders = new LinkedHashMap<>();
 
     private final List<Path> renamed = new ArrayList<>();
@@ -49,38 +49,38 @@ final class NodeFolders {
         }
     }
 
-    /** Where the data come to be. */
+    /** Returns the final paths of the folders. */
     List<Path> paths() {
         return List.copyOf(folders.values());
     }
 
-    /** What can't be renamed to would fail at the very end. */
+    /** Fails early if the final rename would fail. */
     private static void requireRenamable(String setting, Path folder) throws IOException {
-        Path above = folder.getParent();
+        Path parent = folder.getParent();
         if (Files.isSymbolicLink(folder)
-                || above == null
-                || (Files.exists(folder) && !Files.getFileStore(folder).equals(Files.getFileStore(above)))) {
+                || parent == null
+                || (Files.exists(folder) && !Files.getFileStore(folder).equals(Files.getFileStore(parent)))) {
             throw new UnusableBackupException(
                     folder + " (" + setting
-                            + ") is a link or a disk of its own, and can't be replaced by a folder with the backup. Name a folder in it instead.");
+                            + ") is a symbolic link or a mount point, and cannot be replaced by the restored folder. Configure a folder inside it instead.");
         }
     }
 
-    /** Refuses to write over anything, and makes room. */
+    /** Checks that nothing would be overwritten, and creates the temporary folders. */
     void prepare() throws IOException {
-        deleteHalf();
+        deleteInterruptedRestore();
         for (Map.Entry<String, Path> folder : folders.entrySet()) {
             requireRenamable(folder.getKey(), folder.getValue());
             if (Files.exists(folder.getValue()) && !isEmpty(folder.getValue())) {
                 throw new UnusableBackupException(
-                        "There are data in " + folder.getValue() + " (" + folder.getKey()
-                                + "), and a backup is restored to a new node only. If they are not needed, move that folder away.");
+                        "Folder " + folder.getValue() + " (" + folder.getKey()
+                                + ") is not empty, and a backup can only be restored to a new node. If the data is not needed, move that folder away.");
             }
             requireRemovable(folder.getKey(), folder.getValue());
         }
         for (Path folder : folders.values()) {
-            delete(unfinished(folder));
-            Files.createDirectories(unfinished(folder));
+            delete(temporary(folder));
+            Files.createDirectories(temporary(folder));
         }
     }
 
@@ -91,8 +91,8 @@ final class NodeFolders {
             existed = Files.deleteIfExists(empty);
         } catch (FileSystemException e) {
             throw new UnusableBackupException(
-                    empty + " (" + setting + ") can't be replaced by a folder with the backup: it is a mount point, or"
-                            + " its parent is not writable. Name a folder in it instead.",
+                    empty + " (" + setting
+                            + ") cannot be replaced by the restored folder: it is a mount point, or its parent is not writable. Configure a folder inside it instead.",
                     e);
         }
         if (existed) {
@@ -109,78 +109,78 @@ final class NodeFolders {
         }
     }
 
-    private static Path unfinished(Path folder) {
-        return folder.resolveSibling(folder.getFileName() + UNFINISHED);
+    private static Path temporary(Path folder) {
+        return folder.resolveSibling(folder.getFileName() + TEMPORARY_SUFFIX);
     }
 
-    /** The settings that name the folders as they are called until all is there. */
+    /** Returns settings that point to the temporary folders. */
     Config settings() {
         Config settings = ConfigFactory.empty();
         for (Map.Entry<String, Path> folder : folders.entrySet()) {
             settings = settings.withValue(
                     folder.getKey(),
-                    ConfigValueFactory.fromAnyRef(unfinished(folder.getValue()).toString()));
+                    ConfigValueFactory.fromAnyRef(temporary(folder.getValue()).toString()));
         }
         return settings;
     }
 
-    /** All is there. */
+    /** Gives the folders their final names. */
     void finish() throws IOException {
         List<Path> all = paths();
         if (all.isEmpty()) {
             return;
         }
-        Path mark = mark();
-        Files.write(mark, new byte[0]);
-        forceAbove(mark);
+        Path markerFile = markerFile();
+        Files.write(markerFile, new byte[0]);
+        syncAncestors(markerFile);
         for (Path folder : all) {
             Files.deleteIfExists(folder);
-            Files.move(unfinished(folder), folder, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(temporary(folder), folder, StandardCopyOption.ATOMIC_MOVE);
             renamed.add(folder);
-            forceAbove(folder);
+            syncAncestors(folder);
         }
-        renamed.clear(); // It is the node's from now on.
-        Files.delete(mark);
+        renamed.clear(); // The folders now belong to the node, and must survive an abort.
+        Files.delete(markerFile);
     }
 
-    /** Is there while the folders get their names, beside the last of them. */
-    private Path mark() {
+    /** Returns the marker file that exists next to the last folder while the folders are being renamed. */
+    private Path markerFile() {
         Path last = paths().get(folders.size() - 1);
         return last.resolveSibling(last.getFileName() + ".renaming");
     }
 
-    /** A restore that was ended while the folders got their names has left some, and not the last. */
-    private void deleteHalf() throws IOException {
+    /** Cleans up after a restore that was interrupted before it renamed the last folder. */
+    private void deleteInterruptedRestore() throws IOException {
         List<Path> all = paths();
-        if (!all.isEmpty() && Files.exists(mark())) {
+        if (!all.isEmpty() && Files.exists(markerFile())) {
             if (!Files.exists(all.get(all.size() - 1))) {
                 for (Path folder : all) {
                     delete(folder);
                 }
             }
-            Files.delete(mark());
+            Files.delete(markerFile());
         }
     }
 
-    /** Folders above may be as new. */
-    private static void forceAbove(Path path) throws IOException {
-        for (Path above = path.getParent(); above != null && Files.isWritable(above); above = above.getParent()) {
-            try (FileChannel channel = FileChannel.open(above, StandardOpenOption.READ)) {
+    /** Fsyncs all writable ancestors, which may have been created by the restore too. */
+    private static void syncAncestors(Path path) throws IOException {
+        for (Path parent = path.getParent(); parent != null && Files.isWritable(parent); parent = parent.getParent()) {
+            try (FileChannel channel = FileChannel.open(parent, StandardOpenOption.READ)) {
                 channel.force(true);
             }
         }
     }
 
-    /** Something went wrong: nothing is left of what was written. */
-    void giveUp() throws IOException {
+    /** Deletes everything that the restore has written. */
+    void abort() throws IOException {
         for (Path folder : renamed) {
             delete(folder);
         }
         for (Path folder : folders.values()) {
-            delete(unfinished(folder));
+            delete(temporary(folder));
         }
         if (!folders.isEmpty()) {
-            Files.deleteIfExists(mark());
+            Files.deleteIfExists(markerFile());
         }
     }
 

@@ -48,11 +48,12 @@ final class PartFile implements Closeable {
     static PartFile create(Path target) throws IOException {
         if (Files.exists(target)) {
             throw new UnusableBackupException(
-                    target + " is there already, and no backup is written over another. Name another file.");
+                    target + " already exists, and a backup never overwrites a file. Choose another name.");
         }
         Path folder = target.toAbsolutePath().getParent();
         if (folder == null || !Files.isDirectory(folder)) {
-            throw new UnusableBackupException("There is no folder " + folder + " for " + target + ". Make it first.");
+            throw new UnusableBackupException(
+                    "Folder " + folder + " for " + target + " does not exist. Create it first.");
         }
         Path path = folder.toRealPath().resolve(target.getFileName() + ".part");
         if (!OPEN.add(path)) {

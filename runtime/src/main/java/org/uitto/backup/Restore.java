@@ -29,19 +29,19 @@ import org.uitto.platform.Platform;
 import org.uitto.settings.DatabaseSettings;
 
 /**
- * Begins another cluster with a backup: the first of its nodes gets the data, and the others, which start with nothing, get them from it. The
- * nodes may have other names and addresses than those of the backup, and there may be more of them or fewer.
+ * Bootstraps a new cluster from a backup. The data is restored on the first node; the others start empty and replicate
+ * it from there. The number, names and addresses of the nodes may differ from those of the original cluster.
  */
 public final class Restore {
-    private static final Duration PATIENCE_WITH_DISK = Duration.ofMinutes(2);
+    private static final Duration DISK_TIMEOUT = Duration.ofMinutes(2);
 
     private final Config node;
     private final BackupChain backup;
     private final NodeId self;
     private final RestoreChoice choice;
 
-    /** Who is to have each actor; it begins on the first of them by name. */
-    private final Map<String, SortedMap<NodeId, Member>> homes;
+    /** The members of each actor. An actor is restored on its first member in name order. */
+    private final Map<String, SortedMap<NodeId, Member>> membersByActor;
 
     private Restore(Config node, BackupChain backup, RestoreChoice choice) throws UnusableBackupException {
         this.node = node;
@@ -51,40 +51,45 @@ public final class Restore {
         String name = node.getString("uitto.node");
         if (name.isEmpty() || members.isEmpty()) {
             throw new UnusableBackupException(
-                    "The settings name no first members (uitto.members), or not which of them this"
-                            + " node is (uitto.node). Take those of a node of the new cluster, such as config/node-a.conf.");
+                    "The configuration does not set the initial members (uitto.members) or this node's name (uitto.node). Use the configuration of a node of the new cluster, such as config/node-a.conf.");
         }
         this.self = new NodeId(name);
-        this.homes = choice.membersIn(backup, members);
-        if (!homes.isEmpty() && homes.keySet().stream().noneMatch(this::beginsHere)) {
-            throw new UnusableBackupException("A cluster begins with a backup on its first node by name, which is "
-                    + homes.values().iterator().next().firstKey() + ": restore it there. Start " + self
-                    + " with nothing; it gets all from the others.");
+        this.membersByActor = choice.membersIn(backup, members);
+        if (!membersByActor.isEmpty() && membersByActor.keySet().stream().noneMatch(this::isRestoredHere)) {
+            throw new UnusableBackupException(
+                    "A backup must be restored on the cluster's first node in name order, which is "
+                            + membersByActor.values().iterator().next().firstKey() + ": restore it there. Start " + self
+                            + " empty; it replicates the data from the others.");
         }
     }
 
-    private boolean beginsHere(String actor) {
-        return Objects.requireNonNull(homes.get(actor)).firstKey().equals(self);
+    private boolean isRestoredHere(String actor) {
+        return Objects.requireNonNull(membersByActor.get(actor)).firstKey().equals(self);
     }
 
     private static SortedMap<NodeId, Member> members(ConfigObject settings) {
         SortedMap<NodeId, Member> members = new TreeMap<>();
-        settings.forEach((id, contact) -> members.put(new NodeId(id), Member.at(String.valueOf(contact.unwrapped()))));
+        settings.forEach((id, address) -> members.put(new NodeId(id), Member.at(String.valueOf(address.unwrapped()))));
         return members;
     }
 
     /**
-     * Writes the data of the cluster's first node, which must have none and be stopped. Blocks until all is on the disk.
+     * Restores the backup on the cluster's first node, which must be stopped and have no data. Blocks until the data is
+     * durable.
      *
-     * @param node all settings of that node
-     * @param backup from {@link BackupChain#endingWith}
-     * @throws UnusableBackupException if it can't be done there; nothing has changed then, but what a database may have been given
+     * @param node the complete configuration of that node
+     * @param backup the result of {@link BackupChain#endingWith}
+     * @throws UnusableBackupException if the backup cannot be restored there; nothing has changed then, except for what
+     *     was already written to a database
      */
     public static Restored to(Config node, BackupChain backup) throws IOException {
         return to(node, backup, RestoreChoice.USUAL);
     }
 
-    /** The same with what is to be otherwise than usual. Actors with members of their own begin on the first of these. */
+    /**
+     * Restores the backup with the given options. An actor with its own member list is restored on the first of those
+     * members.
+     */
     public static Restored to(Config node, BackupChain backup, RestoreChoice choice) throws IOException {
         return new Restore(node, backup, choice).run();
     }
@@ -102,17 +107,20 @@ public final class Restore {
             write(folders);
             folders.finish();
         } catch (IOException | RuntimeException e) {
-            folders.giveUp();
+            folders.abort();
             throw e;
         }
         Map<String, String> elsewhere = new TreeMap<>();
-        homes.forEach((actor, home) -> {
-            if (!beginsHere(actor)) {
-                elsewhere.put(actor, home.firstKey().value());
+        membersByActor.forEach((actor, actorMembers) -> {
+            if (!isRestoredHere(actor)) {
+                elsewhere.put(actor, actorMembers.firstKey().value());
             }
         });
         return new Restored(
-                self.value(), homes.keySet().stream().filter(this::beginsHere).toList(), elsewhere, folders.paths());
+                self.value(),
+                membersByActor.keySet().stream().filter(this::isRestoredHere).toList(),
+                elsewhere,
+                folders.paths());
     }
 
     private void write(NodeFolders folders) throws IOException {
@@ -126,33 +134,32 @@ public final class Restore {
     }
 
     private void write(ActorSystem<?> system) throws IOException {
-        Writing writing = new Writing(system);
+        RestoringVisitor visitor = new RestoringVisitor(system);
         try {
-            Map<String, Integer> begins = new HashMap<>(backup.begins());
-            begins.keySet().removeIf(actor -> !beginsHere(actor));
-            for (String actor : begins.keySet()) {
-                requireNothing(system, new GroupId(actor));
+            Map<String, Integer> fullBackupIndexes = new HashMap<>(backup.fullBackupIndexes());
+            fullBackupIndexes.keySet().removeIf(actor -> !isRestoredHere(actor));
+            for (String actor : fullBackupIndexes.keySet()) {
+                requireNoData(system, new GroupId(actor));
             }
-            for (int at = 0; at < backup.files().size(); at++) {
-                writing.begin(begins, at);
-                BackupReader.read(backup.files().get(at), writing);
+            for (int fileIndex = 0; fileIndex < backup.files().size(); fileIndex++) {
+                visitor.begin(fullBackupIndexes, fileIndex);
+                BackupReader.read(backup.files().get(fileIndex), visitor);
             }
         } catch (IllegalStateException | CompletionException e) {
-            throw new UnusableBackupException("The data of node " + self + " can't be written: " + e.getMessage(), e);
+            throw new UnusableBackupException("Cannot write the data of node " + self + ": " + e.getMessage(), e);
         }
     }
 
-    /** Looks before anything is written: the data may be those of a node that runs. */
-    private void requireNothing(ActorSystem<?> system, GroupId group) throws UnusableBackupException {
-        if (DataAtRest.isThere(system, group, self, PATIENCE_WITH_DISK)) {
-            throw new UnusableBackupException("Node " + self + " has data of " + group + " in "
-                    + node.getString("uitto.log.journal")
-                    + ", or had some, and a backup is restored to a new node only."
-                    + " Are these the settings of the new cluster? Name another database there.");
+    /** Checks for existing data before anything is written, because it may belong to a running node. */
+    private void requireNoData(ActorSystem<?> system, GroupId group) throws UnusableBackupException {
+        if (DataAtRest.isThere(system, group, self, DISK_TIMEOUT)) {
+            throw new UnusableBackupException(
+                    "Node " + self + " has or had data of " + group + " in " + node.getString("uitto.log.journal")
+                            + ", and a backup can only be restored to a new node. Check that this is the configuration of the new cluster, and configure another database there.");
         }
     }
 
-    /** Those of the node as far as they say where and how data are kept. The application's own classes need not be here. */
+    /** Returns the node's storage settings only, so that the application's classes need not be on the class path. */
     private Config settings(NodeFolders folders) {
         Config limits = node.getConfig("uitto.kryo.limits").atPath("uitto.kryo.limits");
         Config corrections = DatabaseSettings.corrections(
@@ -168,73 +175,73 @@ public final class Restore {
                 .withFallback(ConfigFactory.defaultReference());
     }
 
-    /** Takes of each file what is needed of it. */
-    private final class Writing implements BackupReader.Visitor {
+    /** Restores the required groups from each file of the chain. */
+    private final class RestoringVisitor implements BackupReader.Visitor {
         private final ActorSystem<?> system;
-        private final Map<GroupId, RestoreWriter> seeds = new HashMap<>();
-        private Map<String, Integer> begins = Collections.emptyMap();
-        private int at;
+        private final Map<GroupId, RestoreWriter> writers = new HashMap<>();
+        private Map<String, Integer> fullBackupIndexes = Collections.emptyMap();
+        private int fileIndex;
         private @Nullable GroupId group;
-        private @Nullable RestoreWriter seed;
+        private @Nullable RestoreWriter writer;
         private @Nullable HistoryRestore history;
 
-        Writing(ActorSystem<?> system) {
+        RestoringVisitor(ActorSystem<?> system) {
             this.system = system;
         }
 
-        void begin(Map<String, Integer> beginsOfGroups, int fileNumber) {
-            begins = beginsOfGroups;
-            at = fileNumber;
+        void begin(Map<String, Integer> indexes, int fileNumber) {
+            fullBackupIndexes = indexes;
+            fileIndex = fileNumber;
         }
 
         @Override
         public void group(GroupLabel label) throws UnusableBackupException {
-            Integer begin = begins.get(label.group().value());
+            Integer begin = fullBackupIndexes.get(label.group().value());
             group = label.group();
             history = null;
-            seed = begin == null || begin > at ? null : seeds.get(label.group());
-            if (begin != null && begin == at) {
-                DataAtRest data = DataAtRest.open(
-                        system, label.group(), self, Platform.of(system)::randomLong, PATIENCE_WITH_DISK);
-                seed = new RestoreWriter(
+            writer = begin == null || begin > fileIndex ? null : writers.get(label.group());
+            if (begin != null && begin == fileIndex) {
+                DataAtRest data =
+                        DataAtRest.open(system, label.group(), self, Platform.of(system)::randomLong, DISK_TIMEOUT);
+                writer = new RestoreWriter(
                         data,
                         self,
-                        Objects.requireNonNull(homes.get(label.group().value())),
+                        Objects.requireNonNull(membersByActor.get(label.group().value())),
                         (int) Math.min(1 << 30, node.getBytes("uitto.snapshot.part-bytes")),
                         Platform.of(system));
-                seeds.put(label.group(), seed);
+                writers.put(label.group(), writer);
             }
-            if (seed != null) {
-                seed.former(label.configuration());
+            if (writer != null) {
+                writer.addFormerConfiguration(label.configuration());
             }
         }
 
         @Override
         public void snapshot(SnapshotInfo info) {
-            if (seed != null) {
-                seed.snapshot(info);
+            if (writer != null) {
+                writer.snapshot(info);
             }
         }
 
         @Override
         public void entries(List<EntryBatch> batches) {
-            if (seed != null) {
-                seed.entries(batches);
+            if (writer != null) {
+                writer.entries(batches);
             }
         }
 
         @Override
-        public void piece(byte[] bytes) {
-            if (seed != null) {
-                seed.piece(bytes);
+        public void chunk(byte[] bytes) {
+            if (writer != null) {
+                writer.chunk(bytes);
             }
         }
 
         @Override
         public void history(EventPage page) {
-            if (seed != null && group != null) {
+            if (writer != null && group != null) {
                 if (history == null) {
-                    history = new HistoryRestore(system, group, self, PATIENCE_WITH_DISK);
+                    history = new HistoryRestore(system, group, self, DISK_TIMEOUT);
                 }
                 history.add(page);
             }
@@ -242,11 +249,11 @@ public final class Restore {
 
         @Override
         public void endOfGroup(LogPosition last) {
-            if (seed != null) {
-                seed.endOfFile();
-                if (at == backup.files().size() - 1 && group != null) {
-                    seed.finish(choice.skipped());
-                    seeds.remove(group);
+            if (writer != null) {
+                writer.endOfFile();
+                if (fileIndex == backup.files().size() - 1 && group != null) {
+                    writer.finish(choice.skipped());
+                    writers.remove(group);
                 }
             }
         }

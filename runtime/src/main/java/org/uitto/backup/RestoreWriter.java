@@ -29,25 +29,25 @@ import org.uitto.log.store.DataAtRest;
 import org.uitto.platform.Platform;
 
 /**
- * Writes what a backup has of a group as the data of a node, with which another group begins: of another identity, and with other members.
+ * Writes a group's backup as the data of one node, which bootstraps a new group with a new identity and new members.
  * Blocks its thread.
  */
 final class RestoreWriter {
-    /** So many bytes of entries are one event of the journal. */
+    /** The number of entry bytes per journal event. */
     private static final int EVENT_BYTES = 4 << 20;
 
-    /** Less than that. */
-    private static final int SKIPPED_IN_EVENT = 500_000;
+    /** The number of skipped indexes per journal event; these take less than {@link #EVENT_BYTES}. */
+    private static final int MAX_SKIPPED_PER_EVENT = 500_000;
 
     private final Platform platform;
     private final DataAtRest data;
     private final NodeId self;
     private final int partBytes;
     private Configuration members;
-    private final Set<StorageId> former = new HashSet<>();
-    private List<EntryBatch> gathered = new ArrayList<>();
-    private long gatheredBytes;
-    private LogPosition reached = LogPosition.ZERO;
+    private final Set<StorageId> formerStorages = new HashSet<>();
+    private List<EntryBatch> buffered = new ArrayList<>();
+    private long bufferedBytes;
+    private LogPosition last = LogPosition.ZERO;
     private DataAtRest.@Nullable StateSaving state;
 
     RestoreWriter(DataAtRest data, NodeId self, SortedMap<NodeId, Member> members, int partBytes, Platform platform) {
@@ -60,48 +60,48 @@ final class RestoreWriter {
     }
 
     /**
-     * Who was in the former group. Nothing that comes from where they have their data is to be believed; and what they had agreed to write is
-     * in the backup.
+     * Records a configuration of the original group. Its storages are no longer trusted, and its format version carries
+     * over, because the backup is written in it.
      */
-    void former(Configuration configuration) {
+    void addFormerConfiguration(Configuration configuration) {
         members = members.speaking(Math.max(members.version(), configuration.version()));
-        configuration.members().values().forEach(member -> member.storage().ifPresent(former::add));
+        configuration.members().values().forEach(member -> member.storage().ifPresent(formerStorages::add));
     }
 
     void entries(List<EntryBatch> batches) {
         for (EntryBatch batch : batches) {
-            gathered.add(LogRewriter.cleaned(batch));
-            gatheredBytes += batch.lengthBytes();
-            if (gatheredBytes >= EVENT_BYTES) {
-                writeGathered();
+            buffered.add(LogRewriter.cleaned(batch));
+            bufferedBytes += batch.lengthBytes();
+            if (bufferedBytes >= EVENT_BYTES) {
+                flush();
             }
         }
     }
 
-    private void writeGathered() {
-        if (!gathered.isEmpty()) {
-            EntriesAppended appended = new EntriesAppended(reached, gathered);
+    private void flush() {
+        if (!buffered.isEmpty()) {
+            EntriesAppended appended = new EntriesAppended(last, buffered);
             data.write(List.of(appended));
-            reached = appended.last();
-            gathered = new ArrayList<>();
-            gatheredBytes = 0;
+            last = appended.last();
+            buffered = new ArrayList<>();
+            bufferedBytes = 0;
         }
     }
 
-    /** The state's bytes come behind the entries that follow it. */
+    /** Starts a snapshot. In the file, its chunks come after the entries that follow it in the log. */
     void snapshot(SnapshotInfo info) {
-        reached = info.position();
+        last = info.position();
         state = data.save(info.position(), members, partBytes);
     }
 
-    void piece(byte[] bytes) {
-        writeGathered();
-        Objects.requireNonNull(state, "a piece of no snapshot").add(bytes);
+    void chunk(byte[] bytes) {
+        flush();
+        Objects.requireNonNull(state, "a chunk without a snapshot").add(bytes);
     }
 
-    /** All that one file has of the group was shown. */
+    /** Flushes the group's data from the current file. */
     void endOfFile() {
-        writeGathered();
+        flush();
         if (state != null) {
             StoredSnapshot snapshot = state.finish();
             data.write(List.of(new PrefixCompacted(snapshot, snapshot.position())));
@@ -110,30 +110,31 @@ final class RestoreWriter {
     }
 
     /**
-     * All is there: from now on the data are those of a group of their own.
+     * Completes the restore by giving the group its new identity and configuration.
      *
-     * @param skipped how many indexes are left out, that nobody gets one who had it in the former group; empty for what is usual
+     * @param skipped the number of indexes to skip, so that no index of the original group is reused; empty for the
+     *     default
      */
     void finish(OptionalInt skipped) {
         long nowMillis = platform.currentTimeMillis();
-        long term = LogRewriter.termBehind(reached.term(), nowMillis);
+        long term = LogRewriter.termBehind(last.term(), nowMillis);
         GroupIdentity identity = GroupIdentity.drawn(platform.randomLong());
-        int skippedCount = Math.max(1, skipped.orElse(LogRewriter.indexesToSkip(reached)));
-        EntriesAppended start = LogRewriter.starting(reached, term, identity, skippedCount, nowMillis);
+        int skippedCount = Math.max(1, skipped.orElse(LogRewriter.indexesToSkip(last)));
+        EntriesAppended start = LogRewriter.starting(last, term, identity, skippedCount, nowMillis);
         data.write(List.of(start));
-        reached = start.last();
-        for (int left = skippedCount - 1; left > 0; left -= SKIPPED_IN_EVENT) {
-            EntriesAppended skipping = LogRewriter.skipping(reached, term, Math.min(left, SKIPPED_IN_EVENT));
+        last = start.last();
+        for (int left = skippedCount - 1; left > 0; left -= MAX_SKIPPED_PER_EVENT) {
+            EntriesAppended skipping = LogRewriter.skipping(last, term, Math.min(left, MAX_SKIPPED_PER_EVENT));
             data.write(List.of(skipping));
-            reached = skipping.last();
+            last = skipping.last();
         }
         data.write(List.of(
-                LogRewriter.deciding(reached, term, members),
+                LogRewriter.deciding(last, term, members),
                 new TermAndVoteSaved(new TermAndVote(term, Optional.of(self))),
                 new StorageSaved(StorageRecord.begun(data.recovered().storage().own())
                         .as(StorageRecord.Admission.BY_THE_LOG)
                         .of(identity)
-                        .givingUp(former))));
+                        .givingUp(formerStorages))));
         data.close();
     }
 }

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What {@link Restore} has written.
+ * The result of a {@link Restore}.
  *
- * @param node whose data it is
- * @param actors that begin on it
- * @param elsewhere the actors that begin on other nodes, with the node to restore each of them on
- * @param folders where the data are, as absolute paths; empty if they are in a database
+ * @param node the node whose data was written
+ * @param actors the actors that were restored on it
+ * @param elsewhere the actors that must be restored on other nodes, each with that node
+ * @param folders the absolute paths of the data folders; empty if the data is in a database
  */
 public record Restored(String node, List<String> actors, Map<String, String> elsewhere, List<Path> folders) {
     public Restored {

@@ -2,7 +2,10 @@ package org.uitto.backup;
 
 import java.io.IOException;
 
-/** A file that can't be used as a backup, or a backup that can't be used as it was asked for. The message says which, why, and what to do. */
+/**
+ * Signals that a file is not a valid backup, or that a backup cannot be created or restored as requested. The message
+ * gives the cause and the remedy.
+ */
 public final class UnusableBackupException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -221,7 +221,7 @@ final class OperatorCommands implements BackupCluster, Recovery.Access {
     }
 
     @Override
-    public Duration patience() {
+    public Duration discoveryTimeout() {
         return Duration.ZERO;
     }
 

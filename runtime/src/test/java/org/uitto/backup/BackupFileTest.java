@@ -64,7 +64,7 @@ class BackupFileTest {
             }
             writer.record(BackupFormat.ENTRIES, BackupLayout.ofBatches(List.of(LATER)));
             if (isWhole) {
-                writer.record(BackupFormat.PIECE, STATE);
+                writer.record(BackupFormat.CHUNK, STATE);
             }
             writer.endGroup(LATER.last());
             writer.finish();
@@ -171,7 +171,7 @@ class BackupFileTest {
         }
 
         assertEquals(List.of(first, later), BackupChain.endingWith(later).files());
-        assertEquals(0, BackupChain.endingWith(later).begins().get("one"));
+        assertEquals(0, BackupChain.endingWith(later).fullBackupIndexes().get("one"));
         Files.delete(first);
         assertTrue(refusal(later).contains("is not there: " + first));
         Files.move(write("other", LogPosition.ZERO, true, Optional.empty()), first);

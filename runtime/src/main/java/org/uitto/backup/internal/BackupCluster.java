@@ -11,23 +11,23 @@ import org.uitto.backup.Backups;
 import org.uitto.backup.KeeperMessage;
 import org.uitto.log.GroupId;
 
-/** What {@link Backups} needs of the cluster around it. */
+/** The cluster operations that {@link Backups} depends on. */
 public interface BackupCluster {
-    /** The contacts of all nodes that are known to have replicas. */
+    /** Returns the addresses of all nodes that are known to host replicas. */
     List<String> contacts();
 
-    /** How long a cluster may take until somebody answers at all: one that is just starting is worth the wait. */
-    Duration patience();
+    /** Returns how long to wait for the first reply from the cluster, which may still be starting. */
+    Duration discoveryTimeout();
 
-    /** The groups of the node at {@code contact}, and where the members of each are, as far as that node knows. */
+    /** Returns the groups of the node at {@code contact}, each with the member addresses known to that node. */
     CompletionStage<Map<GroupId, Set<String>>> groups(String contact, Duration timeout);
 
-    /** Where the members of {@code group} are, as far as this system knows. */
+    /** Returns the member addresses of {@code group} that are known to this system. */
     List<String> contactsOf(GroupId group);
 
-    /** Up to where {@code group} has committed what it had acknowledged before this was asked. */
+    /** Returns a commit index of {@code group} that covers everything acknowledged before this call. */
     CompletionStage<Long> committedIndex(GroupId group);
 
-    /** The answer of the {@link BackupSource} of the node at {@code contact} to {@code question}. */
-    <T> CompletionStage<T> ask(String contact, Function<ActorRef<T>, KeeperMessage> question, Duration timeout);
+    /** Sends a request to the {@link BackupSource} of the node at {@code contact}, and returns its reply. */
+    <T> CompletionStage<T> ask(String contact, Function<ActorRef<T>, KeeperMessage> request, Duration timeout);
 }

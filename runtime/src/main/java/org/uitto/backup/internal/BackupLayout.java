@@ -17,8 +17,8 @@ import org.uitto.log.internal.Payloads;
 import org.uitto.log.internal.SnapshotInfo;
 
 /**
- * How entries and the names of snapshots stand in bytes, in the files of backups and on the way there. All numbers are big endian. It is
- * part of version 1 of the format and never changes; {@code BackupFormat} has the rest.
+ * The binary encoding of log entries and snapshot descriptors, in backup files and in the backup protocol. All numbers
+ * are big endian. It is part of version 1 of the format and never changes; {@code BackupFormat} defines the rest.
  */
 public final class BackupLayout {
     private static final int BATCH_HEADER_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES;
@@ -26,7 +26,10 @@ public final class BackupLayout {
 
     private BackupLayout() {}
 
-    /** Of each batch: term and index of the first entry (8 bytes each), how many entries and bytes (4 each), the bytes. */
+    /**
+     * Encodes each batch as term and index of the first entry (8 bytes each), entry count and byte count (4 each), and
+     * the bytes.
+     */
     public static byte[] ofBatches(List<EntryBatch> batches) {
         long lengthBytes = batches.stream()
                 .mapToLong(batch -> BATCH_HEADER_BYTES + batch.lengthBytes())
@@ -44,9 +47,9 @@ public final class BackupLayout {
     }
 
     /**
-     * What {@link #ofBatches} made.
+     * Decodes the output of {@link #ofBatches}.
      *
-     * @throws IllegalArgumentException if the bytes are no batches
+     * @throws IllegalArgumentException if the bytes are malformed
      */
     public static List<EntryBatch> toBatches(byte[] bytes) {
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
@@ -57,7 +60,7 @@ public final class BackupLayout {
                 int count = buffer.getInt();
                 int lengthBytes = buffer.getInt();
                 if (lengthBytes < 0 || lengthBytes > buffer.remaining()) {
-                    throw new IllegalArgumentException("Entries of " + lengthBytes + " bytes are not there");
+                    throw new IllegalArgumentException("Invalid length of entries: " + lengthBytes + " bytes");
                 }
                 byte[] body = new byte[lengthBytes];
                 buffer.get(body);
@@ -70,8 +73,8 @@ public final class BackupLayout {
     }
 
     /**
-     * Term and index (8 bytes each), length and checksum (4 each), then the configuration as it is in a log. A length from 2 GiB on is -1 and
-     * 8 bytes.
+     * Encodes term and index (8 bytes each), length and checksum (4 each), then the configuration as in a log. A length
+     * of 2 GiB or more is written as -1 followed by 8 bytes.
      */
     public static byte[] ofSnapshot(SnapshotInfo info) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -87,15 +90,15 @@ public final class BackupLayout {
             output.writeInt((int) info.checksum());
             output.write(info.configuration().toBytes());
         } catch (IOException e) {
-            throw new UncheckedIOException("An array can't fail", e);
+            throw new UncheckedIOException("Writing to a byte array failed", e);
         }
         return bytes.toByteArray();
     }
 
     /**
-     * What {@link #ofSnapshot} made.
+     * Decodes the output of {@link #ofSnapshot}.
      *
-     * @throws IllegalArgumentException if the bytes are no name of a snapshot
+     * @throws IllegalArgumentException if the bytes are malformed
      */
     public static SnapshotInfo toSnapshot(byte[] bytes) {
         try (DataInputStream input = new DataInputStream(new ByteArrayInputStream(bytes))) {
@@ -105,7 +108,7 @@ public final class BackupLayout {
             long checksum = Integer.toUnsignedLong(input.readInt());
             return new SnapshotInfo(position, Configuration.ofBytes(input.readAllBytes()), lengthBytes, checksum);
         } catch (IOException e) {
-            throw new IllegalArgumentException("Too few bytes for the name of a snapshot", e);
+            throw new IllegalArgumentException("Too few bytes for a snapshot descriptor", e);
         }
     }
 }

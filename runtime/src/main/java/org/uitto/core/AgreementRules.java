@@ -9,15 +9,18 @@ import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 
 /**
- * When a group may agree on a later version of Uitto: once all who take part speak it, and are there to say so. Not in the paper. What it has
- * agreed on is a part of its configuration, and becomes so as any other change of that. Whoever is added later and does not speak it ends by
- * itself.
+ * Decides when a group may upgrade its protocol version: once every member is reachable and supports that version. Not
+ * in the paper. The agreed version is part of the configuration and is committed like any other configuration change. A
+ * node that is added later and does not support it stops itself.
  *
- * @param node what the leader may look at
- * @param answering who is known to answer it
+ * @param node the leader's view of its node
+ * @param responsive the members that are known to reply to the leader
  */
-record AgreementRules(NodeView node, Set<NodeId> answering) {
-    /** Why the group can't agree on what {@code change} says; empty if it can, or if that is nothing new. */
+record AgreementRules(NodeView node, Set<NodeId> responsive) {
+    /**
+     * Returns why the group cannot upgrade to the version of {@code change}; empty if it can, or if the version is not
+     * newer.
+     */
     Optional<Refusal> refusalOf(MembershipChange change) {
         if (change.version() <= node.configuration().version()) {
             return Optional.empty();
@@ -26,7 +29,7 @@ record AgreementRules(NodeView node, Set<NodeId> answering) {
         SortedSet<NodeId> silent = new TreeSet<>();
         for (NodeId peer : node.configuration().peersOf(node.self())) {
             int version = node.storages().versionOf(peer);
-            if (!answering.contains(peer) || version == 0) {
+            if (!responsive.contains(peer) || version == 0) {
                 silent.add(peer);
             } else if (version < change.version()) {
                 older.add(peer);
@@ -34,13 +37,14 @@ record AgreementRules(NodeView node, Set<NodeId> answering) {
         }
         if (!older.isEmpty()) {
             return Optional.of(new Refusal(
-                    false, older + " do not speak version " + change.version() + " yet. Update them first."));
+                    false,
+                    older + " do not support protocol version " + change.version() + " yet. Update them first."));
         }
         return silent.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Refusal(
                         true,
-                        silent + " do not say whether they speak version " + change.version()
-                                + ". Start them first, or remove them if they are gone for good."));
+                        silent + " have not reported whether they support protocol version " + change.version()
+                                + ". Start them first, or remove them if they are permanently lost."));
     }
 }

@@ -28,37 +28,39 @@ import org.uitto.log.internal.TermAndVote;
 
 /** The rules of a candidate (paper §5.2). */
 public final class CandidateRules extends Rules<Candidate> {
-    /** The rules for a node in {@code state}. */
+    /** Creates the rules for a node in {@code state}. */
     public CandidateRules(NodeView node, Candidate state, long nowNanos) {
         super(node, state, nowNanos);
     }
 
     @Override
     Transition persisted(LogPosition last, TermAndVote saved) {
-        // Its own vote is a vote like any other: it counts once it cannot be forgotten.
-        return saved.equals(state.current()) ? voted(node.self()) : Transition.to(state);
+        // The candidate's own vote counts like any other: only once it is durable.
+        return saved.equals(state.current()) ? countVote(node.self()) : Transition.to(state);
     }
 
     @Override
     public Transition onRequestVoteReply(RequestVoteReply reply) {
-        return reply.granted() && node.isOnItsStorage(reply.from()) ? voted(reply.from()) : Transition.to(state);
+        return reply.granted() && node.hasExpectedStorage(reply.from())
+                ? countVote(reply.from())
+                : Transition.to(state);
     }
 
-    private Transition voted(NodeId voter) {
+    private Transition countVote(NodeId voter) {
         Set<NodeId> granted = new TreeSet<>(state.granted());
         granted.add(voter);
         return node.configuration().isQuorum(granted)
-                ? lead()
+                ? becomeLeader()
                 : Transition.to(new Candidate(state.current(), state.commitIndex(), granted));
     }
 
-    /** Begins its term with an entry of its own, behind which everything before it can be committed (paper §8). */
-    private Transition lead() {
+    /** Starts the term with an entry of its own, whose commit also commits all earlier entries (paper §8). */
+    private Transition becomeLeader() {
         LogPosition last = node.log().last();
         LogPosition noOp = new LogPosition(state.term(), last.index() + 1);
         Map<NodeId, Progress> progress =
                 peers().collect(Collectors.toMap(peer -> peer, peer -> Progress.probing(noOp.index(), nowNanos)));
-        // Its vote was written behind all of its log, so all of that is durable by now.
+        // The vote was written after the whole log, so the log is durable by now.
         Leader leader = new Leader(
                 state.current(),
                 state.commitIndex(),
@@ -69,14 +71,16 @@ public final class CandidateRules extends Rules<Candidate> {
                 ReadRounds.NONE,
                 Transfers.NONE,
                 false);
-        return Transition.to(leader).write(new EntriesAppended(last, List.of(new EntryBatch(noOp, firstOfTerm()))));
+        return Transition.to(leader)
+                .write(new EntriesAppended(last, List.of(new EntryBatch(noOp, firstEntryOfTerm()))));
     }
 
     /**
-     * Says whose log this is. The first leader of a group begins with the configuration instead, for from then on the log says who takes
-     * part; the other follows with its first heartbeat.
+     * Returns the first entry of the term, which records the group identity. The first leader of a group appends the
+     * configuration instead, because from then on the log defines the membership; the identity follows with its first
+     * heartbeat.
      */
-    private Payloads firstOfTerm() {
+    private Payloads firstEntryOfTerm() {
         if (node.log().configurationIndex() > 0) {
             return new GroupIdentityRules(node)
                     .known()

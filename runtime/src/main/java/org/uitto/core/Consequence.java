@@ -7,14 +7,14 @@ import org.uitto.log.NodeId;
 import org.uitto.log.internal.SnapshotInfo;
 
 /**
- * What a decision brings about beside writes, messages and the election timer. Carried out by whoever holds the replicated state, by those who
- * keep the groups at rest, and by the node itself.
+ * An event that a transition produces in addition to writes, messages and the election timer. It is handled by the
+ * state machine, by the tracking of quiescent groups, and by the node itself.
  */
 public sealed interface Consequence {
-    /** Calls the method of {@code handler} that is for this consequence. */
+    /** Calls the method of {@code handler} for this event. */
     void accept(Handler handler);
 
-    /** One method per kind: whoever forgets one does not compile. */
+    /** A visitor with one method per event, so that an unhandled event is a compile error. */
     interface Handler {
         void onQuiesced(Quiesced quiesced);
 
@@ -44,9 +44,10 @@ public sealed interface Consequence {
     }
 
     /**
-     * Nothing happens in the group any more until something wakes this node.
+     * The group has become quiescent and stays so until this node is woken.
      *
-     * @param followers who goes along and is to be heard, if this node leads; empty if it does not
+     * @param followers the followers that quiesce too and whose nodes must stay reachable; empty unless this node is
+     *     the leader
      */
     record Quiesced(Quiescent quiescent, Set<NodeId> followers) implements Consequence {
         public Quiesced {
@@ -60,9 +61,9 @@ public sealed interface Consequence {
     }
 
     /**
-     * This node's part in the group rests no more.
+     * This node's replica is no longer quiescent.
      *
-     * @param leads whether this node leads; if not, it hears an election timer again
+     * @param leads whether this node is the leader; if not, its election timer runs again
      */
     record Woken(boolean leads) implements Consequence {
         @Override
@@ -71,7 +72,7 @@ public sealed interface Consequence {
         }
     }
 
-    /** This node, a newcomer until now, has a say in the group. */
+    /** This node has finished rejoining: its votes and acknowledgements count from now on. */
     record SayWon() implements Consequence {
         @Override
         public void accept(Handler handler) {
@@ -79,7 +80,9 @@ public sealed interface Consequence {
         }
     }
 
-    /** This node's disk lacks what it once had: the node is a newcomer again, and whatever it has yet to say proves nothing. */
+    /**
+     * This node's disk has lost data: the node must rejoin, and the messages that it has not sent yet must not count.
+     */
     record SayLost() implements Consequence {
         @Override
         public void accept(Handler handler) {
@@ -87,7 +90,7 @@ public sealed interface Consequence {
         }
     }
 
-    /** This node stood for election, and nobody was elected (paper §5.2). */
+    /** This node was a candidate in an election that produced no leader (paper §5.2). */
     record ElectionFailed() implements Consequence {
         @Override
         public void accept(Handler handler) {
@@ -104,9 +107,10 @@ public sealed interface Consequence {
     }
 
     /**
-     * This node leads from now on (paper §5.2).
+     * This node has become leader (paper §5.2).
      *
-     * @param commitIndex what its log holds behind that will be committed if it goes on leading
+     * @param commitIndex the commit index at the election; later entries of its log will be committed if it remains
+     *     leader
      */
     record LeadershipWon(long term, long commitIndex) implements Consequence {
         @Override
@@ -116,7 +120,7 @@ public sealed interface Consequence {
     }
 
     /**
-     * Another node leads from now on, or nobody known: leadership is lost, if this node had it.
+     * The leader is now another node, or unknown. If this node was the leader, it has lost leadership.
      *
      * @param leader empty while no leader of {@code term} is known
      */
@@ -127,7 +131,7 @@ public sealed interface Consequence {
         }
     }
 
-    /** Leadership is being handed over: nothing more is to be proposed (thesis §3.10). */
+    /** A leadership transfer has started: no more entries may be proposed (thesis §3.10). */
     record HandoverBegun() implements Consequence {
         @Override
         public void accept(Handler handler) {
@@ -135,7 +139,7 @@ public sealed interface Consequence {
         }
     }
 
-    /** Nothing came of handing leadership over: this node leads on. */
+    /** The leadership transfer was aborted: this node remains leader. */
     record HandoverAbandoned() implements Consequence {
         @Override
         public void accept(Handler handler) {
@@ -144,9 +148,9 @@ public sealed interface Consequence {
     }
 
     /**
-     * Reads may be answered once what is committed now has been applied (thesis §6.4).
+     * Reads may be served once the entries committed so far have been applied (thesis §6.4).
      *
-     * @param tickets by which they were asked for; at least one
+     * @param tickets identify the read requests; at least one
      */
     record ReadsConfirmed(List<Long> tickets) implements Consequence {
         public ReadsConfirmed {
@@ -160,10 +164,10 @@ public sealed interface Consequence {
     }
 
     /**
-     * This node gives up leading, for its disk finishes nothing.
+     * This node steps down as leader because its disk completes no writes.
      *
-     * @param sinceNanos for how long
-     * @param durableIndex the last index that it has on disk
+     * @param sinceNanos how long the disk has been stalled
+     * @param durableIndex the last index that is on disk
      */
     record DiskStalled(long sinceNanos, long durableIndex) implements Consequence {
         @Override
@@ -172,7 +176,10 @@ public sealed interface Consequence {
         }
     }
 
-    /** The leader has compacted what this log lacks: its snapshot is to be fetched from {@code source} (paper §7). */
+    /**
+     * The leader has compacted entries that this log lacks: its snapshot must be fetched from {@code source} (paper
+     * §7).
+     */
     record SnapshotNeeded(SnapshotInfo snapshot, NodeId source) implements Consequence {
         @Override
         public void accept(Handler handler) {

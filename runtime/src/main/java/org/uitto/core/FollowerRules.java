@@ -23,7 +23,7 @@ import org.uitto.log.internal.StoredSnapshot;
 
 /** The rules of a follower (paper §5.2, §5.3). */
 public final class FollowerRules extends Rules<Follower> {
-    /** The rules for a node in {@code state}. */
+    /** Creates the rules for a node in {@code state}. */
     public FollowerRules(NodeView node, Follower state, long nowNanos) {
         super(node, state, nowNanos);
     }
@@ -38,7 +38,7 @@ public final class FollowerRules extends Rules<Follower> {
 
     @Override
     public Transition onLeaderQuiescent(Quiescent leader) {
-        return quiescence().goesAlong(state, leader)
+        return quiescence().canQuiesceWith(state, leader)
                 ? Transition.to(state.withQuiescent(true))
                 : super.onLeaderQuiescent(leader);
     }
@@ -52,7 +52,7 @@ public final class FollowerRules extends Rules<Follower> {
 
     @Override
     Transition peerCrashed(NodeId peer) {
-        // A lease rests on it that its followers elect no other, whatever they hear, until it has run out (thesis
+        // A leader lease relies on followers electing no other leader before it expires, even after a crash (thesis
         // §6.4.1).
         boolean follows =
                 state.leader().filter(peer::equals).isPresent() && node.limits().leaseNanos() == 0;
@@ -65,9 +65,9 @@ public final class FollowerRules extends Rules<Follower> {
     }
 
     @Override
-    public Transition onAppendEntries(AppendEntries asSent) {
-        Follower following = hearing(asSent.from());
-        AppendEntries request = behindBase(asSent);
+    public Transition onAppendEntries(AppendEntries received) {
+        Follower following = afterContactFrom(received.from());
+        AppendEntries request = afterBase(received);
         if (!node.log().contains(request.prev())) {
             return refuse(following, request);
         }
@@ -84,21 +84,21 @@ public final class FollowerRules extends Rules<Follower> {
     }
 
     /**
-     * The part of a request that is behind what this log has compacted. The rest is committed, so it is the same in the
-     * leader's log (paper §5.4.3): known, though it can't be looked at any more.
+     * Returns the part of a request that follows the compacted prefix of this log. The rest is committed and therefore
+     * identical in the leader's log (paper §5.4.3), although it can no longer be compared.
      */
-    private AppendEntries behindBase(AppendEntries request) {
+    private AppendEntries afterBase(AppendEntries request) {
         LogPosition base = node.log().base();
         if (request.prev().index() >= base.index()) {
             return request;
         }
-        List<EntryBatch> behind = new ArrayList<>();
+        List<EntryBatch> remaining = new ArrayList<>();
         for (EntryBatch batch : request.batches()) {
             if (batch.lastIndex() > base.index()) {
-                behind.add(batch.firstIndex() <= base.index() ? batch.from(base.index() + 1) : batch);
+                remaining.add(batch.firstIndex() <= base.index() ? batch.from(base.index() + 1) : batch);
             }
         }
-        return new AppendEntries(request.term(), request.from(), base, behind, request.commitIndex());
+        return new AppendEntries(request.term(), request.from(), base, remaining, request.commitIndex());
     }
 
     private Transition refuse(Follower following, AppendEntries request) {
@@ -137,7 +137,7 @@ public final class FollowerRules extends Rules<Follower> {
         return index;
     }
 
-    /** Cuts what conflicts, if anything, and appends the rest (paper Figure 2, AppendEntries 3 and 4). */
+    /** Truncates conflicting entries, if any, and appends the rest (paper Figure 2, AppendEntries 3 and 4). */
     private EntriesAppended appended(long start, List<EntryBatch> batches) {
         if (start <= state.commitIndex()) {
             throw new InvariantViolation(node.self() + ": the leader of term " + state.term() + " has another entry at "
@@ -155,7 +155,7 @@ public final class FollowerRules extends Rules<Follower> {
 
     @Override
     public Transition onInstallSnapshot(InstallSnapshot offer) {
-        Follower following = hearing(offer.from());
+        Follower following = afterContactFrom(offer.from());
         LogPosition position = offer.snapshot().position();
         boolean known = position.index() <= state.commitIndex() || node.log().contains(position);
         if (!known) {
@@ -163,7 +163,7 @@ public final class FollowerRules extends Rules<Follower> {
                     .timer(ElectionTimer.RESTART)
                     .following(new SnapshotNeeded(offer.snapshot(), offer.from()));
         }
-        // A snapshot holds what is committed, and so is what this log has in common with it.
+        // A snapshot contains only committed entries, so this log is committed up to its position.
         return Transition.to(following.withCommitIndex(position.index()))
                 .timer(ElectionTimer.RESTART)
                 .sendOnceDurable(
@@ -183,7 +183,7 @@ public final class FollowerRules extends Rules<Follower> {
 
     @Override
     public Transition onHeartbeat(Heartbeat heartbeat) {
-        return Transition.to(hearing(heartbeat.from())
+        return Transition.to(afterContactFrom(heartbeat.from())
                         .withCommitIndex(Math.min(heartbeat.commitIndex(), commonWithLeader())))
                 .timer(ElectionTimer.RESTART)
                 .sendNow(
@@ -192,16 +192,17 @@ public final class FollowerRules extends Rules<Follower> {
     }
 
     /**
-     * Up to where this log is known to be the leader's. The leader caps what it says by what matches here, but it may still go by what
-     * this node had before its disk was set back. What is of the leader's term came from the leader, with all that is before it
-     * (paper §5.3, Log Matching); a log that ends with an earlier term may end with what nobody else has.
+     * Returns the last index up to which this log is known to match the leader's. The leader caps the commit index of a
+     * heartbeat at its matchIndex for this node, but that may date from before this node's disk was rolled back. An
+     * entry of the leader's term came from the leader, as did all before it (paper §5.3, Log Matching); a log that ends
+     * in an earlier term may end with entries that no other node has.
      */
     private long commonWithLeader() {
         LogPosition last = node.log().last();
         return last.term() == state.term() ? last.index() : state.commitIndex();
     }
 
-    private Follower hearing(NodeId leader) {
+    private Follower afterContactFrom(NodeId leader) {
         state.leader().filter(known -> !known.equals(leader)).ifPresent(known -> {
             throw new InvariantViolation(node.self() + ": both " + known + " and " + leader + " lead term "
                     + state.term() + " (Election Safety)");

@@ -8,53 +8,55 @@ import org.uitto.log.NodeId;
 import org.uitto.log.internal.GroupIdentity;
 
 /**
- * How a group comes to its {@link GroupIdentity}, and each node to know it. The first leader of a group draws it, and each later one says
- * it in the first entry of its term. A node goes by it as soon as it knows such an entry to be committed, at the latest when it compacts
- * its log, and then for ever: so nobody goes by one that was drawn in vain.
+ * Assigns a group its {@link GroupIdentity} and lets every node learn it. The first leader of a group generates it at
+ * random, and each later leader repeats it in the first entry of its term. A node adopts it permanently as soon as it
+ * knows such an entry to be committed, at the latest when it compacts its log, so no node adopts an identity that was
+ * never committed.
  *
- * <p>A group of version 0.1 has none. It gets one from its first leader of a later version that can be sure of that: one whose log goes
- * back to the beginning, or one to which all members have said that they know of none.
+ * <p>A group created by release 0.1 has no identity. It gets one from the first newer leader that can be sure of that:
+ * one whose log was never compacted, or one to which all members have reported that they know of none.
  *
- * @param node what a node may look at
+ * @param node the view of this node
  */
 record GroupIdentityRules(NodeView node) {
     private Optional<GroupIdentity> recorded() {
         return node.storages().record().group();
     }
 
-    /** Whose log this is, as far as this node can tell for certain or has it from a leader before it. */
+    /** Returns the identity that this node has recorded, or else the one that an earlier leader wrote to the log. */
     Optional<GroupIdentity> known() {
         return recorded().or(() -> node.log().identityAt(Long.MAX_VALUE));
     }
 
-    /** What a leader that knows of no identity is to say of its log; empty if it knows one, or can't tell yet. */
-    Optional<GroupIdentity> toBeSaid(Leader leader) {
+    /** Returns the identity that a leader without one should append; empty if it has one or cannot decide yet. */
+    Optional<GroupIdentity> identityToAppend(Leader leader) {
         if (known().isPresent()) {
             return Optional.empty();
         }
         Collection<NodeId> peers = node.configuration().peersOf(node.self());
-        Optional<GroupIdentity> told = peers.stream()
-                .filter(node::isOnItsStorage)
+        Optional<GroupIdentity> reported = peers.stream()
+                .filter(node::hasExpectedStorage)
                 .flatMap(peer -> node.storages().groupOf(peer).stream())
                 .findFirst();
-        // What this log has compacted the others have as well, and all but what this leader has just begun with they
-        // know to be committed.
-        boolean nobodyKnows = peers.stream()
+        // The peers also have the compacted part of this log, and know every entry before this leader's first to be
+        // committed.
+        boolean noPeerKnows = peers.stream()
                 .allMatch(peer -> node.storages().tellsItsGroup(peer)
                         && node.storages().groupOf(peer).isEmpty()
                         && leader.progress().containsKey(peer)
                         && leader.progress().get(peer).matchIndex() >= leader.noOpIndex());
-        boolean isNew = nobodyKnows || node.log().base().index() == 0;
-        return told.or(() -> isNew
+        boolean isNew = noPeerKnows || node.log().base().index() == 0;
+        return reported.or(() -> isNew
                 ? Optional.of(GroupIdentity.drawn(node.storages().unusedName().value()))
                 : Optional.empty());
     }
 
     /**
-     * After {@code transition}, knowing whose log this is if that is certain by now: by what was known to be committed before, since what
-     * follows may be replaced; or, on a node that began with a snapshot and lacks the entry, by the leader.
+     * Adds a write of the identity to {@code transition} once the identity is certain. It is taken from the entries
+     * that were committed before the transition, since later ones may be replaced, or from the leader if this node
+     * started from a snapshot and lacks the entry.
      */
-    Transition noted(RoleState before, Transition transition) {
+    Transition recordIdentity(RoleState before, Transition transition) {
         if (recorded().isPresent()) {
             return transition;
         }

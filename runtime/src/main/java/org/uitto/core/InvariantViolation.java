@@ -1,13 +1,13 @@
 package org.uitto.core;
 
 /**
- * Something that Raft makes impossible was seen: a bug, or a disk or a message that lies. The node must take no further
- * part in the group; going on could only spread the damage.
+ * Thrown when a Raft invariant is violated, because of a bug, a corrupt disk or a forged message. The node must stop
+ * participating in the group, since continuing could spread the corruption.
  */
 public final class InvariantViolation extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
-    /** @param message what was seen, where, and which invariant it breaks */
+    /** @param message what was observed, where, and which invariant it violates */
     public InvariantViolation(String message) {
         super(message);
     }

@@ -8,40 +8,52 @@ import org.uitto.core.RoleState.Leader;
 import org.uitto.log.NodeId;
 
 /**
- * What a leader makes of followers that have started anew, perhaps on another disk or on one that has lost something, until they have their say
- * again: it writes their storage into the configuration, see {@link Membership#admitting}. The other side is {@link StorageRules}.
+ * The leader's handling of followers that have restarted, possibly on another disk or on one that has lost data. It
+ * readmits them by writing their storage id into the configuration, see {@link Membership#admitting}. The follower's
+ * side is {@link StorageRules}.
  *
- * @param node what the leader may look at
- * @param leader what it knows
- * @param nowNanos on its monotonic clock
+ * @param node the leader's view of its node
+ * @param leader the leader's state
+ * @param nowNanos the leader's monotonic clock
  */
 record LeaderRejoinRules(NodeView node, Leader leader, long nowNanos) {
-    /** Of a follower of which nothing is known any more: it is asked for the last entry, also if none is to come. */
-    Progress unknown(Trust trust) {
+    /**
+     * Returns the progress of a follower whose log is unknown. It is probed at the last entry even if there is nothing
+     * new to send.
+     */
+    Progress unknownProgress(Trust trust) {
         return Progress.probing(node.log().last().index(), nowNanos).trust(trust);
     }
 
     /**
-     * {@code peer} has started anew: what was under way to it is lost.
+     * Handles a restart of {@code peer}: the messages in flight to it are lost.
      *
-     * @param elsewhere whether it did so on another storage, of which nothing is known yet
+     * @param onNewStorage whether it restarted on a different storage, whose contents are unknown
      */
-    Leader restarted(NodeId peer, boolean elsewhere) {
+    Leader restarted(NodeId peer, boolean onNewStorage) {
         return leader.progressOf(peer)
                 .map(known -> leader.withProgress(
                         peer,
-                        elsewhere ? unknown(Trust.NEWCOMER) : known.resent().restarted()))
+                        onNewStorage
+                                ? unknownProgress(Trust.NEWCOMER)
+                                : known.resetForResend().restarted()))
                 .orElse(leader);
     }
 
-    /** Whether a follower refuses what it acknowledged before its last start: its disk was set back. */
-    boolean hasForgotten(Progress progress, Conflict conflict) {
+    /**
+     * Returns whether a follower rejects entries that it acknowledged before its last restart, which means that its
+     * disk was rolled back.
+     */
+    boolean hasLostData(Progress progress, Conflict conflict) {
         return progress.trust() == Trust.RESTARTED && conflict.prevIndex() <= progress.matchIndex();
     }
 
-    /** Tells {@code peer} that its disk was set back, which it does not know, and trusts it no more. */
-    Transition forgotten(NodeId peer) {
-        Transition transition = Transition.to(leader.withProgress(peer, unknown(Trust.FORGETFUL)));
+    /**
+     * Notifies {@code peer} that its disk was rolled back, which it cannot detect itself, and stops counting its
+     * replies.
+     */
+    Transition reportDataLoss(NodeId peer) {
+        Transition transition = Transition.to(leader.withProgress(peer, unknownProgress(Trust.FORGETFUL)));
         return node.storages()
                 .latestStart(peer)
                 .map(start -> transition.sendNow(
@@ -49,16 +61,22 @@ record LeaderRejoinRules(NodeView node, Leader leader, long nowNanos) {
                 .orElse(transition);
     }
 
-    /** A newcomer does not answer heartbeats. One that does has its say now: it is asked for the last entry, to say so. */
-    Leader recalled(NodeId peer, Progress known) {
-        boolean saysNothing = known.trust() == Trust.NEWCOMER
-                && node.isOnItsStorage(peer)
+    /**
+     * Probes a rejoining follower that has replied to a heartbeat. It only does that once it has rejoined, and its
+     * reply to the probe confirms this.
+     */
+    Leader probeIfRejoined(NodeId peer, Progress known) {
+        boolean needsProbe = known.trust() == Trust.NEWCOMER
+                && node.hasExpectedStorage(peer)
                 && known.inFlight().isEmpty();
-        return saysNothing ? leader.withProgress(peer, unknown(Trust.NEWCOMER)) : leader;
+        return needsProbe ? leader.withProgress(peer, unknownProgress(Trust.NEWCOMER)) : leader;
     }
 
-    /** Whether a newcomer, which greets as long as it is one, waits to be taken in, and has stored something. */
-    boolean isAwaitedBy(Hello hello) {
+    /**
+     * Returns whether {@code hello} comes from a rejoining node that has stored entries and awaits admission. Such a
+     * node repeats its hello until it is admitted.
+     */
+    boolean awaitsAdmission(Hello hello) {
         return leader.progressOf(hello.from())
                         .filter(known -> known.trust() == Trust.NEWCOMER && known.matchIndex() > 0)
                         .isPresent()

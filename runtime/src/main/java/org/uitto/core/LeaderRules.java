@@ -34,45 +34,52 @@ import org.uitto.log.internal.StoredSnapshot;
 import org.uitto.log.internal.TermAndVote;
 
 /**
- * The rules of a leader, in the order of the paper's Figure 2, "Leaders": it shows that it leads, appends what it is given, sends each follower
- * what it lacks, and commits what a quorum has (§5.3, §5.4). Its first entry is appended where it is elected, in {@link CandidateRules}.
+ * The rules of a leader, in the order of the paper's Figure 2, "Leaders": it sends heartbeats, appends proposals, sends
+ * each follower the entries it lacks, and commits what a quorum has stored (§5.3, §5.4). Its first entry is appended on
+ * election, in {@link CandidateRules}.
  *
- * <p>Sending entries is a rule of its own, {@link #replicate()}, to be followed after every other: what has gathered in the
- * log meanwhile then leaves as one batch.
+ * <p>Sending entries is a separate rule, {@link #replicate()}, which runs after every other rule, so that the entries
+ * that have accumulated are sent as one batch.
  *
- * <p>What the figure does not have stands elsewhere: {@link ReadRules}, {@link MemberRules}, {@link TransferRules}, {@link LeaderRejoinRules},
- * {@link QuiescenceRules}.
+ * <p>The rules beyond the figure are in {@link ReadRules}, {@link MemberRules}, {@link TransferRules},
+ * {@link LeaderRejoinRules} and {@link QuiescenceRules}.
  */
 public final class LeaderRules extends Rules<Leader> {
-    /** How many batches a message has at most: each takes some bytes more than its entries, for which a message has little room. */
+    /**
+     * The maximum number of batches per message. Each batch adds a header, and a message reserves little space for
+     * these.
+     */
     private static final int MAX_BATCHES = 1_000;
 
-    /** For how many of the longest election timeouts a leader goes on with a disk that finishes nothing. */
+    /** The time that a leader tolerates a stalled disk, in multiples of the maximum election timeout. */
     private static final int DISK_STALL_TIMEOUTS = 2;
 
-    /** The rules for a leader in {@code state}. */
+    /** Creates the rules for a leader in {@code state}. */
     public LeaderRules(NodeView node, Leader state, long nowNanos) {
         super(node, state, nowNanos);
     }
 
-    /** Figure 2, Leaders 1: time to show that it is alive, to look after what got lost, and to ask itself whether it still leads. */
+    /**
+     * Figure 2, Leaders 1: checks that it still reaches a quorum, marks overdue messages for resending, and sends
+     * heartbeats.
+     */
     public Transition onHeartbeatTick() {
         if (!node.configuration().isQuorum(membership(state).answering()) || hasStalledDisk()) {
-            return makingWay();
+            return stepDown();
         }
         Map<NodeId, Progress> progress = new HashMap<>(state.progress());
-        progress.replaceAll((peer, each) -> each.isOverdue(node.limits(), nowNanos) ? each.resent() : each);
+        progress.replaceAll((peer, each) -> each.isOverdue(node.limits(), nowNanos) ? each.resetForResend() : each);
         boolean idle = state.durableIndex() == node.log().last().index();
-        Leader onItsDisk = idle ? state.withDisk(state.durableIndex(), nowNanos) : state;
-        Leader next = transfers(onItsDisk.withProgress(progress)).unlessInVain();
+        Leader withDiskChecked = idle ? state.withDisk(state.durableIndex(), nowNanos) : state;
+        Leader next = transfers(withDiskChecked.withProgress(progress)).unlessInVain();
         Transition ticked = membership(next).isLeaving()
-                ? leaving(next)
-                : members().goingOn(transfers(next).told(Transition.to(next)));
-        return members().lettingGo(identifying(ticked).sendNow(heartbeats(next, false)));
+                ? leaveGroup(next)
+                : members().continueChange(transfers(next).told(Transition.to(next)));
+        return members().dropRemovedMembers(appendIdentityIfMissing(ticked).sendNow(heartbeats(next, false)));
     }
 
-    /** Thesis §6.2: a leader that can't reach a quorum makes way, so that its clients look elsewhere. */
-    private Transition makingWay() {
+    /** Thesis §6.2: a leader that cannot reach a quorum steps down, so that its clients try another node. */
+    private Transition stepDown() {
         Transition follower = Transition.to(asFollower()).timer(ElectionTimer.RESTART);
         return hasStalledDisk()
                 ? follower.following(new DiskStalled(nowNanos - state.disk().atNanos(), state.durableIndex()))
@@ -80,17 +87,17 @@ public final class LeaderRules extends Rules<Leader> {
     }
 
     /**
-     * Whether its own disk has finished nothing for so long that it had better not lead: its followers may be the quorum
-     * without it, but then the group bears the loss of none of them.
+     * Returns whether the leader's disk has completed no write for so long that it should step down. Its followers may
+     * form a quorum without it, but then the group cannot tolerate the loss of any of them.
      */
     boolean hasStalledDisk() {
-        return !node.isQuorumAlone() // Then it has nobody to make way for.
+        return !node.isQuorumAlone() // No other node could take over.
                 && state.durableIndex() < node.log().last().index()
                 && nowNanos - state.disk().atNanos()
                         >= DISK_STALL_TIMEOUTS * node.limits().electionTimeoutMaxNanos();
     }
 
-    /** This node has itself been late by so much, and may not have seen yet what its disk has finished. */
+    /** Handles a pause of this node by {@code lateNanos}, during which it may have missed the completion of writes. */
     public Transition onLate(long lateNanos) {
         long diskAtNanos = Math.min(nowNanos, state.disk().atNanos() + lateNanos);
         return Transition.to(state.withDisk(state.durableIndex(), diskAtNanos));
@@ -119,63 +126,66 @@ public final class LeaderRules extends Rules<Leader> {
         if (known == null) {
             return Transition.to(state);
         } else if (!membership(state).counts(reply.from(), known)) {
-            return Transition.to(readmission().recalled(reply.from(), known));
+            return Transition.to(rejoinRules().probeIfRejoined(reply.from(), known));
         }
-        return advanced(state.withProgress(reply.from(), known.heardAt(nowNanos).answered(reply.round())));
+        return advance(state.withProgress(reply.from(), known.heardAt(nowNanos).withRoundAcknowledged(reply.round())));
     }
 
-    /** Figure 2, Leaders 2: appends what clients have asked for to its own log. They are answered once it is applied. */
+    /**
+     * Figure 2, Leaders 2: appends client proposals to the local log. Clients get their replies once the entries are
+     * applied.
+     */
     public Transition onPropose(Payloads payloads) {
         return appended(node, state, payloads);
     }
 
-    /** With {@code payloads} behind all that the leader's log has. */
+    /** Appends {@code payloads} to the end of the leader's log. */
     static Transition appended(NodeView node, Leader leader, Payloads payloads) {
         LogPosition last = node.log().last();
         EntryBatch batch = new EntryBatch(new LogPosition(leader.term(), last.index() + 1), payloads);
         return Transition.to(leader).write(new EntriesAppended(last, List.of(batch)));
     }
 
-    /** Its own disk has more of the log. */
+    /** Handles the completion of a write to the leader's own disk. */
     @Override
     Transition persisted(LogPosition last, TermAndVote saved) {
         // By position, not by index: the write may be of an entry that has since been replaced.
         boolean isOurs = last.index() > state.durableIndex() && node.log().contains(last);
-        // The identity follows a new group's first entry at once, so that clients know the history of their first
-        // commands.
+        // The identity directly follows a new group's first entry, so that clients know which history their first
+        // commands belong to.
         return isOurs
-                ? identifying(members().goingOn(advanced(state.withDisk(last.index(), nowNanos))))
+                ? appendIdentityIfMissing(members().continueChange(advance(state.withDisk(last.index(), nowNanos))))
                 : Transition.to(state);
     }
 
-    /** Figure 2, Leaders 3: sends each follower what it lacks, from its nextIndex on, as far as its window has room. */
+    /** Figure 2, Leaders 3: sends each follower the entries from its nextIndex on, up to the in-flight limits. */
     public Transition replicate() {
-        if (!isAnythingToBeSent()) {
+        if (!hasAnythingToSend()) {
             return Transition.to(state);
         }
-        Map<NodeId, Progress> progress = new TreeMap<>(state.progress()); // In one order on every machine.
+        Map<NodeId, Progress> progress = new TreeMap<>(state.progress()); // Sorted for determinism.
         List<Outbound> messages = new ArrayList<>();
         progress.replaceAll((peer, known) -> replicateTo(peer, known, messages));
         return Transition.to(state.withProgress(progress)).sendNow(messages);
     }
 
-    private boolean isAnythingToBeSent() {
+    private boolean hasAnythingToSend() {
         for (Progress progress : state.progress().values()) {
-            if (isToBeSentTo(progress)) {
+            if (canSendTo(progress)) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean isToBeSentTo(Progress progress) {
-        return progress.hasQuestion(node.log().last().index()) && progress.hasRoom(node.limits());
+    private boolean canSendTo(Progress progress) {
+        return progress.needsAppend(node.log().last().index()) && progress.hasCapacity(node.limits());
     }
 
     private Progress replicateTo(NodeId peer, Progress known, List<Outbound> messages) {
         Progress progress = known;
         long lastIndex = node.log().last().index();
-        while (isToBeSentTo(progress)) {
+        while (canSendTo(progress)) {
             if (progress.nextIndex() <= node.log().base().index()) {
                 return offerSnapshot(peer, progress, messages);
             }
@@ -190,19 +200,19 @@ public final class LeaderRules extends Rules<Leader> {
         return progress;
     }
 
-    /** What the follower needs next is compacted: only a snapshot has it (§7). */
+    /** Offers the snapshot to a follower whose next entry has been compacted (§7). */
     private Progress offerSnapshot(NodeId peer, Progress progress, List<Outbound> messages) {
         SnapshotInfo snapshot = node.log()
                 .snapshot()
                 .map(StoredSnapshot::info)
-                .orElseThrow(() -> new InvariantViolation(node.self() + ": the log begins behind "
-                        + node.log().base() + ", but there is no snapshot of what was before"));
+                .orElseThrow(() -> new InvariantViolation(node.self() + ": the log starts after "
+                        + node.log().base() + ", but there is no snapshot of the earlier entries"));
         messages.add(new Outbound(peer, new InstallSnapshot(state.term(), node.self(), snapshot)));
-        // One message at a time, and again until it is answered, like any probe.
+        // Like any probe: one message at a time, repeated until there is a reply.
         return progress.probeFrom(progress.nextIndex()).sent(snapshot.position().index(), 0, nowNanos);
     }
 
-    /** Figure 2, Leaders 3: goes forward with a follower that accepts, and back with one that refuses. */
+    /** Figure 2, Leaders 3: advances the progress of a follower that accepts, and backs up for one that rejects. */
     @Override
     public Transition onAppendEntriesReply(AppendEntriesReply reply) {
         NodeId peer = reply.from();
@@ -213,21 +223,21 @@ public final class LeaderRules extends Rules<Leader> {
         Progress heard = known.heardAt(nowNanos);
         if (reply.outcome() instanceof Matched matched) {
             Progress progress = matched(heard, peer, matched.matchIndex()).acknowledged();
-            return members().goingOn(advanced(state.withProgress(peer, progress)));
+            return members().continueChange(advance(state.withProgress(peer, progress)));
         } else if (reply.outcome() instanceof Stored stored) {
             Progress progress = matched(heard, peer, stored.lastIndex()).trust(Progress.Trust.NEWCOMER);
-            return members().admitting(Transition.to(state.withProgress(peer, progress)), peer);
+            return members().admit(Transition.to(state.withProgress(peer, progress)), peer);
         }
         Conflict conflict = (Conflict) reply.outcome();
-        return readmission().hasForgotten(heard, conflict)
-                ? readmission().forgotten(peer)
-                : Transition.to(state.withProgress(peer, refused(heard, conflict)));
+        return rejoinRules().hasLostData(heard, conflict)
+                ? rejoinRules().reportDataLoss(peer)
+                : Transition.to(state.withProgress(peer, backUp(heard, conflict)));
     }
 
     private Progress matched(Progress heard, NodeId peer, long index) {
         boolean isBeyond = index > node.log().last().index();
         if (isBeyond && !membership(state).counts(peer, heard)) {
-            return heard; // Whoever has no say can say what it likes: its log may be of who knows when.
+            return heard; // The log of a rejoining node may be of any age, so this violates no invariant.
         } else if (isBeyond) {
             throw new InvariantViolation(
                     node.self() + ": " + peer + " matches up to " + index + " in term " + state.term()
@@ -236,8 +246,8 @@ public final class LeaderRules extends Rules<Leader> {
         return heard.matched(index);
     }
 
-    /** Goes back to where the logs may agree: at most one round trip per conflicting term (§5.3). */
-    private Progress refused(Progress progress, Conflict conflict) {
+    /** Backs up to where the logs may match: at most one round trip per conflicting term (§5.3). */
+    private Progress backUp(Progress progress, Conflict conflict) {
         boolean stale = conflict.prevIndex() <= progress.matchIndex()
                 || (progress.mode() == Progress.Mode.PROBE && conflict.prevIndex() != progress.nextIndex() - 1);
         if (stale) {
@@ -248,21 +258,21 @@ public final class LeaderRules extends Rules<Leader> {
         return progress.probeFrom(Math.min(commonIndex + 1, conflict.prevIndex()));
     }
 
-    /** Draws the conclusions of what a follower or its own disk has just answered. */
-    private Transition advanced(Leader leader) {
-        Leader committed = leader.withCommitIndex(committedBy(leader));
-        ReadRules.Answered answered = new ReadRules(node, committed, nowNanos).answered();
-        Leader next = committed.withReads(answered.reads());
-        Transition transition = transfers(next).told(confirmed(Transition.to(next), answered.ready()));
-        if (!answered.startsRound()) {
+    /** Advances the commit index, pending reads and a leadership transfer after a follower's reply or a local write. */
+    private Transition advance(Leader leader) {
+        Leader committed = leader.withCommitIndex(quorumCommitIndex(leader));
+        ReadRules.ReadResult result = new ReadRules(node, committed, nowNanos).checkPending();
+        Leader next = committed.withReads(result.reads());
+        Transition transition = transfers(next).told(confirmed(Transition.to(next), result.ready()));
+        if (!result.startsRound()) {
             return transition;
         }
-        // A leader that is a quorum by itself confirms its round on the spot.
-        return node.isQuorumAlone() ? alone(next, answered.ready()) : transition.sendNow(heartbeats(next, true));
+        // A leader that is a quorum by itself confirms its round immediately.
+        return node.isQuorumAlone() ? confirmAlone(next, result.ready()) : transition.sendNow(heartbeats(next, true));
     }
 
-    private Transition alone(Leader leader, List<Long> alreadyReady) {
-        Transition transition = new LeaderRules(node, leader, nowNanos).advanced(leader);
+    private Transition confirmAlone(Leader leader, List<Long> alreadyReady) {
+        Transition transition = new LeaderRules(node, leader, nowNanos).advance(leader);
         List<Long> ready = new ArrayList<>(alreadyReady);
         ready.addAll(transition.readsReady());
         return confirmed(transition, ready);
@@ -272,50 +282,61 @@ public final class LeaderRules extends Rules<Leader> {
         return tickets.isEmpty() ? transition : transition.withConsequences(List.of(new ReadsConfirmed(tickets)));
     }
 
-    /** Figure 2, Leaders 4: what a quorum has is committed, if it is of this term (§5.4.2); what is before it comes with it. */
-    private long committedBy(Leader leader) {
+    /**
+     * Figure 2, Leaders 4: an entry stored on a quorum is committed if it is of this term (§5.4.2), and with it all
+     * earlier entries.
+     */
+    private long quorumCommitIndex(Leader leader) {
         long reached = node.configuration().reachedByQuorum(membership(leader)::matchIndex);
         boolean commits = reached > leader.commitIndex() && node.log().termAt(reached) == leader.term();
         return commits ? reached : leader.commitIndex();
     }
 
     /**
-     * Asks whether this node still leads, on behalf of reads that came before now.
+     * Confirms this node's leadership for the reads that have arrived so far.
      *
-     * @param ticket names the reads; comes back in {@link ReadsConfirmed}
-     * @param byLease whether the clock may tell (thesis §6.4.1)
+     * @param ticket identifies the reads; returned in {@link ReadsConfirmed}
+     * @param byLease whether a leader lease suffices as confirmation (thesis §6.4.1)
      */
     public Transition onReadRequest(long ticket, boolean byLease) {
         ReadRules reads = new ReadRules(node, state, nowNanos);
         return byLease && reads.holdsLease()
                 ? confirmed(Transition.to(state), List.of(ticket))
-                : advanced(reads.asked(ticket));
+                : advance(reads.enqueue(ticket));
     }
 
-    /** Begins to change who takes part, see {@link MemberRules#begun}. */
+    /** Starts a membership change, see {@link MemberRules#startChange}. */
     public Transition onChange(MembershipChange change) {
-        return members().begun(state, change);
+        return members().startChange(state, change);
     }
 
-    /** Members have moved to {@code contacts}. */
+    /** Records that members have moved to the addresses in {@code contacts}. */
     public Transition onRelocated(Map<NodeId, String> contacts) {
-        return members().relocated(state, contacts);
+        return members().updateAddresses(state, contacts);
     }
 
-    /** One that was removed and has not heard so asks to be elected: it is sent the log up to where that is said. */
+    /**
+     * Also handles a pre-vote request from a node that does not know that it was removed: it is sent the log up to its
+     * removal.
+     */
     @Override
     public Transition onRequestPreVote(RequestPreVote request) {
         Transition replied = super.onRequestPreVote(request);
         return state.progress().containsKey(request.from())
                 ? replied
-                : replied.next(state.withProgress(request.from(), readmission().unknown(Progress.Trust.NEWCOMER)));
+                : replied.next(
+                        state.withProgress(request.from(), rejoinRules().unknownProgress(Progress.Trust.NEWCOMER)));
     }
 
-    /** A leader that is no voter any more hands over, so that nothing is left in doubt, or makes way. */
-    private Transition leaving(Leader leader) {
-        boolean gaveUp = state.transfer().isPresent() && leader.transfer().isEmpty();
+    /**
+     * A leader that is no longer a voter transfers leadership, so that no proposal has an unknown outcome, or else
+     * steps down.
+     */
+    private Transition leaveGroup(Leader leader) {
+        boolean transferAborted =
+                state.transfer().isPresent() && leader.transfer().isEmpty();
         Optional<Transition> handingOver =
-                gaveUp ? Optional.empty() : transfers(leader).handingOver();
+                transferAborted ? Optional.empty() : transfers(leader).handingOver();
         return handingOver.orElseGet(() -> Transition.to(asFollower()).timer(ElectionTimer.RESTART));
     }
 
@@ -327,14 +348,17 @@ public final class LeaderRules extends Rules<Leader> {
         return new Membership(node, leader, nowNanos);
     }
 
-    /** Hands leadership over to {@code wanted}, or to whoever can take over soonest, see {@link TransferRules#begun}. */
+    /**
+     * Transfers leadership to {@code wanted}, or to the voter that can take over soonest, see
+     * {@link TransferRules#start}.
+     */
     public Transition onTransfer(Optional<NodeId> wanted) {
         return transfers(state).begun(wanted);
     }
 
-    /** Whoever proposes knows that leadership is being handed over, and holds back what comes. */
+    /** Handles the proposer's acknowledgement of a leadership transfer: it holds back further proposals. */
     public Transition onProposalsHeld() {
-        return advanced(state.withTransfers(state.transfers().withNothingToCome()));
+        return advance(state.withTransfers(state.transfers().withNothingToCome()));
     }
 
     private TransferRules transfers(Leader leader) {
@@ -342,20 +366,20 @@ public final class LeaderRules extends Rules<Leader> {
     }
 
     /**
-     * A peer has started anew: what was under way to it is lost.
+     * Handles the restart of a peer: the messages in flight to it are lost.
      *
-     * @param elsewhere whether it did so on another storage, of which nothing is known yet
+     * @param onNewStorage whether it restarted on a different storage, whose contents are unknown
      */
-    public Transition onPeerRestarted(NodeId peer, boolean elsewhere) {
-        return Transition.to(readmission().restarted(peer, elsewhere));
+    public Transition onPeerRestarted(NodeId peer, boolean onNewStorage) {
+        return Transition.to(rejoinRules().restarted(peer, onNewStorage));
     }
 
-    /** A newcomer greets as long as it is one. Perhaps it can be taken in now. */
+    /** Also admits a rejoining node if that is possible now. Such a node repeats its hello until it is admitted. */
     @Override
     public Transition onHello(Hello hello) {
         Transition replied = super.onHello(hello);
-        return replied.writes().isEmpty() && readmission().isAwaitedBy(hello)
-                ? members().admitting(replied, hello.from())
+        return replied.writes().isEmpty() && rejoinRules().awaitsAdmission(hello)
+                ? members().admit(replied, hello.from())
                 : replied;
     }
 
@@ -365,34 +389,34 @@ public final class LeaderRules extends Rules<Leader> {
         return Transition.to(state).sendNow(peer, heartbeat(state, 0, false));
     }
 
-    /** Says whose log this is, if that was not said before. */
-    private Transition identifying(Transition transition) {
+    /** Appends the group identity if the log has none yet. */
+    private Transition appendIdentityIfMissing(Transition transition) {
         if (!transition.writes().isEmpty() || !(transition.next() instanceof Leader leader)) {
             return transition;
         }
         return new GroupIdentityRules(node)
-                .toBeSaid(leader)
+                .identityToAppend(leader)
                 .map(identity ->
                         appended(node, leader, identity.toEntry()).writes().get(0))
                 .map(transition::write)
                 .orElse(transition);
     }
 
-    private LeaderRejoinRules readmission() {
+    private LeaderRejoinRules rejoinRules() {
         return new LeaderRejoinRules(node, state, nowNanos);
     }
 
-    /** Whether nothing is left to say, see {@link QuiescenceRules#isAtRest}. */
+    /** Returns whether the group may quiesce, see {@link QuiescenceRules#isIdle}. */
     public boolean isAtRest() {
-        return quiescence().isAtRest(state);
+        return quiescence().isIdle(state);
     }
 
-    /** Whether {@code message} is no reason to wake. */
+    /** Returns whether {@code message} is a late reply, which does not wake the group. */
     public boolean isLateAnswer(PeerMessage message) {
-        return quiescence().isLateAnswer(state, message);
+        return quiescence().isLateReply(state, message);
     }
 
-    /** Says nothing any more until it is woken. */
+    /** Stops sending heartbeats until woken, if the group is idle. */
     public Transition onQuiesce() {
         return Transition.to(state.withQuiescent(isAtRest()));
     }
@@ -402,34 +426,36 @@ public final class LeaderRules extends Rules<Leader> {
         return onWake(Set.of());
     }
 
-    /** Speaks again, see {@link QuiescenceRules#woken}. */
+    /** Ends quiescence, see {@link QuiescenceRules#wake}. */
     public Transition onWake(Set<NodeId> silent) {
-        return Transition.to(quiescence().woken(state, silent));
+        return Transition.to(quiescence().wake(state, silent));
     }
 
-    /** What it knows while it is quiescent, see {@link QuiescenceRules#atRest}. */
+    /**
+     * Returns the leader's state as it should be reported while quiescent, see {@link QuiescenceRules#refreshContacts}.
+     */
     public Leader atRest(Set<NodeId> silent) {
-        return quiescence().atRest(state, silent);
+        return quiescence().refreshContacts(state, silent);
     }
 
     @Override
     Optional<NodeId> loyalTo() {
-        return Optional.of(node.self()); // As long as a quorum answers it; else it steps down by itself.
+        return Optional.of(node.self()); // While a quorum replies; otherwise it steps down.
     }
 
     @Override
     public Transition onElectionTimeout() {
-        return Transition.to(state); // It is nobody's follower; check-quorum is its own way out.
+        return Transition.to(state); // A leader has no election timeout; check-quorum makes it step down.
     }
 
     @Override
     public Transition onRequestPreVoteReply(RequestPreVoteReply reply) {
-        return Transition.to(state); // It has been elected since it asked.
+        return Transition.to(state); // It has been elected since it sent the request.
     }
 
     @Override
     public Transition onSnapshotFetched(StoredSnapshot snapshot) {
-        return Transition.to(state); // It has all that is committed, and gets to know that it is by its own means.
+        return Transition.to(state); // A leader has all committed entries and advances its own commit index.
     }
 
     @Override

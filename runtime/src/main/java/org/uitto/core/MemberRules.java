@@ -12,11 +12,11 @@ import org.uitto.log.internal.EntryKind;
 import org.uitto.log.internal.Payloads;
 
 /**
- * How a leader changes who takes part (paper §6): one configuration after the other, each an entry of the log. Which is next, and whether it is
- * time for it, says {@link Membership}.
+ * The leader's rules for membership changes (paper §6): a sequence of configurations, each of them a log entry.
+ * {@link Membership} decides which configuration comes next, and when.
  *
- * @param node what the leader may look at
- * @param nowNanos on its monotonic clock
+ * @param node the leader's view of its node
+ * @param nowNanos the leader's monotonic clock
  */
 record MemberRules(NodeView node, long nowNanos) {
     private Membership membership(Leader leader) {
@@ -24,43 +24,50 @@ record MemberRules(NodeView node, long nowNanos) {
     }
 
     /**
-     * Begins to change who takes part. Who is new learns the log first; what remains to be done is in the
-     * configuration, so whoever leads goes on with it, see {@link Membership#nextStep}.
+     * Starts a membership change. New members first catch up as learners. The configuration records the remaining
+     * steps, so any later leader continues the change, see {@link Membership#nextStep}.
      *
-     * @return changes nothing if it is refused, see {@link Membership#refusalOf}
+     * @return a transition without changes if the change is refused, see {@link Membership#refusalOf}
      */
-    Transition begun(Leader leader, MembershipChange change) {
+    Transition startChange(Leader leader, MembershipChange change) {
         Optional<Refusal> refusal = membership(leader).refusalOf(change);
         return refusal.isPresent()
                 ? Transition.to(leader).refused(refusal.get())
-                : configured(Transition.to(leader), membership(leader).begun(change));
+                : appendConfiguration(Transition.to(leader), membership(leader).firstStep(change));
     }
 
-    /** Says where members are now, for whoever has not heard it from them. */
-    Transition relocated(Leader leader, Map<NodeId, String> contacts) {
-        return configured(Transition.to(leader), membership(leader).reachedAt(contacts));
+    /** Writes the new addresses of members to the configuration, for nodes that have not learned them directly. */
+    Transition updateAddresses(Leader leader, Map<NodeId, String> contacts) {
+        return appendConfiguration(Transition.to(leader), membership(leader).withAddresses(contacts));
     }
 
-    /** After {@code transition}, with the next step of a change that is under way, if it is time for it. */
-    Transition goingOn(Transition transition) {
+    /** Adds to {@code transition} the next step of a membership change in progress, if one is due. */
+    Transition continueChange(Transition transition) {
         return transition.writes().isEmpty() && transition.next() instanceof Leader leader
-                ? configured(transition, membership(leader).nextStep())
+                ? appendConfiguration(transition, membership(leader).nextStep())
                 : transition;
     }
 
-    /** After {@code transition}, taking in the storage that {@code newcomer} has shown, if it can be now. */
-    Transition admitting(Transition transition, NodeId newcomer) {
-        return configured(transition, membership((Leader) transition.next()).admitting(newcomer));
+    /**
+     * Adds to {@code transition} the admission of the storage that {@code newcomer} has reported, if that is possible
+     * now.
+     */
+    Transition admit(Transition transition, NodeId newcomer) {
+        return appendConfiguration(
+                transition, membership((Leader) transition.next()).admitting(newcomer));
     }
 
-    /** After {@code transition}, with another configuration in the log, if there is one. The leader goes by it from this moment on. */
-    private Transition configured(Transition transition, Optional<Configuration> next) {
-        return next.map(configuration -> configured(transition, configuration)).orElse(transition);
+    /**
+     * Adds to {@code transition} the append of a new configuration, if there is one. The leader uses it immediately.
+     */
+    private Transition appendConfiguration(Transition transition, Optional<Configuration> next) {
+        return next.map(configuration -> appendConfiguration(transition, configuration))
+                .orElse(transition);
     }
 
-    private Transition configured(Transition transition, Configuration next) {
+    private Transition appendConfiguration(Transition transition, Configuration next) {
         Leader leader = (Leader) transition.next();
-        Progress unknown = new LeaderRejoinRules(node, leader, nowNanos).unknown(Progress.Trust.NEWCOMER);
+        Progress unknown = new LeaderRejoinRules(node, leader, nowNanos).unknownProgress(Progress.Trust.NEWCOMER);
         Map<NodeId, Progress> progress = new HashMap<>(leader.progress());
         next.peersOf(node.self()).forEach(peer -> progress.putIfAbsent(peer, unknown));
         Transition appended = LeaderRules.appended(
@@ -68,13 +75,16 @@ record MemberRules(NodeView node, long nowNanos) {
         return transition.next(appended.next()).write(appended.writes().get(0));
     }
 
-    /** After {@code transition}, without those who have left: its heartbeat has told them that it is committed. */
-    Transition lettingGo(Transition transition) {
+    /**
+     * Stops replicating to removed members. The heartbeat in {@code transition} tells them that their removal is
+     * committed.
+     */
+    Transition dropRemovedMembers(Transition transition) {
         if (!(transition.next() instanceof Leader leader)) {
             return transition;
         }
         Map<NodeId, Progress> progress = new HashMap<>(leader.progress());
-        boolean goes = progress.keySet().removeIf(membership(leader)::hasLeft);
-        return goes ? transition.next(leader.withProgress(progress)) : transition;
+        boolean anyRemoved = progress.keySet().removeIf(membership(leader)::hasLeft);
+        return anyRemoved ? transition.next(leader.withProgress(progress)) : transition;
     }
 }

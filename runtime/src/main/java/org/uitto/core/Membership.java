@@ -18,30 +18,32 @@ import org.uitto.log.StorageId;
 import org.uitto.log.internal.NodeIncarnation;
 
 /**
- * Who takes part in a group, and what is to become of that, as its leader sees it (paper §6).
+ * The leader's view of a group's membership and of the change in progress (paper §6).
  *
- * <p>A change of the voters goes from configuration to configuration: first the voters to be are named, and those who are new
- * learn the log; once they have, both the old and the new majority decide; then the new alone. Each step is an entry of the
- * log, so whoever leads goes on from there.
+ * <p>A change of voters is a sequence of configurations. The first names the target voters, and the new ones catch up
+ * as learners. The second is the joint configuration, which needs both the old and the new majority. The third has only
+ * the new voters. Each is a log entry, so any later leader continues the change.
  *
- * @param node what the leader may look at
- * @param leader what it knows
- * @param nowNanos on its monotonic clock
+ * @param node the leader's view of its node
+ * @param leader the leader's state
+ * @param nowNanos the leader's monotonic clock
  */
 public record Membership(NodeView node, Leader leader, long nowNanos) {
-    /** Whether what {@code peer} has and answers counts. */
+    /** Returns whether the log and the replies of {@code peer} count toward a quorum. */
     boolean counts(NodeId peer, Progress progress) {
-        return progress.counts() && node.isOnItsStorage(peer);
+        return progress.counts() && node.hasExpectedStorage(peer);
     }
 
-    /** Those of {@link #answering()} that the leader hears. */
-    Set<NodeId> answeringPeers() {
+    /** Returns {@link #answering()} without the leader. */
+    Set<NodeId> responsivePeers() {
         Set<NodeId> peers = answering();
         peers.remove(node.self());
         return peers;
     }
 
-    /** The leader, and those whose word counts and who have answered within the longest election timeout. */
+    /**
+     * Returns the leader and the peers that count toward a quorum and have replied within the maximum election timeout.
+     */
     public Set<NodeId> answering() {
         Set<NodeId> answering = new TreeSet<>(Set.of(node.self()));
         leader.progress().forEach((peer, progress) -> {
@@ -53,10 +55,10 @@ public record Membership(NodeView node, Leader leader, long nowNanos) {
     }
 
     /**
-     * Those among them who have answered this very leader. It takes the others for answering because it is new, and one of them may be
-     * a newcomer whose word does not count.
+     * Returns the responsive members that have actually replied to this leader. A new leader merely assumes that the
+     * others are responsive, and one of them may be rejoining.
      */
-    private Set<NodeId> knownToAnswer() {
+    private Set<NodeId> confirmedResponsive() {
         Set<NodeId> known = answering();
         leader.progress().forEach((peer, progress) -> {
             if (progress.matchIndex() == 0 && progress.roundAnswered() == 0) {
@@ -66,24 +68,24 @@ public record Membership(NodeView node, Leader leader, long nowNanos) {
         return known;
     }
 
-    /** Whether nothing was heard of a peer for the longest election timeout. */
+    /** Returns whether a peer has not replied for the maximum election timeout. */
     boolean isSilent(Progress progress) {
         return nowNanos - progress.heardAtNanos() >= node.limits().electionTimeoutMaxNanos();
     }
 
     /**
-     * Whether the log may take another configuration: one at a time, and none before an entry of this term is committed, lest
-     * two majorities without a common node decide (paper §6; Ongaro's correction of 2015).
+     * Returns whether another configuration may be appended: one at a time, and none before an entry of this term is
+     * committed. Otherwise two disjoint majorities could decide (paper §6; Ongaro's correction of 2015).
      */
     private boolean mayReconfigure() {
-        return isSettled() && leader.commitIndex() >= leader.noOpIndex();
+        return isConfigurationCommitted() && leader.commitIndex() >= leader.noOpIndex();
     }
 
-    private boolean isSettled() {
+    private boolean isConfigurationCommitted() {
         return node.log().configurationIndex() <= leader.commitIndex();
     }
 
-    /** Why {@code change} can't be begun now; empty if it can. */
+    /** Returns why {@code change} cannot start now; empty if it can. */
     public Optional<Refusal> refusalOf(MembershipChange change) {
         Configuration present = node.configuration();
         SortedSet<NodeId> unknown = new TreeSet<>(change.removed());
@@ -94,73 +96,76 @@ public record Membership(NodeView node, Leader leader, long nowNanos) {
         });
         unknown.removeIf(present::isMember);
         SortedSet<NodeId> after = change.votersAfter(present);
-        Set<NodeId> within = with(change, answering());
+        Set<NodeId> reachable = withAddedVoters(change, answering());
         if (!unknown.isEmpty()) {
-            return Optional.of(
-                    new Refusal(false, unknown + " are no members of the group, which has " + present + "."));
+            return Optional.of(new Refusal(
+                    false, unknown + " are not members of the group, whose configuration is " + present + "."));
         } else if (after.isEmpty()) {
-            return Optional.of(new Refusal(false, "Nobody would be left to decide. A group needs at least one voter."));
+            return Optional.of(
+                    new Refusal(false, "The change would leave no voters. A group needs at least one voter."));
         } else if (sharedAddress(change).isPresent()) {
             return sharedAddress(change).map(reason -> new Refusal(false, reason));
         } else if (present.isJoint() || !mayReconfigure() || leader.transfer().isPresent()) {
             return Optional.of(new Refusal(
-                    true, "Another change of members, or of the leader, is under way. Try again in a moment."));
-        } else if (!change.forced() && !Configuration.isMajority(after, within)) {
+                    true, "Another membership change or a leadership transfer is in progress. Try again in a moment."));
+        } else if (!change.forced() && !Configuration.isMajority(after, reachable)) {
             return Optional.of(new Refusal(
                     false,
-                    "The voters would be " + after + ". Of them only " + intersection(after, within)
-                            + " can be reached, and that is no majority: nothing could be committed any more. Bring the"
-                            + " others up first, or have them leave in the same change."));
-        } else if (!change.forced() && !Configuration.isMajority(after, with(change, knownToAnswer()))) {
+                    "The voters would be " + after + ", of which only " + intersection(after, reachable)
+                            + " are reachable. That is not a majority, so nothing could be committed. Start the"
+                            + " others first, or remove them in the same change."));
+        } else if (!change.forced()
+                && !Configuration.isMajority(after, withAddedVoters(change, confirmedResponsive()))) {
             return Optional.of(new Refusal(
-                    true, "The leader is new, and not enough voters have answered it yet. Try again in a moment."));
+                    true, "The leader is new, and not enough voters have replied to it yet. Try again in a moment."));
         }
-        return new AgreementRules(node, knownToAnswer()).refusalOf(change);
+        return new AgreementRules(node, confirmedResponsive()).refusalOf(change);
     }
 
-    /** Two nodes can't be at one address: one of them would hear what is meant for the other. */
+    /** Reports two nodes with the same address: one would receive the messages for the other. */
     private Optional<String> sharedAddress(MembershipChange change) {
         SortedMap<NodeId, Member> after = change.membersAfter(node.configuration());
         SortedMap<NodeId, Member> named = new TreeMap<>(change.voters());
         named.putAll(change.learners());
         return named.entrySet().stream()
-                .flatMap(coming -> coming.getValue().contact().stream()
+                .flatMap(joining -> joining.getValue().contact().stream()
                         .flatMap(contact -> after.entrySet().stream()
-                                .filter(other -> !other.getKey().equals(coming.getKey())
+                                .filter(other -> !other.getKey().equals(joining.getKey())
                                         && other.getValue().isAt(contact))
                                 .map(other -> contact + " is the address of " + other.getKey() + ", so "
-                                        + coming.getKey()
-                                        + " can't be there. Give the address of " + coming.getKey() + "; or, if "
-                                        + other.getKey() + " is gone for good and " + coming.getKey()
-                                        + " has come in its place, replace the one by the other in one change.")))
+                                        + joining.getKey() + " cannot use it. Give the address of " + joining.getKey()
+                                        + "; or, if " + other.getKey() + " is permanently lost and " + joining.getKey()
+                                        + " takes its place, replace the one with the other in a single change.")))
                 .findFirst();
     }
 
-    /** Who can be reached, and those who are yet to come: they are waited for in any case. */
-    private Set<NodeId> with(MembershipChange change, Set<NodeId> answering) {
-        Set<NodeId> within = new TreeSet<>(answering);
+    /** Returns the responsive members plus the voters being added, which the change waits for in any case. */
+    private Set<NodeId> withAddedVoters(MembershipChange change, Set<NodeId> answering) {
+        Set<NodeId> reachable = new TreeSet<>(answering);
         change.voters().keySet().stream()
                 .filter(voter -> !node.configuration().isVoter(voter))
-                .forEach(within::add);
-        return within;
+                .forEach(reachable::add);
+        return reachable;
     }
 
     private static SortedSet<NodeId> intersection(Set<NodeId> some, Set<NodeId> others) {
         return some.stream().filter(others::contains).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** The voters that there are to be after {@code change}. */
+    /** Returns the voters after {@code change}. */
     public SortedSet<NodeId> votersAfter(MembershipChange change) {
         return change.votersAfter(node.configuration());
     }
 
-    /** The configuration with which {@code change}, which is not refused, begins; empty if all is as it is to be. */
-    Optional<Configuration> begun(MembershipChange change) {
+    /** Returns the first configuration of an accepted {@code change}; empty if it changes nothing. */
+    Optional<Configuration> firstStep(MembershipChange change) {
         return Optional.of(change.begunFrom(node.configuration())).filter(next -> !next.equals(node.configuration()));
     }
 
-    /** The configuration in which members that have moved are where they are; empty if it says so, or can't be changed now. */
-    Optional<Configuration> reachedAt(Map<NodeId, String> contacts) {
+    /**
+     * Returns the configuration with the new addresses of members; empty if it is up to date or cannot be changed now.
+     */
+    Optional<Configuration> withAddresses(Map<NodeId, String> contacts) {
         Configuration present = node.configuration();
         if (present.isJoint()
                 || !present.target().isEmpty()
@@ -168,7 +173,7 @@ public record Membership(NodeView node, Leader leader, long nowNanos) {
                 || leader.transfer().isPresent()) {
             return Optional.empty();
         }
-        Set<NodeId> known = knownToAnswer();
+        Set<NodeId> known = confirmedResponsive();
         Map<NodeId, Member> moved = new TreeMap<>();
         contacts.forEach((member, contact) -> {
             if (present.isMember(member) && known.contains(member)) {
@@ -178,23 +183,24 @@ public record Membership(NodeView node, Leader leader, long nowNanos) {
         return Optional.of(present.withLearners(moved)).filter(next -> !next.equals(present));
     }
 
-    /** The next configuration on the way to one that is under way, if it is time for it. */
+    /** Returns the next configuration of a change in progress, if one is due. */
     Optional<Configuration> nextStep() {
         Configuration present = node.configuration();
-        boolean isUnderWay = present.isJoint() || !present.target().isEmpty();
-        if (!isUnderWay || !mayReconfigure() || leader.transfer().isPresent()) {
+        boolean isInProgress = present.isJoint() || !present.target().isEmpty();
+        if (!isInProgress || !mayReconfigure() || leader.transfer().isPresent()) {
             return Optional.empty();
         }
         if (present.isJoint()) {
             return Optional.of(present.afterJoint());
         }
-        return unnamed(present)
+        return voterWithoutStorage(present)
                 .flatMap(this::admitting)
-                .or(() -> Optional.of(present.jointWith(present.target())).filter(joint -> areReady(present)));
+                .or(() -> Optional.of(present.jointWith(present.target()))
+                        .filter(joint -> areTargetVotersReady(present)));
     }
 
-    /** One of those who are coming that was here before, on a storage that the configuration does not name any more. */
-    private Optional<NodeId> unnamed(Configuration present) {
+    /** Returns a former member that is being added again and whose storage is no longer in the configuration. */
+    private Optional<NodeId> voterWithoutStorage(Configuration present) {
         return present.target().stream()
                 .filter(voter ->
                         !present.isVoter(voter) && present.storageOf(voter).isEmpty())
@@ -203,15 +209,15 @@ public record Membership(NodeView node, Leader leader, long nowNanos) {
     }
 
     /**
-     * Whether those who are to decide have what they need for it on their disks, and are enough to do so. What was sent to them says
-     * nothing: a node whose disk hangs answers, and a voter that is good would be let go for it.
+     * Returns whether the target voters have the required entries on disk and form a majority. Entries that were merely
+     * sent do not count: a node with a stalled disk still replies, and it would replace a healthy voter.
      */
-    private boolean areReady(Configuration present) {
-        Set<NodeId> ready = knownToAnswer();
-        ready.removeIf(peer -> present.isVoter(peer) ? !hasTheChange(peer) : !hasCaughtUp(peer));
-        Set<NodeId> coming = new TreeSet<>(present.target());
-        coming.removeAll(present.voters());
-        return ready.containsAll(coming) && Configuration.isMajority(present.target(), ready) && keepsHistory(present);
+    private boolean areTargetVotersReady(Configuration present) {
+        Set<NodeId> ready = confirmedResponsive();
+        ready.removeIf(peer -> present.isVoter(peer) ? !hasStoredChange(peer) : !hasCaughtUp(peer));
+        Set<NodeId> joining = new TreeSet<>(present.target());
+        joining.removeAll(present.voters());
+        return ready.containsAll(joining) && Configuration.isMajority(present.target(), ready) && keepsHistory(present);
     }
 
     /**
@@ -227,7 +233,9 @@ public record Membership(NodeView node, Leader leader, long nowNanos) {
         return leaving.isEmpty() || node.isHistoryCopied().test(node.log().configurationIndex());
     }
 
-    /** Up to where a node's own disk, or that of a peer whose word counts, is known to have the log; else 0. */
+    /**
+     * Returns the last index known to be durable on {@code member}; 0 for a peer that does not count toward a quorum.
+     */
     long matchIndex(NodeId member) {
         Progress progress = leader.progress().get(member);
         if (member.equals(node.self())) {
@@ -236,53 +244,60 @@ public record Membership(NodeView node, Leader leader, long nowNanos) {
         return progress == null || !counts(member, progress) ? 0 : progress.matchIndex();
     }
 
-    /** Whether {@code member}'s disk has the entry that says who is to decide: so it has worked since. */
-    private boolean hasTheChange(NodeId member) {
+    /**
+     * Returns whether {@code member} has stored the entry that names the target voters, which shows that its disk has
+     * worked since.
+     */
+    private boolean hasStoredChange(NodeId member) {
         return matchIndex(member) >= node.log().configurationIndex();
     }
 
-    /** Whether a learner has all that is committed on its disk, and its storage is one that counts from now on. */
+    /** Returns whether a learner has stored all committed entries, on a storage that the configuration names. */
     private boolean hasCaughtUp(NodeId learner) {
         Progress progress = leader.progress().get(learner);
         return progress != null
-                && progress.trust() == Progress.Trust.COUNTS // One that has started anew may have lost what it had.
+                && progress.trust() == Progress.Trust.COUNTS // A restarted node may have lost data.
                 && node.configuration().storageOf(learner).isPresent()
                 && (matchIndex(learner) >= leader.commitIndex() || keepsUp(learner, progress));
     }
 
     /**
-     * Whether a learner that is never quite level, since more is committed all the time, follows so closely that it might as well vote
-     * (thesis §4.2.1 goes by rounds for the same reason).
+     * Returns whether a learner that never fully catches up under continuous load follows closely enough to vote
+     * (thesis §4.2.1 uses rounds for the same reason).
      */
     private boolean keepsUp(NodeId learner, Progress progress) {
-        return hasTheChange(learner)
+        return hasStoredChange(learner)
                 && progress.nextIndex() > leader.commitIndex()
                 && progress.hasBeenSteadyFor(node.limits().electionTimeoutMaxNanos(), node.limits(), nowNanos);
     }
 
     /**
-     * The configuration that takes in the storage which {@code newcomer} has shown, instead of the one that counted before, if
-     * any did. The newcomer, which has shown it in this very term, does not help to commit that, and counts once it knows that
-     * it is committed. Empty if there is nothing to take in, or it can't be now.
+     * Returns the configuration that names the storage reported by {@code newcomer} in this term, replacing any earlier
+     * one. The node does not help to commit it, and counts once it knows that it is committed. Empty if the storage is
+     * already named or the configuration cannot be changed now.
      */
     Optional<Configuration> admitting(NodeId newcomer) {
         Configuration present = node.configuration();
-        Optional<StorageId> shown = node.storages().latestStart(newcomer).map(NodeIncarnation::storage);
-        boolean isNews = present.isMember(newcomer) && !shown.equals(present.storageOf(newcomer));
-        return shown.filter(storage -> isNews && mayReconfigure()).map(storage -> present.with(newcomer, storage));
+        Optional<StorageId> reported = node.storages().latestStart(newcomer).map(NodeIncarnation::storage);
+        boolean isNewStorage = present.isMember(newcomer) && !reported.equals(present.storageOf(newcomer));
+        return reported.filter(storage -> isNewStorage && mayReconfigure())
+                .map(storage -> present.with(newcomer, storage));
     }
 
-    /** Whether {@code peer}, which is still sent the log, is no member any more, and knows so or can't be told. */
+    /**
+     * Returns whether replication to {@code peer} can stop: it was removed, and has either stored its removal or is
+     * unreachable.
+     */
     boolean hasLeft(NodeId peer) {
         Progress progress = leader.progress().get(peer);
         return progress != null
                 && !node.configuration().isMember(peer)
-                && isSettled()
+                && isConfigurationCommitted()
                 && (progress.matchIndex() >= node.log().configurationIndex() || isSilent(progress));
     }
 
-    /** Whether this node leads a group whose other members decide without it, and is to make way. */
+    /** Returns whether a committed configuration excludes this leader from the voters, so that it must step down. */
     boolean isLeaving() {
-        return !node.isVoter() && isSettled();
+        return !node.isVoter() && isConfigurationCommitted();
     }
 }

@@ -17,21 +17,20 @@ import org.uitto.log.internal.StoredSnapshot;
 import org.uitto.log.internal.TermAndVote;
 
 /**
- * The rules of a node whose word does not count: it may have voted and acknowledged on a storage that it has lost, and must
- * not do so again as if it had not. It follows the leader and stores what it is sent, but gives no vote, and what it
- * acknowledges commits nothing. There are two ways out:
- *
+ * The rules of a rejoining node. It may have voted and acknowledged entries on a storage that it has since lost, so it
+ * must not do so again as if it never had. It follows the leader and stores entries, but does not vote, and its
+ * acknowledgements commit nothing. It becomes a regular member in one of two ways:
  * <ul>
- *   <li>Every peer says that this is the first storage it has seen of this node: so there was none before that has taken part.
- *       A group's first start goes this way, and therefore needs all its members once.
- *   <li>A leader writes the storage into the {@linkplain org.uitto.log.Configuration configuration} (see {@link
- *       MemberRules}), and this node has that entry and knows it to be committed. Those who have committed it, without this
- *       node's help, have left behind every term in which the lost storage can have mattered, and the log up to that entry
- *       has everything that it can have helped to commit.
+ * <li>Every peer confirms that this is the first storage of this node that it has seen, so no earlier one has
+ *     participated. A group bootstraps this way, which is why its first start needs all members.
+ * <li>A leader writes the storage id into the {@linkplain org.uitto.log.Configuration configuration} (see
+ *     {@link MemberRules}), and this node has that entry and knows it to be committed. The quorum that committed it
+ *     without this node has left every term in which the lost storage could have mattered, and the log up to that entry
+ *     contains everything that the lost storage could have helped to commit.
  * </ul>
  */
 public final class NewcomerRules extends Rules<Newcomer> {
-    /** The rules for a node in {@code state}. */
+    /** Creates the rules for a node in {@code state}. */
     public NewcomerRules(NodeView node, Newcomer state, long nowNanos) {
         super(node, state, nowNanos);
     }
@@ -55,27 +54,27 @@ public final class NewcomerRules extends Rules<Newcomer> {
 
     @Override
     public Transition onElectionTimeout() {
-        return judged(started().timer(ElectionTimer.RESTART)); // Whoever did not hear it may be there now.
+        return judged(started().timer(ElectionTimer.RESTART)); // Repeats the hello for peers that were down.
     }
 
     @Override
     public Transition onAppendEntries(AppendEntries request) {
-        return uncounted(asFollowerRules().onAppendEntries(request));
+        return nonVoting(asFollowerRules().onAppendEntries(request));
     }
 
     @Override
     public Transition onHeartbeat(Heartbeat heartbeat) {
-        return uncounted(asFollowerRules().onHeartbeat(heartbeat));
+        return nonVoting(asFollowerRules().onHeartbeat(heartbeat));
     }
 
     @Override
     public Transition onInstallSnapshot(InstallSnapshot offer) {
-        return uncounted(asFollowerRules().onInstallSnapshot(offer));
+        return nonVoting(asFollowerRules().onInstallSnapshot(offer));
     }
 
     @Override
     public Transition onSnapshotFetched(StoredSnapshot snapshot) {
-        return uncounted(asFollowerRules().onSnapshotFetched(snapshot));
+        return nonVoting(asFollowerRules().onSnapshotFetched(snapshot));
     }
 
     private FollowerRules asFollowerRules() {
@@ -83,25 +82,28 @@ public final class NewcomerRules extends Rules<Newcomer> {
         return new FollowerRules(node, follower, nowNanos);
     }
 
-    /** What a follower does, and what it says only as far as it proves nothing to anybody. */
-    private Transition uncounted(Transition follower) {
+    /**
+     * Converts a follower's transition: it keeps the writes, and changes the replies so that they count toward no
+     * quorum.
+     */
+    private Transition nonVoting(Transition follower) {
         RoleState next = follower.next();
         return follower.next(new Newcomer(
                         next.current(), next.commitIndex(), ((RoleState.Follower) next).contact(), state.confirmedBy()))
-                .saying(uncounted(follower.sendNow()), uncounted(follower.sendOnceDurable()));
+                .saying(nonVoting(follower.sendNow()), nonVoting(follower.sendOnceDurable()));
     }
 
-    private List<Outbound> uncounted(List<Outbound> messages) {
+    private List<Outbound> nonVoting(List<Outbound> messages) {
         return messages.stream()
-                .flatMap(sent -> uncounted(sent.message()).stream().map(message -> new Outbound(sent.to(), message)))
+                .flatMap(sent -> nonVoting(sent.message()).stream().map(message -> new Outbound(sent.to(), message)))
                 .toList();
     }
 
-    private Optional<PeerMessage> uncounted(PeerMessage message) {
+    private Optional<PeerMessage> nonVoting(PeerMessage message) {
         if (message instanceof AppendEntriesReply reply && reply.outcome() instanceof Matched matched) {
             return Optional.of(new AppendEntriesReply(reply.term(), reply.from(), new Stored(matched.matchIndex())));
         } else if (message instanceof HeartbeatReply reply) {
-            // To answer would confirm a leadership; but the leader must get to know on which storage this node is.
+            // A reply would confirm the leadership, so send a hello: the leader must learn this node's storage id.
             return reply.awaited() ? Optional.empty() : Optional.of(storages().hello());
         }
         return Optional.of(message);

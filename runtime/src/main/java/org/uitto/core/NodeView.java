@@ -10,15 +10,16 @@ import org.uitto.log.internal.LogView;
 import org.uitto.log.internal.NodeIncarnation;
 
 /**
- * What the rules may look at beside the role's own state.
+ * The read-only context of the rules, apart from the state of the role.
  *
- * @param self the node that decides
- * @param initial who takes part as long as the log does not say
+ * @param self this node
+ * @param initial the configuration to use until the log contains one
  * @param log this node's log
- * @param storages on which storages the nodes are
- * @param limits the numbers to go by
- * @param startedAtNanos when this node has started, on its monotonic clock
- * @param isHistoryCopied tests whether the voters that the configuration at an index is moving to have the group's event history
+ * @param storages the storage ids of this node and its peers
+ * @param limits the timeouts and size limits
+ * @param startedAtNanos when this node started, on its monotonic clock
+ * @param isHistoryCopied tests whether the target voters of the configuration at an index have the group's event
+ *     history
  */
 public record NodeView(
         NodeId self,
@@ -39,19 +40,20 @@ public record NodeView(
         this(self, initial, log, storages, limits, startedAtNanos, index -> true);
     }
 
-    /** Who takes part: the newest configuration in the log, committed or not (paper §6). */
+    /** Returns the current configuration: the newest in the log, committed or not (paper §6). */
     public Configuration configuration() {
         return log.configurationAt(Long.MAX_VALUE).orElse(initial);
     }
 
-    /** Whether this node may be elected, by the configuration that it knows of. */
+    /** Returns whether this node is a voter in the current configuration. */
     boolean isVoter() {
         return configuration().isVoter(self);
     }
 
     /**
-     * Whether this node was a voter until the newest configuration, which is not known to be committed. It may be the only one that
-     * has it: then nobody whom it would vote for can be elected, and it has to lead until it is committed (thesis §4.2.2).
+     * Returns whether this node was a voter before the newest configuration, and that one is not known to be committed.
+     * It may be the only node with that entry. Then no candidate that it would vote for can win, and it must lead until
+     * the entry is committed (thesis §4.2.2).
      */
     boolean wasVoterBefore(long commitIndex) {
         long newest = log.configurationIndex();
@@ -60,22 +62,25 @@ public record NodeView(
     }
 
     /**
-     * Whether this node is on the way to become a voter. Its log may be longer than that of every voter that is left, one of which
-     * goes by the next configuration and needs its vote: then nobody else can be elected (votes are for whoever asks, member or
-     * not, thesis §4.2.2). It leads until another can.
+     * Returns whether this node is being promoted to voter. Its log may be longer than that of every remaining voter,
+     * one of which uses the next configuration and needs its vote. Then no other node can win (votes are granted to
+     * members and non-members alike, thesis §4.2.2), so it leads until another can.
      */
     boolean isBecomingVoter() {
         return configuration().target().contains(self);
     }
 
-    /** Whether this node is a quorum by itself. */
+    /** Returns whether this node is a quorum by itself. */
     boolean isQuorumAlone() {
         return configuration().isQuorum(Set.of(self));
     }
 
-    /** Whether what {@code peer} says comes from the storage that the configuration names, if it names one. */
-    boolean isOnItsStorage(NodeId peer) {
-        Optional<StorageId> counts = configuration().storageOf(peer);
-        return counts.isEmpty() || counts.equals(storages.latestStart(peer).map(NodeIncarnation::storage));
+    /**
+     * Returns whether {@code peer} runs on the storage that the configuration names for it, or the configuration names
+     * none.
+     */
+    boolean hasExpectedStorage(NodeId peer) {
+        Optional<StorageId> expected = configuration().storageOf(peer);
+        return expected.isEmpty() || expected.equals(storages.latestStart(peer).map(NodeIncarnation::storage));
     }
 }

@@ -9,8 +9,8 @@ import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.SnapshotInfo;
 
 /**
- * What one node of a group may say to another (paper Figure 2, thesis §9.6 for the pre-vote). Any of them may be lost,
- * delayed, duplicated or overtaken by a later one.
+ * A Raft message between the nodes of a group (paper Figure 2; thesis §9.6 for the pre-vote). Messages may be lost,
+ * delayed, duplicated or reordered.
  */
 public sealed interface PeerMessage {
     /** The sender's current term. */
@@ -19,10 +19,10 @@ public sealed interface PeerMessage {
     /** The node that sent this. */
     NodeId from();
 
-    /** Calls the method of {@code handler} that is for this message. */
+    /** Calls the method of {@code handler} for this message. */
     <R> R accept(Handler<R> handler);
 
-    /** One method per message: a role that forgets one does not compile. */
+    /** A visitor with one method per message, so that an unhandled message is a compile error. */
     interface Handler<R> {
         R onRequestPreVote(RequestPreVote request);
 
@@ -50,7 +50,8 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * "Would you vote for me in the term after mine?" Promises and changes nothing (thesis §9.6).
+     * Asks whether the receiver would vote for the sender in the next term. Changes no state and promises nothing
+     * (thesis §9.6).
      *
      * @param lastLog the position of the sender's last entry
      */
@@ -62,10 +63,10 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * The answer to a {@link RequestPreVote}.
+     * The reply to a {@link RequestPreVote}.
      *
-     * @param askedInTerm the term of the request that this answers
-     * @param granted whether the sender would vote for the one who asked
+     * @param askedInTerm the term of the request
+     * @param granted whether the sender would vote for the requester
      */
     record RequestPreVoteReply(long term, NodeId from, long askedInTerm, boolean granted) implements PeerMessage {
         @Override
@@ -75,10 +76,11 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * "Vote for me in this term" (paper §5.2).
+     * Requests the receiver's vote in this term (paper §5.2).
      *
      * @param lastLog the position of the candidate's last entry (paper §5.4.1)
-     * @param handedOver whether the leader itself wants this: whoever is loyal to it may vote then (thesis §4.2.3)
+     * @param handedOver whether the election is part of a leadership transfer, in which case nodes vote despite a live
+     *     leader (thesis §4.2.3)
      */
     record RequestVote(long term, NodeId from, LogPosition lastLog, boolean handedOver) implements PeerMessage {
         @Override
@@ -88,9 +90,9 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * The answer to a {@link RequestVote}.
+     * The reply to a {@link RequestVote}.
      *
-     * @param granted whether the candidate has the sender's vote of this term
+     * @param granted whether the sender votes for the candidate in this term
      */
     record RequestVoteReply(long term, NodeId from, boolean granted) implements PeerMessage {
         @Override
@@ -100,11 +102,12 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * Entries to put behind {@code prev}, or none to ask whether the follower has it.
+     * Replicates the entries that follow {@code prev}. Without entries, it probes whether the follower has
+     * {@code prev}.
      *
-     * @param prev the position before the first of the entries
+     * @param prev the position before the first entry
      * @param batches contiguous from {@code prev.index() + 1}; may be empty
-     * @param commitIndex the leader's, whatever the follower may hold of it
+     * @param commitIndex the leader's commit index, which may be beyond the follower's log
      */
     record AppendEntries(long term, NodeId from, LogPosition prev, List<EntryBatch> batches, long commitIndex)
             implements PeerMessage {
@@ -112,7 +115,7 @@ public sealed interface PeerMessage {
             batches = List.copyOf(batches);
         }
 
-        /** The index of the last entry that the follower will have in common with the leader if it accepts. */
+        /** Returns the last index at which the follower's log matches the leader's if it accepts this request. */
         public long lastIndex() {
             return batches.isEmpty()
                     ? prev.index()
@@ -125,7 +128,7 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** The answer to an {@link AppendEntries}; {@code outcome} says which. */
+    /** The reply to an {@link AppendEntries}. */
     record AppendEntriesReply(long term, NodeId from, AppendOutcome outcome) implements PeerMessage {
         @Override
         public <R> R accept(Handler<R> handler) {
@@ -133,7 +136,7 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** "Stand for election at once": a leader hands its leadership over (thesis §3.10). */
+    /** Makes the receiver start an election immediately, to complete a leadership transfer (thesis §3.10). */
     record TimeoutNow(long term, NodeId from) implements PeerMessage {
         @Override
         public <R> R accept(Handler<R> handler) {
@@ -142,9 +145,9 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * The sender has started, or still waits to be heard.
+     * Announces that the sender has started. Repeated while the sender is rejoining.
      *
-     * @param start names the start and the storage
+     * @param start the sender's incarnation and storage id
      */
     record Hello(long term, NodeId from, NodeIncarnation start) implements PeerMessage {
         @Override
@@ -154,11 +157,12 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * The answer to a {@link Hello}. Also said without one, by a leader that has proof that a start has forgotten something.
+     * The reply to a {@link Hello}. A leader also sends it unsolicited when it has proof that an incarnation has lost
+     * data.
      *
-     * @param start the start that this is about
-     * @param known the storage that the sender knows that node by
-     * @param forgotten whether the storage has once known more than this start of it does
+     * @param start the incarnation that this reply refers to
+     * @param known the storage id that the sender has on record for that node
+     * @param forgotten whether the storage once held more than this incarnation has
      */
     record HelloReply(long term, NodeId from, NodeIncarnation start, StorageId known, boolean forgotten)
             implements PeerMessage {
@@ -168,18 +172,18 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** What became of an {@link AppendEntries}. */
+    /** The outcome of an {@link AppendEntries}. */
     sealed interface AppendOutcome {}
 
     /**
-     * The follower's log is the leader's up to here, and durable.
+     * The follower's log matches the leader's, and is durable, up to {@code matchIndex}.
      *
      * @param matchIndex the last index that the request proved, never more
      */
     record Matched(long matchIndex) implements AppendOutcome {}
 
     /**
-     * As {@link Matched}, from a newcomer: it has this on its disk, but that does not count.
+     * Like {@link Matched}, but from a rejoining node: the entries are on disk but count toward no quorum.
      *
      * @param lastIndex the last index that the request proved, never more
      */
@@ -188,17 +192,18 @@ public sealed interface PeerMessage {
     /**
      * The follower does not have {@code prev}.
      *
-     * @param prevIndex the index of the request's {@code prev}, so that a stale refusal is known as such
-     * @param hint the follower's last position that may still be in common: at most {@code prev}'s index and term
+     * @param prevIndex the index of the request's {@code prev}, used to detect stale rejections
+     * @param hint the follower's last position that may still match: at most {@code prev}'s index and term
      */
     record Conflict(long prevIndex, LogPosition hint) implements AppendOutcome {}
 
     /**
-     * "What you lack of the log I have only as a snapshot: fetch it" (paper §7). Answered like an {@link AppendEntries}, with
-     * {@link Matched} at the snapshot's position, as soon as the follower has all of it; asked again until then.
+     * Tells a follower to fetch the leader's snapshot because the entries it lacks are compacted (paper §7). Once it
+     * has the whole snapshot, the follower replies as to an {@link AppendEntries}, with {@link Matched} at the
+     * snapshot's position. The leader repeats the message until then.
      *
-     * <p>Differs from the paper: the follower asks for the bytes, chunk by chunk, outside of Raft, so none of them is here.
-     * What a snapshot holds is committed, so it does not matter in which term it travels.
+     * <p>Differs from the paper: the message carries no data, and the follower fetches the chunks outside of Raft. A
+     * snapshot contains only committed state, so the term in which it is transferred does not matter.
      */
     record InstallSnapshot(long term, NodeId from, SnapshotInfo snapshot) implements PeerMessage {
         @Override
@@ -208,11 +213,11 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * The leader is alive. Carries no entries and proves nothing about the log.
+     * Shows that the leader is alive. Carries no entries and proves nothing about the log.
      *
-     * @param commitIndex the leader's, but at most what this follower is known to match
-     * @param round counts the leader's rounds of confirmation for reads (thesis §6.4)
-     * @param awaited whether reads wait for the answer, so that neither may be held back to travel with others
+     * @param commitIndex the leader's commit index, capped at this follower's matchIndex
+     * @param round the number of the leader's confirmation round for reads (thesis §6.4)
+     * @param awaited whether reads are waiting for the reply, in which case neither message may be delayed for batching
      */
     record Heartbeat(long term, NodeId from, long commitIndex, long round, boolean awaited) implements PeerMessage {
         @Override
@@ -222,9 +227,9 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * The answer to a {@link Heartbeat}.
+     * The reply to a {@link Heartbeat}.
      *
-     * @param round the round of the heartbeat that this answers
+     * @param round the round of the heartbeat
      * @param awaited as in the heartbeat
      */
     record HeartbeatReply(long term, NodeId from, long round, boolean awaited) implements PeerMessage {

@@ -11,29 +11,30 @@ import org.uitto.core.RoleState.PreCandidate;
 import org.uitto.core.Transition.ElectionTimer;
 import org.uitto.log.NodeId;
 
-/** The rules of a node that asks whether it would be elected (thesis §9.6). */
+/** The rules of a node in the pre-vote phase (thesis §9.6). */
 public final class PreCandidateRules extends Rules<PreCandidate> {
-    /** The rules for a node in {@code state}. */
+    /** Creates the rules for a node in {@code state}. */
     public PreCandidateRules(NodeView node, PreCandidate state, long nowNanos) {
         super(node, state, nowNanos);
     }
 
     /**
-     * Two that ask at about the same moment would encourage each other, vote each for itself, and wait for another timeout. So the one
-     * that knows less, or has the later id, asks no more: the other has its vote.
+     * Avoids a split vote. Two simultaneous pre-candidates would grant each other's pre-vote, each vote for itself, and
+     * wait for another timeout. So the one with the older log, or else the greater id, withdraws and votes for the
+     * other.
      */
     @Override
     public Transition onRequestPreVote(RequestPreVote request) {
-        Transition answered = super.onRequestPreVote(request);
-        boolean encouraged = answered.timer() == ElectionTimer.POSTPONE;
-        boolean goesFirst =
+        Transition replied = super.onRequestPreVote(request);
+        boolean preVoteGranted = replied.timer() == ElectionTimer.POSTPONE;
+        boolean otherHasPriority =
                 !request.lastLog().equals(node.log().last()) || request.from().compareTo(node.self()) < 0;
-        return encouraged && goesFirst ? answered.next(asFollower()) : answered;
+        return preVoteGranted && otherHasPriority ? replied.next(asFollower()) : replied;
     }
 
     @Override
     public Transition onRequestPreVoteReply(RequestPreVoteReply reply) {
-        if (!reply.granted() || !node.isOnItsStorage(reply.from()) || reply.askedInTerm() != state.term()) {
+        if (!reply.granted() || !node.hasExpectedStorage(reply.from()) || reply.askedInTerm() != state.term()) {
             return Transition.to(state);
         }
         Set<NodeId> granted = new TreeSet<>(state.granted());

@@ -4,17 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a leader knows of one follower's log (paper Figure 2, nextIndex and matchIndex), and what is under way to it.
+ * The leader's replication state for one follower (paper Figure 2, nextIndex and matchIndex), including the messages in
+ * flight.
  *
- * @param matchIndex the last index known to be durable there and equal to the leader's; never decreases
- * @param nextIndex the next to send; always greater than {@code matchIndex}
- * @param mode how freely to send
- * @param inFlight what was sent and not yet answered, oldest first
- * @param heardAtNanos when the follower last answered in this term, on the leader's monotonic clock
- * @param roundAnswered the newest round of heartbeats that it answered
- * @param trust how far its word goes
- * @param steadySinceNanos since when it has acknowledged what it was sent without being asked again, on the leader's monotonic clock;
- *     without meaning unless it is replicated to
+ * @param matchIndex the last index known to be durable on the follower and to match the leader's log; never decreases
+ * @param nextIndex the next index to send; always greater than {@code matchIndex}
+ * @param mode whether the leader probes or pipelines
+ * @param inFlight the unacknowledged messages, oldest first
+ * @param heardAtNanos when the follower last replied in this term, on the leader's monotonic clock
+ * @param roundAnswered the newest heartbeat round that it has replied to
+ * @param trust its voting status
+ * @param steadySinceNanos since when it has acknowledged every message without a resend, on the leader's monotonic
+ *     clock; meaningful only in {@link Mode#REPLICATE}
  */
 public record Progress(
         long matchIndex,
@@ -25,28 +26,28 @@ public record Progress(
         long roundAnswered,
         Trust trust,
         long steadySinceNanos) {
-    /** How far a follower's word goes. */
+    /** The voting status of a follower: whether its replies count toward a quorum. */
     public enum Trust {
-        /** It counts. */
+        /** Its replies count. */
         COUNTS,
-        /** It counts; but the follower has started anew, and may turn out to have lost what it acknowledged. */
+        /** Its replies count, but it has restarted and may turn out to have lost acknowledged entries. */
         RESTARTED,
-        /** It does not: the follower says itself that it is a newcomer. */
+        /** Its replies do not count: it reports that it is rejoining. */
         NEWCOMER,
-        /** It does not: the follower has lost what it acknowledged, and does not know it. */
+        /** Its replies do not count: it has lost acknowledged entries and does not know it. */
         FORGETFUL
     }
 
-    /** How freely entries are sent. */
+    /** The flow control mode of replication. */
     public enum Mode {
-        /** Looks for where the logs agree, one message at a time. */
+        /** Searches for the last matching entry, one message at a time. */
         PROBE,
-        /** Knows where the logs agree: sends ahead, as far as the window reaches. */
+        /** Pipelines entries up to the in-flight limits, because the last matching entry is known. */
         REPLICATE
     }
 
     /**
-     * One AppendEntries under way.
+     * An AppendEntries in flight.
      *
      * @param lastIndex the last index that an acceptance would prove
      * @param sentAtNanos on the leader's monotonic clock
@@ -61,7 +62,7 @@ public record Progress(
         }
     }
 
-    /** One that has just begun to be steady, if it is. */
+    /** Creates a progress whose steady period starts at {@code heardAtNanos}. */
     public Progress(
             long matchIndex,
             long nextIndex,
@@ -73,39 +74,44 @@ public record Progress(
         this(matchIndex, nextIndex, mode, inFlight, heardAtNanos, roundAnswered, trust, heardAtNanos);
     }
 
-    /** Nothing known but that the follower may have everything before {@code nextIndex}. */
+    /** Returns the progress of a follower with an unknown log, to be probed at {@code nextIndex}. */
     static Progress probing(long nextIndex, long nowNanos) {
         return new Progress(0, nextIndex, Mode.PROBE, List.of(), nowNanos, 0, Trust.COUNTS);
     }
 
-    /** Whether what it has and what it answers counts. */
+    /** Returns whether the follower's log and replies count toward a quorum. */
     public boolean counts() {
         return trust == Trust.COUNTS || trust == Trust.RESTARTED;
     }
 
-    /** After the follower has started anew: what it says counts as before, until it turns out what it has lost. */
+    /** Returns the progress after a restart of the follower: its replies count until a data loss is detected. */
     Progress restarted() {
         return trust == Trust.COUNTS ? trust(Trust.RESTARTED) : this;
     }
 
-    /** After the follower has acknowledged something as one whose word counts. A forgetful one does so until it shows another storage. */
+    /**
+     * Returns the progress after an acknowledgement as a regular member. A follower that has lost data remains excluded
+     * until it reports a new storage id.
+     */
     Progress acknowledged() {
         return trust == Trust.FORGETFUL || trust == Trust.COUNTS ? this : trust(Trust.COUNTS);
     }
 
-    /** From now on with this standing. */
     Progress trust(Trust newTrust) {
         return new Progress(
                 matchIndex, nextIndex, mode, inFlight, heardAtNanos, roundAnswered, newTrust, steadySinceNanos);
     }
 
-    /** Whether there is anything to send up to {@code lastIndex}, or to ask: after its start a follower shows that it has what it had. */
-    boolean hasQuestion(long lastIndex) {
+    /**
+     * Returns whether there are entries to send up to {@code lastIndex}, or a restarted follower must be probed for
+     * data loss.
+     */
+    boolean needsAppend(long lastIndex) {
         return nextIndex <= lastIndex || trust == Trust.RESTARTED;
     }
 
-    /** Whether another message may be sent, going by {@code limits}. */
-    boolean hasRoom(ProtocolLimits limits) {
+    /** Returns whether {@code limits} allow another message in flight. */
+    boolean hasCapacity(ProtocolLimits limits) {
         if (inFlight.isEmpty()) {
             return true;
         }
@@ -114,17 +120,17 @@ public record Progress(
                 && inFlight.stream().mapToLong(InFlight::lengthBytes).sum() < limits.maxInFlightBytes();
     }
 
-    /** Whether what is under way has gone unanswered for too long. */
+    /** Returns whether the oldest message in flight has timed out. */
     boolean isOverdue(ProtocolLimits limits, long nowNanos) {
         return !inFlight.isEmpty() && nowNanos - inFlight.get(0).sentAtNanos() >= limits.resendNanos();
     }
 
-    /** Whether it has acknowledged for so long, and in time, what it was sent. */
+    /** Returns whether the follower has acknowledged every message in time for {@code durationNanos}. */
     boolean hasBeenSteadyFor(long durationNanos, ProtocolLimits limits, long nowNanos) {
         return mode == Mode.REPLICATE && !isOverdue(limits, nowNanos) && nowNanos - steadySinceNanos >= durationNanos;
     }
 
-    /** After sending up to {@code lastIndex}. */
+    /** Returns the progress after sending entries up to {@code lastIndex}. */
     Progress sent(long lastIndex, long lengthBytes, long nowNanos) {
         List<InFlight> more = new ArrayList<>(inFlight);
         more.add(new InFlight(lastIndex, lengthBytes, nowNanos));
@@ -132,22 +138,25 @@ public record Progress(
         return new Progress(matchIndex, next, mode, more, heardAtNanos, roundAnswered, trust, steadySinceNanos);
     }
 
-    /** After the follower has proved that it holds everything up to {@code index}. */
+    /** Returns the progress after the follower has acknowledged all entries up to {@code index}. */
     Progress matched(long index) {
         long match = Math.max(matchIndex, index);
-        List<InFlight> unanswered = new ArrayList<>(inFlight);
-        unanswered.removeIf(sent -> sent.lastIndex() <= match);
+        List<InFlight> unacknowledged = new ArrayList<>(inFlight);
+        unacknowledged.removeIf(sent -> sent.lastIndex() <= match);
         long next = Math.max(nextIndex, match + 1);
         long steadySince = mode == Mode.REPLICATE ? steadySinceNanos : heardAtNanos;
-        return new Progress(match, next, Mode.REPLICATE, unanswered, heardAtNanos, roundAnswered, trust, steadySince);
+        return new Progress(
+                match, next, Mode.REPLICATE, unacknowledged, heardAtNanos, roundAnswered, trust, steadySince);
     }
 
-    /** What is under way to the follower is taken for lost: the next message goes on behind what is known to match, or asks again. */
-    Progress resent() {
+    /**
+     * Treats the messages in flight as lost: the next message resumes after {@code matchIndex}, or repeats the probe.
+     */
+    Progress resetForResend() {
         return probeFrom(mode == Mode.PROBE ? nextIndex : matchIndex + 1);
     }
 
-    /** Looks again for where the logs agree, from {@code nextIndex} down, but never below what is known to match. */
+    /** Restarts probing at {@code newNextIndex}, but never at or below {@code matchIndex}. */
     Progress probeFrom(long newNextIndex) {
         return new Progress(
                 matchIndex,
@@ -160,13 +169,13 @@ public record Progress(
                 steadySinceNanos);
     }
 
-    /** After a sign of life. */
+    /** Returns the progress after any reply from the follower. */
     public Progress heardAt(long nowNanos) {
         return new Progress(matchIndex, nextIndex, mode, inFlight, nowNanos, roundAnswered, trust, steadySinceNanos);
     }
 
-    /** After the answer to the heartbeat of {@code round}. */
-    Progress answered(long round) {
+    /** Returns the progress after the reply to the heartbeat of {@code round}. */
+    Progress withRoundAcknowledged(long round) {
         return new Progress(
                 matchIndex,
                 nextIndex,

@@ -1,17 +1,17 @@
 package org.uitto.core;
 
 /**
- * The numbers that the rules go by.
+ * The timeouts and size limits of the Raft rules.
  *
- * @param electionTimeoutMinNanos how long a follower that hears from its leader stays loyal to it (thesis §4.2.3)
- * @param electionTimeoutMaxNanos how long a leader goes on without hearing from a quorum (thesis §6.2)
- * @param resendNanos after how long without an answer a leader sends entries again
- * @param maxAppendBytes the most that one AppendEntries carries, unless a single entry is larger
- * @param maxInFlightMessages how many AppendEntries with entries may be under way to one follower
- * @param maxInFlightBytes how many bytes of entries may be under way to one follower
- * @param retainedLogBytes how many bytes of entries a log keeps although a snapshot has them, for followers that lag
- * @param leaseNanos how long after it was sent a round that a quorum has answered says that no other leads (thesis §6.4.1):
- *     the shortest election timeout, less what clocks may drift apart in it; 0 if clocks are not to be trusted at all
+ * @param electionTimeoutMinNanos how long a follower refuses votes after contact with its leader (thesis §4.2.3)
+ * @param electionTimeoutMaxNanos how long a leader continues without replies from a quorum (thesis §6.2)
+ * @param resendNanos how long a leader waits for a reply before it resends entries
+ * @param maxAppendBytes the maximum size of the entries in one AppendEntries, unless a single entry is larger
+ * @param maxInFlightMessages the maximum number of AppendEntries with entries in flight to one follower
+ * @param maxInFlightBytes the maximum size of the entries in flight to one follower
+ * @param retainedLogBytes the size of the entries that are kept for lagging followers although a snapshot covers them
+ * @param leaseNanos the duration of the leader lease, from the sending of a round that a quorum has acknowledged
+ *     (thesis §6.4.1): the minimum election timeout less the possible clock drift; 0 disables leases
  */
 public record ProtocolLimits(
         long electionTimeoutMinNanos,

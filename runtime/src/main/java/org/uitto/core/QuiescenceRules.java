@@ -9,10 +9,10 @@ import org.uitto.core.RoleState.Leader;
 import org.uitto.log.NodeId;
 
 /**
- * When a group in which nothing happens falls silent, and what it takes to wake it, see {@link Quiescent}.
+ * Decides when an idle group becomes quiescent and when it wakes, see {@link Quiescent}.
  *
- * @param node what a node may look at
- * @param nowNanos on its monotonic clock
+ * @param node the view of this node
+ * @param nowNanos the node's monotonic clock
  */
 record QuiescenceRules(NodeView node, long nowNanos) {
     private Membership membership(Leader leader) {
@@ -20,10 +20,10 @@ record QuiescenceRules(NodeView node, long nowNanos) {
     }
 
     /**
-     * Whether all who answer have all there is and know so, and nobody waits for anything. The others have been silent for the longest
-     * election timeout, and there is a quorum without them.
+     * Returns whether all responsive members have the whole log, all of it is committed, and no operation is pending.
+     * Any other members have been silent for the maximum election timeout, and there is a quorum without them.
      */
-    boolean isAtRest(Leader leader) {
+    boolean isIdle(Leader leader) {
         long last = node.log().last().index();
         Membership membership = membership(leader);
         return leader.commitIndex() == last
@@ -35,20 +35,22 @@ record QuiescenceRules(NodeView node, long nowNanos) {
                 && !membership.isLeaving()
                 && node.configuration().isQuorum(membership.answering())
                 && leader.progress().entrySet().stream()
-                        .allMatch(peer ->
-                                membership.isSilent(peer.getValue()) || isAtRest(peer.getKey(), peer.getValue()));
+                        .allMatch(
+                                peer -> membership.isSilent(peer.getValue()) || isIdle(peer.getKey(), peer.getValue()));
     }
 
-    private boolean isAtRest(NodeId peer, Progress progress) {
+    private boolean isIdle(NodeId peer, Progress progress) {
         return progress.trust() == Progress.Trust.COUNTS
-                && node.isOnItsStorage(peer)
+                && node.hasExpectedStorage(peer)
                 && progress.matchIndex() == node.log().last().index()
                 && progress.inFlight().isEmpty()
                 && nowNanos - progress.heardAtNanos() < node.limits().electionTimeoutMinNanos();
     }
 
-    /** Whether {@code message} is no reason to wake: it answers what was said last before all came to rest. */
-    boolean isLateAnswer(Leader leader, PeerMessage message) {
+    /**
+     * Returns whether {@code message} replies to the last heartbeat before quiescence, and so does not wake the group.
+     */
+    boolean isLateReply(Leader leader, PeerMessage message) {
         return leader.quiescent()
                 && message instanceof HeartbeatReply
                 && message.term() == leader.term()
@@ -58,25 +60,27 @@ record QuiescenceRules(NodeView node, long nowNanos) {
     }
 
     /**
-     * Awake again. Its followers, and its disk, were not asked meanwhile, and have until the end of a timeout to answer.
+     * Ends quiescence. The followers and the disk were not contacted meanwhile, so each gets a full timeout to respond.
      *
-     * @param silent who had not been heard for long when all came to rest, and is not taken for heard now
+     * @param silent the peers that were already unresponsive when the group quiesced; they remain so
      */
-    Leader woken(Leader leader, Set<NodeId> silent) {
+    Leader wake(Leader leader, Set<NodeId> silent) {
         return leader.quiescent()
-                ? atRest(leader, silent).withQuiescent(false).withDisk(leader.durableIndex(), nowNanos)
+                ? refreshContacts(leader, silent).withQuiescent(false).withDisk(leader.durableIndex(), nowNanos)
                 : leader;
     }
 
-    /** What a quiescent leader knows of the others: whoever rests with it is as good as heard, for it would be woken else. */
-    Leader atRest(Leader leader, Set<NodeId> silent) {
+    /**
+     * Marks the peers that are quiescent with the leader as just contacted, since it would have been woken otherwise.
+     */
+    Leader refreshContacts(Leader leader, Set<NodeId> silent) {
         Map<NodeId, Progress> progress = new HashMap<>(leader.progress());
         progress.replaceAll((peer, known) -> silent.contains(peer) ? known : known.heardAt(nowNanos));
         return leader.withProgress(progress);
     }
 
-    /** Whether {@code follower} sees the group as its leader does, and so may rest with it. */
-    boolean goesAlong(Follower follower, Quiescent leader) {
+    /** Returns whether {@code follower} has the same view of the group as its leader, and so may quiesce with it. */
+    boolean canQuiesceWith(Follower follower, Quiescent leader) {
         long last = node.log().last().index();
         return leader.term() == follower.term()
                 && follower.leader().filter(leader.leader()::equals).isPresent()

@@ -3,15 +3,15 @@ package org.uitto.core;
 import org.uitto.log.NodeId;
 
 /**
- * A leader of a group in which nothing happens says nothing any more: all have all of the log and know it to be committed, and
- * nobody waits for anything. Whoever asks something of it, and whatever a peer says, wakes it. Its followers run no election timer
- * meanwhile; each node tells the others, for all such groups at once, that it leads them still, and wakes its own part of a group of
- * which the other side is not heard in time.
+ * Describes an idle group whose leader has stopped sending heartbeats: all members have the whole log and know it to be
+ * committed, and no operation is pending. Any request or peer message wakes the leader. Followers run no election timer
+ * meanwhile. Instead, each node periodically sends one message for all quiescent groups that it leads, and wakes its
+ * replica of a group if the other side times out.
  *
- * <p>Not in the paper, where a leader sends heartbeats for ever. The heartbeats of a thousand groups are most of what their nodes do.
- * A quiescent leader confirms nothing and grants itself nothing: it has to wake, and to hear from a quorum, before it answers a read or
- * commits an entry. So nothing but the time that an election takes depends on it.
+ * <p>Not in the paper, where a leader always sends heartbeats. With a thousand groups, heartbeats are most of a node's
+ * work. A quiescent leader confirms nothing and extends no lease: it must wake and reach a quorum before it serves a
+ * read or commits an entry. So quiescence affects only the time that an election takes.
  *
- * @param lastIndex the end of the log
+ * @param lastIndex the last index of the log
  */
 public record Quiescent(NodeId leader, long term, long lastIndex) {}

@@ -8,33 +8,33 @@ import org.uitto.core.RoleState.WaitingRead;
 import org.uitto.log.NodeId;
 
 /**
- * When a leader may answer reads that are in no log (thesis §6.4): once a quorum has answered a round of heartbeats that was sent after the read
- * came, or while the clock says that no other can have been elected.
+ * Decides when a leader may serve reads that bypass the log (ReadIndex, thesis §6.4): once a quorum has replied to a
+ * heartbeat round sent after the read arrived, or while it holds a lease.
  *
- * @param node what the leader may look at
- * @param leader what it knows
- * @param nowNanos on its monotonic clock
+ * @param node the leader's view of its node
+ * @param leader the leader's state
+ * @param nowNanos the leader's monotonic clock
  */
 record ReadRules(NodeView node, Leader leader, long nowNanos) {
     /**
-     * What has come of the reads that wait.
+     * The result of checking the pending reads.
      *
-     * @param reads those that still do
-     * @param ready the tickets of those that may be answered
-     * @param startsRound whether the next round of heartbeats is to be sent now
+     * @param reads the reads that are still pending
+     * @param ready the tickets of the reads that may be served
+     * @param startsRound whether the next heartbeat round must be sent now
      */
-    record Answered(ReadRounds reads, List<Long> ready, boolean startsRound) {}
+    record ReadResult(ReadRounds reads, List<Long> ready, boolean startsRound) {}
 
-    /** Has a read wait for the next round. */
-    Leader asked(long ticket) {
+    /** Adds a read that waits for the next round. */
+    Leader enqueue(long ticket) {
         ReadRounds reads = leader.reads();
         return leader.withReads(reads.with(new WaitingRead(ticket, reads.started() + 1)));
     }
 
     /**
-     * Whether no other can have been elected, by the clock: a quorum has heard from this leader since the newest round was sent, and
-     * gives nobody its vote before the shortest election timeout has passed (thesis §4.2.3), not even after a start. It may
-     * obey the order to take over from this leader, which is therefore the end of leases in its term.
+     * Returns whether the leader holds a lease. A quorum has received its newest confirmed round and grants no vote
+     * within the minimum election timeout (thesis §4.2.3), not even after a restart. A leadership transfer overrides
+     * that rule, so it disables leases for the rest of the term.
      */
     boolean holdsLease() {
         return !leader.transfers().everBegun()
@@ -45,8 +45,8 @@ record ReadRules(NodeView node, Leader leader, long nowNanos) {
                         .isPresent();
     }
 
-    /** Looks which reads the followers' answers have confirmed. */
-    Answered answered() {
+    /** Determines which reads the followers' replies have confirmed. */
+    ReadResult checkPending() {
         ReadRounds reads = confirmed();
         boolean servesReads = leader.commitIndex() >= leader.noOpIndex(); // Thesis §6.4, step 1.
         List<Long> ready = new ArrayList<>();
@@ -61,17 +61,17 @@ record ReadRules(NodeView node, Leader leader, long nowNanos) {
         boolean startsRound = reads.confirmed() == reads.started()
                 && waiting.stream().anyMatch(read -> read.round() > reads.started());
         ReadRounds left = reads.withWaiting(waiting);
-        return new Answered(startsRound ? left.startingNext(nowNanos) : left, ready, startsRound);
+        return new ReadResult(startsRound ? left.startingNext(nowNanos) : left, ready, startsRound);
     }
 
     private ReadRounds confirmed() {
         ReadRounds reads = leader.reads();
         long confirmed = node.configuration()
-                .reachedByQuorum(voter -> voter.equals(node.self()) ? reads.started() : roundAnswered(voter));
+                .reachedByQuorum(voter -> voter.equals(node.self()) ? reads.started() : acknowledgedRound(voter));
         return reads.confirmed(confirmed);
     }
 
-    private long roundAnswered(NodeId voter) {
+    private long acknowledgedRound(NodeId voter) {
         Progress progress = leader.progress().get(voter);
         return progress == null ? 0 : progress.roundAnswered();
     }

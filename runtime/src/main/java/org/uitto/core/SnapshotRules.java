@@ -48,7 +48,7 @@ record SnapshotRules(NodeView node, RoleState state) {
         long baseIndex = node.log().indexBeforeBytes(index, node.limits().retainedLogBytes());
         // Whose log this is may be said in what goes now.
         return new GroupIdentityRules(node)
-                .noted(state, Transition.to(state))
+                .recordIdentity(state, Transition.to(state))
                 .write(new PrefixCompacted(snapshot, node.log().positionAt(baseIndex)));
     }
 

@@ -34,7 +34,7 @@ record StorageRules(NodeView node, RoleState state) {
      * own word counts, and whose log this is.
      */
     Transition judged(Transition transition) {
-        return new GroupIdentityRules(node).noted(state, withOrWithoutSay(transition));
+        return new GroupIdentityRules(node).recordIdentity(state, withOrWithoutSay(transition));
     }
 
     private Transition withOrWithoutSay(Transition transition) {

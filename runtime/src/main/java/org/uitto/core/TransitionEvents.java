@@ -53,7 +53,7 @@ record TransitionEvents(NodeView node, RoleState before, Transition decision, lo
             all.add(new Quiesced(
                     quiescent,
                     next instanceof Leader leader
-                            ? new Membership(node, leader, nowNanos).answeringPeers()
+                            ? new Membership(node, leader, nowNanos).responsivePeers()
                             : Set.<NodeId>of()));
         } else if (before.isQuiescent() && !next.isQuiescent()) {
             all.add(new Woken(next instanceof Leader));

@@ -5,16 +5,19 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
-/** What is done about an input, by what it is and by the state that it comes in: the first case that fits counts. Not thread-safe. */
+/**
+ * The ordered cases of a command or event handler. The first case that matches both the input and the state handles the
+ * input. Not thread-safe.
+ */
 final class Cases<State, Input, Result> {
-    /** One of them. */
+    /** A handler and the predicates that select it. */
     record Case<State, Input, Result>(
             Predicate<? super State> state, Predicate<? super Input> input, BiFunction<State, Input, Result> handler) {}
 
     private final String kind;
     private final List<Case<State, Input, Result>> all;
 
-    /** None yet; {@code kind} is what an input is called where there is no case for it. */
+    /** Creates an empty list; {@code kind} names the input in the error for a missing case. */
     Cases(String kind) {
         this(kind, new ArrayList<>());
     }
@@ -24,13 +27,13 @@ final class Cases<State, Input, Result> {
         this.all = all;
     }
 
-    /** The same, which stay as they are. */
+    /** Returns an immutable copy. */
     Cases<State, Input, Result> copy() {
         return new Cases<>(kind, List.copyOf(all));
     }
 
-    void add(Case<State, Input, Result> more) {
-        all.add(more);
+    void add(Case<State, Input, Result> newCase) {
+        all.add(newCase);
     }
 
     Result handle(State state, Input input) {

@@ -1,16 +1,16 @@
 package org.uitto.replicated;
 
 /**
- * Decides what a command does. Runs on the leader only, so it may look at the clock or at chance; it must not change the
- * state, nor anything else: what it wants is said in the effect.
+ * Decides the effect of a command. Runs on the leader only, so it may read the clock or use random numbers. It must not
+ * modify the state or have side effects: those belong in the returned effect.
  */
 @FunctionalInterface
 public interface CommandHandler<Command, Event, State> {
     /**
      * Handles one command.
      *
-     * @param state what the state will be once everything handled before is committed
-     * @return what to do; an exception instead rejects the command and leaves no trace in the state
+     * @param state the state after all previously handled commands, including those that are not committed yet
+     * @return the effect; throwing an exception instead rejects the command and leaves the state unchanged
      */
     Effect<Event, State> apply(State state, Command command);
 }

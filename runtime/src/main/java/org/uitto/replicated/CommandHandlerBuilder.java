@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.uitto.replicated.Cases.Case;
 
 /**
- * Puts a {@link CommandHandler} together from cases, tried in the order in which they were added. It is a handler itself, with all its
- * cases, so that nothing need follow {@code onAnyCommand}.
+ * Builds a {@link CommandHandler} from cases, which are tried in the order in which they were added. The builder is
+ * itself a handler, so {@code build()} is optional after {@code onAnyCommand}.
  */
 public final class CommandHandlerBuilder<Command, Event, State> implements CommandHandler<Command, Event, State> {
     private final Cases<State, Command, Effect<Event, State>> cases = new Cases<>("command");
@@ -33,12 +33,12 @@ public final class CommandHandlerBuilder<Command, Event, State> implements Comma
         return new ForState<>(this, state -> type.isInstance(state) && predicate.test(type.cast(state)));
     }
 
-    /** Cases for a state that is null, as an empty one may be. */
+    /** Cases for a null state, which the empty state may be. */
     public ForState<Command, Event, State, State> forNullState() {
         return new ForState<>(this, Objects::isNull);
     }
 
-    /** Cases for every state but null. */
+    /** Cases for every non-null state. */
     public ForState<Command, Event, State, State> forNonNullState() {
         return new ForState<>(this, Objects::nonNull);
     }
@@ -48,7 +48,10 @@ public final class CommandHandlerBuilder<Command, Event, State> implements Comma
         return new ForState<>(this, type::isInstance);
     }
 
-    /** The handler with the cases so far. A command for which there is none is rejected, with a message that names it. */
+    /**
+     * Builds a handler from the cases added so far. A command that matches no case is rejected with a message that
+     * names its class.
+     */
     public CommandHandler<Command, Event, State> build() {
         return cases.copy()::handle;
     }
@@ -59,9 +62,9 @@ public final class CommandHandlerBuilder<Command, Event, State> implements Comma
     }
 
     /**
-     * Cases for some of the states.
+     * Builds the cases for a subset of the states.
      *
-     * @param <S> those states
+     * @param <S> the type of these states
      */
     public static final class ForState<Command, Event, S extends State, State> {
         private final CommandHandlerBuilder<Command, Event, State> builder;
@@ -79,13 +82,13 @@ public final class CommandHandlerBuilder<Command, Event, State> implements Comma
             return on(type::isInstance, (s, command) -> handler.apply(s, type.cast(command)));
         }
 
-        /** Handles commands of {@code type}, whatever the state is. */
+        /** Handles commands of {@code type} with a handler that does not need the state. */
         public <C extends Command> ForState<Command, Event, S, State> onCommand(
                 Class<C> type, Function<C, Effect<Event, State>> handler) {
             return onCommand(type, (s, command) -> handler.apply(command));
         }
 
-        /** Handles commands of {@code type}, whatever they and the state say. */
+        /** Handles commands of {@code type} with a handler that needs neither the state nor the command. */
         public <C extends Command> ForState<Command, Event, S, State> onCommand(
                 Class<C> type, Supplier<Effect<Event, State>> handler) {
             return onCommand(type, (s, command) -> handler.get());
@@ -97,30 +100,36 @@ public final class CommandHandlerBuilder<Command, Event, State> implements Comma
             return on(predicate, handler);
         }
 
-        /** Handles the commands that {@code predicate} accepts, whatever the state is. */
+        /** Handles the commands that {@code predicate} accepts with a handler that does not need the state. */
         public ForState<Command, Event, S, State> onCommand(
                 Predicate<Command> predicate, Function<Command, Effect<Event, State>> handler) {
             return on(predicate, (s, command) -> handler.apply(command));
         }
 
-        /** Handles every command that no case before does. */
+        /** Handles every command that no earlier case matches. */
         public CommandHandlerBuilder<Command, Event, State> onAnyCommand(
                 BiFunction<S, Command, Effect<Event, State>> handler) {
             return on(command -> true, handler).builder;
         }
 
-        /** Handles every command that no case before does, whatever the state is. */
+        /** Handles every command that no earlier case matches, with a handler that does not need the state. */
         public CommandHandlerBuilder<Command, Event, State> onAnyCommand(
                 Function<Command, Effect<Event, State>> handler) {
             return onAnyCommand((s, command) -> handler.apply(command));
         }
 
-        /** Handles every command that no case before does, whatever it and the state say. */
+        /**
+         * Handles every command that no earlier case matches, with a handler that needs neither the state nor the
+         * command.
+         */
         public CommandHandlerBuilder<Command, Event, State> onAnyCommand(Supplier<Effect<Event, State>> handler) {
             return onAnyCommand((s, command) -> handler.get());
         }
 
-        /** The cases that were added here and, behind them, those of {@code other}. What is added to them is for the states of that. */
+        /**
+         * Returns a builder with the cases of this one followed by those of {@code other}. Cases added to the result
+         * apply to the states of {@code other}.
+         */
         public <T extends State> ForState<Command, Event, T, State> orElse(ForState<Command, Event, T, State> other) {
             ForState<Command, Event, T, State> both = new ForState<>(new CommandHandlerBuilder<>(), other.state);
             own.forEach(both::add);
@@ -128,21 +137,21 @@ public final class CommandHandlerBuilder<Command, Event, State> implements Comma
             return both;
         }
 
-        /** The handler with all the cases so far. */
+        /** Builds a handler from all cases added so far. */
         public CommandHandler<Command, Event, State> build() {
             return builder.build();
         }
 
-        @SuppressWarnings("unchecked") // The state is one of these.
+        @SuppressWarnings("unchecked") // The state predicate accepts only instances of S.
         private ForState<Command, Event, S, State> on(
                 Predicate<? super Command> command, BiFunction<S, Command, Effect<Event, State>> handler) {
             add(new Case<>(state, command, (BiFunction<State, Command, Effect<Event, State>>) handler));
             return this;
         }
 
-        private void add(Case<State, Command, Effect<Event, State>> more) {
-            own.add(more);
-            builder.cases.add(more);
+        private void add(Case<State, Command, Effect<Event, State>> newCase) {
+            own.add(newCase);
+            builder.cases.add(newCase);
         }
     }
 }

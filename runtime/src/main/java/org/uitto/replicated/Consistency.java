@@ -3,58 +3,66 @@ package org.uitto.replicated;
 import java.time.Duration;
 
 /**
- * How fresh the answer to a read must be; chosen for each read, see {@link org.uitto.Raft#read}. An ordinary {@code ask} is
- * linearizable, by the leader.
+ * The consistency level of a read, chosen per read; see {@link org.uitto.Raft#read}. An ordinary {@code ask} is
+ * linearizable and is served by the leader.
  */
 public sealed interface Consistency {
     /**
-     * The answer has all that was acknowledged to anybody before the read was asked for (thesis §6.4): the leader says up to
-     * which index, and any replica that has applied as much answers. Takes work off the leader: many reads share one question.
+     * A linearizable read using ReadIndex (thesis §6.4): the reply reflects every write that was acknowledged before
+     * the read started. The leader supplies the read index, and any replica that has applied it replies. This offloads
+     * the leader, because many reads share one ReadIndex request.
      */
     record Linearizable() implements Consistency {}
 
     /**
-     * The same as linearizable, by the leader and without a round among the nodes, as long as its clock says that no other can have
-     * been elected (thesis §6.4.1). Only if {@code uitto.raft.lease-reads} is on, on all nodes; else there is a round.
+     * A linearizable read that the leader serves without a heartbeat round while its lease is valid, that is, while by
+     * its clock no other leader can have been elected (thesis §6.4.1). Requires {@code uitto.raft.lease-reads} on all
+     * nodes; otherwise the read falls back to a heartbeat round.
      */
     record Lease() implements Consistency {}
 
-    /** The answer has all that was acknowledged to anybody earlier than {@code atMost} before the read was asked for. */
+    /**
+     * A read with bounded staleness: the reply reflects every write that was acknowledged more than {@code atMost}
+     * before the read started.
+     */
     record BoundedStale(Duration atMost) implements Consistency {
         public BoundedStale {
             if (atMost.isNegative()) {
-                throw new IllegalArgumentException("Nothing is stale by less than nothing: " + atMost);
+                throw new IllegalArgumentException("The staleness bound must not be negative: "
+                        + org.uitto.text.internal.Durations.format(atMost));
             }
         }
     }
 
-    /** The answer is what the nearest replica has applied, however old; it needs no leader. */
+    /** A read of the state that the nearest replica has applied, however stale. Needs no leader. */
     record Local() implements Consistency {}
 
-    /** The answer has all that {@code token} stands for, such as one's own writes; it needs no leader. */
+    /**
+     * A read that reflects every write covered by {@code token}, for example to read your own writes. Needs no leader.
+     */
     record After(ReadToken token) implements Consistency {}
 
-    /** {@link Linearizable}. */
+    /** Returns the {@link Linearizable} level. */
     static Consistency linearizable() {
         return new Linearizable();
     }
 
-    /** {@link Lease}. */
+    /** Returns the {@link Lease} level. */
     static Consistency lease() {
         return new Lease();
     }
 
-    /** {@link BoundedStale}. */
+    /** Returns the {@link BoundedStale} level. */
     static Consistency boundedStale(Duration atMost) {
         return new BoundedStale(atMost);
     }
 
-    /** {@link Local}. */
+    /** Returns the {@link Local} level. */
     static Consistency local() {
         return new Local();
     }
 
-    /** {@link After}. */
+    /** Returns the {@link After} level. */
     static Consistency after(ReadToken token) {
         return new After(token);
     }

@@ -8,13 +8,13 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.replicated.internal.Step;
 
 /**
- * What a command does: events to replicate, and what follows once they, and everything the handler saw, are committed.
- * Immutable; made by {@link EffectFactory}.
+ * The result of a command handler: events to replicate, and side effects that run once these events and everything the
+ * handler saw are committed. Immutable; created by {@link EffectFactory}.
  *
- * <p>What follows happens on the leader that handled the command, at most once, in the order given here and in the order of
- * the commands. It does not happen if that leader is lost before the commit is known; the events may be committed even so. The
- * reply to whoever the command says it is for is an exception: it is in the log with the events, so that any later leader can
- * give it.
+ * <p>Side effects run on the leader that handled the command, at most once, in the order in which they were added and
+ * in the order of the commands. They do not run if that leader fails before it learns of the commit, although the
+ * events may still be committed. The reply to the command's own reply-to reference is an exception: it is stored in the
+ * log with the events, so any later leader can send it.
  */
 public final class Effect<Event, State> {
     private final List<Event> events;
@@ -34,36 +34,38 @@ public final class Effect<Event, State> {
     }
 
     /**
-     * Then runs {@code callback} with the state after this command's events.
+     * Runs {@code callback} after the commit, with the state after this command's events.
      *
-     * @param <S> what that state is, if more is known of it: {@code thenRun((Opened account) -> ...)}. The callback fails if it is not
+     * @param <S> the expected subtype of that state, as in {@code thenRun((Opened account) -> ...)}; the callback fails
+     *     if the state has another type
      */
     @SuppressWarnings("unchecked")
     public <S extends State> Effect<Event, State> thenRun(Consumer<S> callback) {
         return then(new Step.Run<>((Consumer<State>) callback));
     }
 
-    /** Then runs {@code callback}. */
+    /** Runs {@code callback} after the commit. */
     public Effect<Event, State> thenRun(Runnable callback) {
         return then(new Step.Run<>(state -> callback.run()));
     }
 
     /**
-     * Then tells {@code replyTo} what {@code message} makes of the state after this command's events.
+     * Sends a reply to {@code replyTo} after the commit. The reply is computed from the state after this command's
+     * events.
      *
-     * @param message a pure function: it is called once the command is handled, before that is committed, and what it makes goes
-     *     with the events into the log; if it can't be serialized, the command is rejected
+     * @param message a pure function. It is called right after the command is handled, before the commit, and its
+     *     result is stored in the log with the events; if the result cannot be serialized, the command is rejected
      */
     public <R> Effect<Event, State> thenReply(ActorRef<? super R> replyTo, Function<State, R> message) {
         return then(new Step.Reply<>(replyTo.unsafeUpcast(), message::apply));
     }
 
-    /** Then nothing: says aloud that no reply is forgotten. */
+    /** Documents that the command deliberately has no reply. Has no other effect. */
     public Effect<Event, State> thenNoReply() {
         return this;
     }
 
-    /** Then stops the replica on this node, see {@link EffectFactory#stop()}. */
+    /** Stops the replica on this node after the commit; see {@link EffectFactory#stop()}. */
     public Effect<Event, State> thenStop() {
         return then(new Step.Stop<>());
     }

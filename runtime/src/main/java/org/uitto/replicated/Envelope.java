@@ -1,7 +1,10 @@
 package org.uitto.replicated;
 
-/** A command that carries another one to a part of a replicated actor: that one says who is to be replied to. */
+/**
+ * A command that wraps another command for a part of a replicated actor, such as an entity. The reply-to reference is
+ * taken from the wrapped command.
+ */
 public interface Envelope {
-    /** What it carries: no envelope. */
+    /** Returns the wrapped command, which is not itself an envelope. */
     Object message();
 }

@@ -1,11 +1,12 @@
 package org.uitto.replicated;
 
 /**
- * Applies an event. Runs on every replica, in the same order; it must give the same result everywhere, so it may look at
- * nothing but its arguments, and it must leave the old state as it is.
+ * Applies an event to the state. Runs on every replica, in the same order, and must be deterministic: it may depend
+ * only on its arguments. It may modify the state in place only within the limits described in
+ * {@link ReplicatedBehavior}.
  */
 @FunctionalInterface
 public interface EventHandler<State, Event> {
-    /** The state after {@code event}. */
+    /** Returns the state after {@code event}. */
     State apply(State state, Event event);
 }

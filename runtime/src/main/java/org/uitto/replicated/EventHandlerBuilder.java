@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.uitto.replicated.Cases.Case;
 
 /**
- * Puts an {@link EventHandler} together from cases, tried in the order in which they were added. It is a handler itself, with all its
- * cases, so that nothing need follow {@code onAnyEvent}.
+ * Builds an {@link EventHandler} from cases, which are tried in the order in which they were added. The builder is
+ * itself a handler, so {@code build()} is optional after {@code onAnyEvent}.
  */
 public final class EventHandlerBuilder<State, Event> implements EventHandler<State, Event> {
     private final Cases<State, Event, State> cases = new Cases<>("event");
@@ -33,12 +33,12 @@ public final class EventHandlerBuilder<State, Event> implements EventHandler<Sta
         return new ForState<>(this, state -> type.isInstance(state) && predicate.test(type.cast(state)));
     }
 
-    /** Cases for a state that is null, as an empty one may be. */
+    /** Cases for a null state, which the empty state may be. */
     public ForState<State, State, Event> forNullState() {
         return new ForState<>(this, Objects::isNull);
     }
 
-    /** Cases for every state but null. */
+    /** Cases for every non-null state. */
     public ForState<State, State, Event> forNonNullState() {
         return new ForState<>(this, Objects::nonNull);
     }
@@ -48,7 +48,7 @@ public final class EventHandlerBuilder<State, Event> implements EventHandler<Sta
         return new ForState<>(this, type::isInstance);
     }
 
-    /** The handler with the cases so far; an event for which there is none is an error. */
+    /** Builds a handler from the cases added so far. An event that matches no case is an error. */
     public EventHandler<State, Event> build() {
         return cases.copy()::handle;
     }
@@ -59,9 +59,9 @@ public final class EventHandlerBuilder<State, Event> implements EventHandler<Sta
     }
 
     /**
-     * Cases for some of the states.
+     * Builds the cases for a subset of the states.
      *
-     * @param <S> those states
+     * @param <S> the type of these states
      */
     public static final class ForState<S extends State, State, Event> {
         private final EventHandlerBuilder<State, Event> builder;
@@ -78,27 +78,30 @@ public final class EventHandlerBuilder<State, Event> implements EventHandler<Sta
             return on(type::isInstance, (s, event) -> handler.apply(s, type.cast(event)));
         }
 
-        /** Applies events of {@code type}, whatever the state was. */
+        /** Applies events of {@code type} with a handler that does not need the state. */
         public <E extends Event> ForState<S, State, Event> onEvent(Class<E> type, Function<E, State> handler) {
             return onEvent(type, (s, event) -> handler.apply(event));
         }
 
-        /** Applies events of {@code type}, whatever they and the state said. */
+        /** Applies events of {@code type} with a handler that needs neither the state nor the event. */
         public <E extends Event> ForState<S, State, Event> onEvent(Class<E> type, Supplier<State> handler) {
             return onEvent(type, (s, event) -> handler.get());
         }
 
-        /** Applies every event that no case before does. */
+        /** Applies every event that no earlier case matches. */
         public EventHandlerBuilder<State, Event> onAnyEvent(BiFunction<S, Event, State> handler) {
             return on(event -> true, handler).builder;
         }
 
-        /** Applies every event that no case before does, whatever the state was. */
+        /** Applies every event that no earlier case matches, with a handler that does not need the state. */
         public EventHandlerBuilder<State, Event> onAnyEvent(Function<Event, State> handler) {
             return onAnyEvent((s, event) -> handler.apply(event));
         }
 
-        /** The cases that were added here and, behind them, those of {@code other}. What is added to them is for the states of that. */
+        /**
+         * Returns a builder with the cases of this one followed by those of {@code other}. Cases added to the result
+         * apply to the states of {@code other}.
+         */
         public <T extends State> ForState<T, State, Event> orElse(ForState<T, State, Event> other) {
             ForState<T, State, Event> both = new ForState<>(new EventHandlerBuilder<>(), other.state);
             own.forEach(both::add);
@@ -106,20 +109,20 @@ public final class EventHandlerBuilder<State, Event> implements EventHandler<Sta
             return both;
         }
 
-        /** The handler with all the cases so far. */
+        /** Builds a handler from all cases added so far. */
         public EventHandler<State, Event> build() {
             return builder.build();
         }
 
-        @SuppressWarnings("unchecked") // The state is one of these.
+        @SuppressWarnings("unchecked") // The state predicate accepts only instances of S.
         private ForState<S, State, Event> on(Predicate<? super Event> event, BiFunction<S, Event, State> handler) {
             add(new Case<>(state, event, (BiFunction<State, Event, State>) handler));
             return this;
         }
 
-        private void add(Case<State, Event, State> more) {
-            own.add(more);
-            builder.cases.add(more);
+        private void add(Case<State, Event, State> newCase) {
+            own.add(newCase);
+            builder.cases.add(newCase);
         }
     }
 }

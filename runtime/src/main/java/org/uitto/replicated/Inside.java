@@ -7,25 +7,25 @@ import org.uitto.replicated.internal.Step;
 import org.uitto.replicated.internal.Timer;
 
 /**
- * What the engine needs of the types that users write with, and users do not: the one way in.
+ * Internal API: gives the runtime access to package-private members of the public types. Not for users.
  *
  * @hidden
  */
-@SuppressWarnings("InvalidBlockTag") // The tool that makes the Javadoc knows it.
+@SuppressWarnings("InvalidBlockTag") // The javadoc tool supports this tag.
 public final class Inside {
     private Inside() {}
 
-    /** An effect of {@code events} and {@code steps}. */
+    /** Creates an effect from {@code events} and {@code steps}. */
     public static <Event, State> Effect<Event, State> effect(List<Event> events, List<Step<State>> steps) {
         return new Effect<>(events, steps);
     }
 
-    /** What {@code effect} replicates. */
+    /** Returns the events that {@code effect} persists. */
     public static <Event> List<Event> events(Effect<Event, ?> effect) {
         return effect.events();
     }
 
-    /** What follows once {@code effect} is committed, in order. */
+    /** Returns the side effects of {@code effect}, in order. */
     public static <State> List<Step<State>> steps(Effect<?, State> effect) {
         return effect.steps();
     }
@@ -56,12 +56,12 @@ public final class Inside {
         return behavior.timers(state);
     }
 
-    /** What {@code handler} does something about. */
+    /** Returns the signal types that {@code handler} handles. */
     public static List<Class<? extends ReplicaSignal>> signals(SignalHandler<?> handler) {
         return handler.signals();
     }
 
-    /** Has {@code handler} do what it does when {@code signal} happens. */
+    /** Delivers {@code signal} to {@code handler}. */
     public static <State> void signal(SignalHandler<State> handler, State state, ReplicaSignal signal) {
         handler.handle(state, signal);
     }
@@ -71,7 +71,7 @@ public final class Inside {
         return handler.withState(mapping);
     }
 
-    /** The timers that count, by their keys. */
+    /** Returns the effective timers by key. */
     public static <Command> Map<Object, Timer<Command>> byKey(Timers<Command> timers) {
         return timers.byKey();
     }

@@ -5,31 +5,37 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.uitto.log.Configuration;
 
 /**
- * What became of a change of a group's members (paper §6).
+ * The outcome of a membership change (paper §6).
  *
- * @param result what happened
- * @param configuration who takes part, as the leader's log said last; empty if nobody was asked or nobody answered
- * @param reason why it is not done, in words for the operator; empty if it is
+ * @param result the result
+ * @param configuration the latest configuration in the leader's log; empty if no request was sent or no node replied
+ * @param reason why the change is not complete, as text for an operator; empty if it is complete
  */
 public record MembershipOutcome(Result result, Optional<Configuration> configuration, String reason)
         implements NoSerializationVerificationNeeded {
-    /** What happened. */
+    /** The result of a membership change. */
     public enum Result {
-        /** All is as it was to be, and committed: a node that was removed is not needed any more. */
+        /** The requested configuration is committed. A removed node can be shut down. */
         DONE,
-        /** It was begun and is not done yet. The group goes on with it by itself, whoever leads. */
+        /** The change is in progress. The group continues it automatically, even after a leader change. */
         UNDER_WAY,
-        /** It was not begun: it would not do, and asking again would not help. Nothing has changed. */
+        /** The change is invalid and was not started; a retry would not help. Nothing has changed. */
         REFUSED,
-        /** It was not begun, because of another change or a change of the leader. Nothing has changed; it may go later. */
+        /**
+         * The change was not started, because another change or a leader change is in progress. Nothing has changed; a
+         * later retry may succeed.
+         */
         BUSY,
-        /** It may have been begun, and was lost with its leader or overtaken by another change: it can be asked for again. */
+        /**
+         * The change may have started, but was lost in a leader change or superseded by another change. It can be
+         * retried.
+         */
         LOST,
-        /** The node that was asked does not lead, or nobody does. Nothing has changed. */
+        /** The contacted node is not the leader, or the group has no leader. Nothing has changed. */
         NOT_LEADER
     }
 
-    /** An outcome that tells nothing of who takes part. */
+    /** Creates an outcome without a configuration. */
     public static MembershipOutcome of(Result result, String reason) {
         return new MembershipOutcome(result, Optional.empty(), reason);
     }

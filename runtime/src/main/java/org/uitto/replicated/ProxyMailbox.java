@@ -4,13 +4,13 @@ import com.typesafe.config.Config;
 import org.apache.pekko.actor.ActorSystem;
 
 /**
- * For settings that name it.
+ * Kept for configurations that name this type.
  *
- * @deprecated take {@code uitto.proxy.mailbox.mailbox-type} out of your settings
+ * @deprecated remove {@code uitto.proxy.mailbox.mailbox-type} from your configuration
  */
 @Deprecated
 public final class ProxyMailbox extends org.uitto.replicated.internal.ProxyMailbox {
-    /** How Pekko makes one. */
+    /** Called by Pekko to create the mailbox type. */
     public ProxyMailbox(ActorSystem.Settings settings, Config config) {
         super(settings, config);
     }

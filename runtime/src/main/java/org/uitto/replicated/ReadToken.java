@@ -9,29 +9,31 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.uitto.log.Lineage;
 
 /**
- * A moment in the life of a replicated actor, to be named to other nodes and processes: what was acknowledged before it is in
- * every answer that comes {@link Consistency#after after} it. Got from {@link org.uitto.Raft#token}.
+ * A position in a replicated actor's log that can be passed to other nodes and processes. A read
+ * {@link Consistency#after after} the token reflects every write that was acknowledged before the token was obtained
+ * from {@link org.uitto.Raft#token}.
  *
- * @param index an index of the actor's log; at least 0
- * @param others those of others that the token is of as well, such as all that host the entities of a type
- * @param histories the id of the {@linkplain Lineage history} that each index belongs to, in the same order; empty if none is known. A
- *     read fails if a restore or a recovery has cut that history before the index. Not part of {@link #equals}
+ * @param index an index in the actor's log; at least 0
+ * @param others the indexes of the other groups that the token covers, such as all groups that host one entity type
+ * @param histories the id of the {@linkplain Lineage history} that each index belongs to, in the same order; empty if
+ *     none is known. A read fails if a restore or a recovery has cut that history before the index. Not part of
+ *     {@link #equals}
  */
 public record ReadToken(long index, List<Long> others, List<Integer> histories)
         implements NoSerializationVerificationNeeded {
-    private static final String BETWEEN = "/";
+    private static final String SEPARATOR = "/";
 
     /** Marks a history id in the text form, which Uitto 0.2 reads as the index of a further actor and ignores. */
-    private static final String BEFORE_HISTORY = "0";
+    private static final String HISTORY_PREFIX = "0";
 
     public ReadToken {
-        others = others == null ? List.of() : List.copyOf(others); // Version 0.1 wrote none.
+        others = others == null ? List.of() : List.copyOf(others); // Null in a token written by 0.1.
         histories = histories == null || histories.stream().allMatch(id -> id == Lineage.NO_ID)
                 ? List.of()
                 : List.copyOf(histories);
         if (index < 0 || others.stream().anyMatch(other -> other < 0)) {
             throw new IllegalArgumentException(
-                    "A log has no index below 0, such as in " + text(index, others, histories));
+                    "Invalid read token " + text(index, others, histories) + ": a log index must not be negative");
         } else if (!histories.isEmpty() && histories.size() != 1 + others.size()) {
             throw new IllegalArgumentException(
                     "Token " + text(index, others, histories) + " does not have one history for each index");
@@ -44,12 +46,12 @@ public record ReadToken(long index, List<Long> others, List<Integer> histories)
         this(index, others, List.of());
     }
 
-    /** A token of one replicated actor. */
+    /** Creates a token for one replicated actor. */
     public ReadToken(long index) {
         this(index, List.of());
     }
 
-    /** A token of several, in this order. */
+    /** Combines the tokens of several replicated actors, in the given order. */
     public static ReadToken ofAll(List<ReadToken> tokens) {
         return new ReadToken(
                 tokens.get(0).index(),
@@ -63,15 +65,16 @@ public record ReadToken(long index, List<Long> others, List<Integer> histories)
     }
 
     /**
-     * What this says of one of several.
+     * Returns the token of one of the replicated actors that this token covers.
      *
-     * @param number its place among them, from 0
-     * @throws IllegalArgumentException if the token is of fewer
+     * @param number the actor's position in the token, from 0
+     * @throws IllegalArgumentException if the token covers fewer actors
      */
     public ReadToken of(int number) {
         if (number > others.size()) {
             throw new IllegalArgumentException(
-                    "Token " + this + " is of fewer replicated actors than it is used for. Is it of something else?");
+                    "Token " + this
+                            + " covers fewer groups than the read needs. Check that it was obtained for the same actor or entity type.");
         }
         return new ReadToken(
                 number == 0 ? index : others.get(number - 1),
@@ -79,12 +82,12 @@ public record ReadToken(long index, List<Long> others, List<Integer> histories)
                 histories.isEmpty() ? histories : List.of(histories.get(number)));
     }
 
-    /** The token that {@code text}, made by {@link #toString}, stands for. */
+    /** Parses the text form produced by {@link #toString}. */
     public static ReadToken parse(String text) {
         List<Long> indexes = new ArrayList<>();
         List<Integer> histories = new ArrayList<>();
-        for (String number : text.split(BETWEEN, -1)) {
-            if (!indexes.isEmpty() && number.length() > 1 && number.startsWith(BEFORE_HISTORY)) {
+        for (String number : text.split(SEPARATOR, -1)) {
+            if (!indexes.isEmpty() && number.length() > 1 && number.startsWith(HISTORY_PREFIX)) {
                 histories.add(Integer.valueOf(number));
             } else {
                 indexes.add(Long.valueOf(number));
@@ -111,7 +114,7 @@ public record ReadToken(long index, List<Long> others, List<Integer> histories)
     private static String text(long index, List<Long> others, List<Integer> histories) {
         return Stream.concat(
                         Stream.concat(Stream.of(index), others.stream()).map(String::valueOf),
-                        histories.stream().map(id -> BEFORE_HISTORY + id))
-                .collect(Collectors.joining(BETWEEN));
+                        histories.stream().map(id -> HISTORY_PREFIX + id))
+                .collect(Collectors.joining(SEPARATOR));
     }
 }

@@ -14,9 +14,9 @@ import org.uitto.replicated.internal.Step;
 import org.uitto.replicated.internal.StoredValueCodec;
 
 /**
- * A replicated behavior run by hand, one command after the other on one state, with no group around it: for tests of
- * handlers, and as the sequential meaning of the behavior that a group has to keep up. Handlers get a private copy of a mutable state, as on a node;
- * nothing is sent, stored or run that an effect asks for.
+ * A synchronous test kit that runs a behavior's handlers one command at a time, without a Raft group. It also defines
+ * the sequential semantics that a group must preserve. Handlers get a private copy of a mutable state, as on a node.
+ * Effects are returned, not executed: nothing is sent, stored or run.
  */
 public final class Rehearsal<Command, Event, State> {
     private final ReplicatedBehavior<Command, Event, State> behavior;
@@ -34,11 +34,11 @@ public final class Rehearsal<Command, Event, State> {
     }
 
     /**
-     * What a command came to.
+     * The result of handling a command.
      *
-     * @param events what it would have replicated
-     * @param state the state after them
-     * @param replies what it would have replied once they were committed, in order
+     * @param events the events that would have been replicated
+     * @param state the state after these events
+     * @param replies the replies that would have been sent after the commit, in order
      */
     public record Outcome<Event, State>(List<Event> events, State state, List<Reply> replies) {
         /** Copies the lists. */
@@ -48,33 +48,35 @@ public final class Rehearsal<Command, Event, State> {
         }
 
         /**
-         * What the first reply says.
+         * Returns the message of the first reply.
          *
-         * @throws IllegalStateException if there is none
+         * @throws IllegalStateException if there is no reply
          */
         public Object reply() {
             if (replies.isEmpty()) {
-                throw new IllegalStateException("The command was not replied to; its events are " + events);
+                throw new IllegalStateException("The command produced no reply; its events are " + events);
             }
             return replies.get(0).message();
         }
     }
 
-    /** A reply and whom it is for. */
+    /** A reply and its recipient. */
     public record Reply(ActorRef<Object> replyTo, Object message) {}
 
-    /** A rehearsal of {@code behavior}, which serves nothing else. */
+    /** Creates a test kit for {@code behavior}. The instance must not be used elsewhere. */
     public static <Command, Event, State> Rehearsal<Command, Event, State> of(
             ReplicatedBehavior<Command, Event, State> behavior) {
         return new Rehearsal<>(behavior, null);
     }
 
     /**
-     * A rehearsal of {@code behavior}, which serves nothing else, with real serialization: each command, event, state and reply is written as
-     * bytes and read back, as the settings of {@code system} say.
+     * Creates a test kit for {@code behavior} that uses real serialization: each command, event, state and reply is
+     * serialized and deserialized with the configuration of {@code system}. The behavior instance must not be used
+     * elsewhere.
      *
-     * @throws IllegalArgumentException if they lack a class, with what to do; so does {@link #handle} where only a value shows it, and where an
-     *     event, a state or a reply is not read back as it was
+     * @throws IllegalArgumentException if a class is not registered for serialization; the message gives the fix.
+     *     {@link #handle} throws it too, if only an actual value reveals the missing class, or if an event, state or
+     *     reply does not survive the round trip
      */
     public static <Command, Event, State> Rehearsal<Command, Event, State> of(
             ReplicatedBehavior<Command, Event, State> behavior, ActorSystem<?> system) {
@@ -86,17 +88,20 @@ public final class Rehearsal<Command, Event, State> {
         return new Rehearsal<>(behavior, system);
     }
 
-    /** Whom a command may name as the one that waits for its reply: nobody, so that a test needs no actor system. */
+    /** Returns a placeholder reply-to reference for commands, so that a test needs no actor system. */
     public static <R> ActorRef<R> asker() {
         return Adapter.toTyped(Nobody$.MODULE$);
     }
 
-    /** The state before the first event. */
+    /** Returns the state before the first event. */
     public State emptyState() {
         return emptyState;
     }
 
-    /** Handles {@code command} in {@code state}. What the handler throws comes out: the command would be rejected. */
+    /**
+     * Handles {@code command} in {@code state}. An exception from the handler is rethrown; on a node it would reject
+     * the command.
+     */
     public Outcome<Event, State> handle(State state, Command command) {
         Effect<Event, State> effect = commandHandler.apply(state, readBack(command));
         List<Event> events =
@@ -115,7 +120,7 @@ public final class Rehearsal<Command, Event, State> {
         return new Outcome<>(events, after, replies);
     }
 
-    /** What another node would have of {@code value}. */
+    /** Returns {@code value} as another node would deserialize it. */
     @SuppressWarnings("unchecked")
     private <T> T readBack(T value) {
         return serialization == null || value == null
@@ -129,12 +134,12 @@ public final class Rehearsal<Command, Event, State> {
         return serialization == null || value == null ? value : (T) serialization.checkedCopy(role, value);
     }
 
-    /** The timers that run in {@code state}. */
+    /** Returns the timers that are active in {@code state}. */
     public Timers<Command> timers(State state) {
         return behavior.timers(state);
     }
 
-    /** The state after {@code event}. */
+    /** Returns the state after {@code event}. */
     public State apply(State state, Event event) {
         return checked("state", eventHandler.apply(state, event));
     }

@@ -1,9 +1,9 @@
 package org.uitto.replicated;
 
 /**
- * For settings that name it. No message is one.
+ * Kept for configurations that name this type. No message implements it.
  *
- * @deprecated take it out of {@code pekko.actor.serialization-bindings} in your settings
+ * @deprecated remove it from {@code pekko.actor.serialization-bindings} in your configuration
  */
 @Deprecated
 public interface ReplicaInput {}

@@ -1,30 +1,33 @@
 package org.uitto.replicated;
 
-/** What happens to a replica, beside commands and events. */
+/** A lifecycle signal of a replica, delivered to the behavior's {@link SignalHandler}. */
 public sealed interface ReplicaSignal {
-    /** The replica has applied all that its log held when it started, or what the group has put in its place. */
+    /**
+     * The replica has applied all entries that its log held at startup, or the entries that the leader replaced them
+     * with.
+     */
     record RecoveryCompleted() implements ReplicaSignal {}
 
     /**
-     * The committed state of this replica has moved on, on whichever node it is: for what shows or indexes the state there,
-     * without asking the leader. Follows everything that the log held when the replica started, too.
+     * The committed state of this replica has advanced. Delivered on every node, so it can update a local view or index
+     * without contacting the leader. Also delivered for the entries replayed at startup.
      *
-     * @param index the last index whose entry is in the state
+     * @param index the index of the last applied entry
      */
     record Applied(long index) implements ReplicaSignal {}
 
     /**
-     * Commands are handled here from now on. All that earlier leaders have committed is in the state: the place to arm timers for
-     * what is due.
+     * This replica has become the leader and now handles commands. The state includes everything that earlier leaders
+     * committed, so this is the place to start timers for pending work.
      *
-     * @param term the term of this leadership
+     * @param term the term in which it leads
      */
     record LeadershipGained(long term) implements ReplicaSignal {}
 
     /**
-     * Commands are no longer handled here.
+     * This replica is no longer the leader and has stopped handling commands.
      *
-     * @param term the term of the leadership that ended
+     * @param term the term in which it led
      */
     record LeadershipLost(long term) implements ReplicaSignal {}
 }

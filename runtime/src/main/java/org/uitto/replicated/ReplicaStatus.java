@@ -5,14 +5,14 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.uitto.role.GroupStatus;
 
 /**
- * How one replica stands at one moment.
+ * The status of one replica at one point in time.
  *
- * @param group how its node stands in the group
- * @param appliedIndex the last index whose entry is in its committed state
- * @param snapshotUnderWay whether a snapshot of its state is being taken
- * @param sessionCount how many sessions of proxies it remembers
- * @param stateDigest a checksum of its committed state and sessions, in hexadecimal: replicas that have applied the same index must
- *     agree; empty if it was not asked for, or if the state can't be serialized
+ * @param group the Raft status of its node in the group
+ * @param appliedIndex the index of the last entry applied to its committed state
+ * @param snapshotUnderWay whether a snapshot of its state is in progress
+ * @param sessionCount the number of proxy sessions that it keeps
+ * @param stateDigest a checksum of its committed state and sessions, in hexadecimal, which must be equal on replicas
+ *     with the same applied index; empty if it was not requested or the state cannot be serialized
  * @param failedEntities the entities of the group that this replica cannot run; the replica itself stays healthy
  */
 public record ReplicaStatus(
@@ -29,13 +29,13 @@ public record ReplicaStatus(
         this(group, appliedIndex, snapshotUnderWay, sessionCount, stateDigest, FailedEntities.NONE);
     }
 
-    /** The same with all durations 0, see {@link GroupStatus#withoutTimes()}. */
+    /** Returns a copy with all durations set to 0; see {@link GroupStatus#withoutTimes()}. */
     public ReplicaStatus withoutTimes() {
         return new ReplicaStatus(
                 group.withoutTimes(), appliedIndex, snapshotUnderWay, sessionCount, stateDigest, failedEntities);
     }
 
-    /** The same with this checksum of the state. */
+    /** Returns a copy with the given state checksum. */
     public ReplicaStatus withDigest(String digest) {
         return new ReplicaStatus(group, appliedIndex, snapshotUnderWay, sessionCount, digest, failedEntities);
     }

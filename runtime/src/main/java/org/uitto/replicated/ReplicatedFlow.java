@@ -7,28 +7,29 @@ import org.apache.pekko.japi.function.Function2;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.uitto.replicated.internal.CommandStage;
 
-/** Streams of commands to a replicated actor. */
+/** Pekko Streams operators that send commands to a replicated actor. */
 public final class ReplicatedFlow {
     private ReplicatedFlow() {}
 
     /**
-     * A flow that makes a command of each element, asks the actor and yields the replies, in the order of the elements. The
-     * commands reach the actor in that order too. With {@code inFlight} of them unanswered, or answered and not yet taken
-     * downstream, it takes no further element.
+     * Returns a flow that turns each element into a command, sends it to the actor and emits the replies in the order
+     * of the elements. The commands also reach the actor in that order. The flow applies backpressure while
+     * {@code inFlight} commands are awaiting a reply or downstream demand.
      *
-     * <p>It fails with the first command that does, for the reason that an ask has: a {@link ReplicationException}, or a {@link
-     * java.util.concurrent.TimeoutException} if there was no reply in time. What was sent behind that one may have taken effect,
-     * or may yet. A supervision strategy that resumes leaves such an element out instead.
+     * <p>The flow fails with the first failed command, with the same exception as an ask: a
+     * {@link ReplicationException}, or a {@link java.util.concurrent.TimeoutException} if no reply arrived in time.
+     * Commands sent after the failed one may have taken effect, or may still do so. With a resuming supervision
+     * strategy, the failed element is dropped instead.
      *
-     * <p>All commands are given the same one to reply to. The actor has to reply by the reply of its effect ({@code
-     * Effect.reply}, {@code thenReply}), once to each command; what it tells that one by another way fails the stream, since nobody knows
-     * which command it belongs to.
+     * <p>All commands get the same reply-to reference. The actor must reply exactly once per command, through its
+     * effect ({@code Effect.reply} or {@code thenReply}). A message sent to that reference in any other way fails the
+     * stream, because it cannot be matched to a command.
      *
-     * @param actor as {@code Raft.ref} or {@code Raft.start} gave it
-     * @param inFlight at least 1; no more than {@code uitto.proxy.max-waiting-commands} and {@code
-     *     uitto.replica.max-uncommitted-commands} leave room for
-     * @param timeout for each reply; it may take an eighth more until the stream fails
-     * @param command makes a command of an element and of the one to reply to
+     * @param actor a reference returned by {@code Raft.ref} or {@code Raft.start}
+     * @param inFlight the maximum number of commands in flight; at least 1, and within the limits
+     *     {@code uitto.proxy.max-waiting-commands} and {@code uitto.replica.max-uncommitted-commands}
+     * @param timeout the timeout for each reply; the stream may fail up to 12.5 % later
+     * @param command creates a command from an element and the reply-to reference
      */
     public static <In, Command, Reply> Flow<In, Reply, NotUsed> ask(
             ActorRef<Command> actor, int inFlight, Duration timeout, Function2<In, ActorRef<Reply>, Command> command) {

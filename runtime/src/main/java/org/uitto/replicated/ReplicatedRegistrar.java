@@ -1,9 +1,9 @@
 package org.uitto.replicated;
 
 /**
- * For settings that name it.
+ * Kept for configurations that name this type.
  *
- * @deprecated take {@code uitto.kryo.registrars.uitto-replicated} out of your settings
+ * @deprecated remove {@code uitto.kryo.registrars.uitto-replicated} from your configuration
  */
 @Deprecated
 public final class ReplicatedRegistrar extends org.uitto.replicated.internal.ReplicatedRegistrar {}

@@ -1,24 +1,28 @@
 package org.uitto.replicated;
 
 /**
- * Why a command got no reply. An {@code ask} of a replicated actor fails with one of these; which one says whether the
- * command may have taken effect.
+ * The failure of a command. An {@code ask} of a replicated actor fails with one of the subclasses, which indicates
+ * whether the command may have taken effect.
  */
 public abstract sealed class ReplicationException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private ReplicationException(String message) {
-        super(message, null, false, false); // Made at a distance from the cause: a stack trace would only cost.
+        super(message, null, false, false); // Created far from the cause, so a stack trace would be useless overhead.
     }
 
-    /** The command had no effect and will have none: it may be sent again. */
+    /** Returns whether the command had no effect and never will, so that it is safe to retry. */
     public abstract boolean isWithoutEffect();
 
-    /** No node is known to lead the group; the command was not handled. */
+    /** No leader of the group is known. The command was not handled. */
     public static final class NotLeader extends ReplicationException {
         private static final long serialVersionUID = 1;
 
-        /** @param message what was tried, and for how long */
+        /**
+         * Creates the exception.
+         *
+         * @param message a description of what was attempted, and for how long
+         */
         public NotLeader(String message) {
             super(message);
         }
@@ -29,11 +33,15 @@ public abstract sealed class ReplicationException extends RuntimeException {
         }
     }
 
-    /** More commands wait than may; the command was not handled. Send less, or later. */
+    /** Too many commands are pending. The command was not handled; reduce the load or retry later. */
     public static final class Overloaded extends ReplicationException {
         private static final long serialVersionUID = 1;
 
-        /** @param message which bound was reached, and the setting that holds it */
+        /**
+         * Creates the exception.
+         *
+         * @param message the limit that was reached, and its setting
+         */
         public Overloaded(String message) {
             super(message);
         }
@@ -44,11 +52,18 @@ public abstract sealed class ReplicationException extends RuntimeException {
         }
     }
 
-    /** The command was handled, or may have been, and its events may be committed or may yet be; nobody can tell. */
+    /**
+     * The outcome is unknown: the command may have been handled, and its events may already be committed or may be
+     * committed later.
+     */
     public static final class UnknownOutcome extends ReplicationException {
         private static final long serialVersionUID = 1;
 
-        /** @param message what was lost, and when */
+        /**
+         * Creates the exception.
+         *
+         * @param message a description of what was lost, and when
+         */
         public UnknownOutcome(String message) {
             super(message);
         }
@@ -59,11 +74,18 @@ public abstract sealed class ReplicationException extends RuntimeException {
         }
     }
 
-    /** The command could not be handled: its handler threw, or the command can't be carried. It had no effect. */
+    /**
+     * The command was rejected, because its handler threw an exception or the command cannot be serialized or sent. It
+     * had no effect.
+     */
     public static final class Rejected extends ReplicationException {
         private static final long serialVersionUID = 1;
 
-        /** @param message what was wrong with the command */
+        /**
+         * Creates the exception.
+         *
+         * @param message the reason for the rejection
+         */
         public Rejected(String message) {
             super(message);
         }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
-/** What a replicated behavior does when something happens to its replica. */
+/** Handles the {@linkplain ReplicaSignal signals} of a replica. */
 public final class SignalHandler<State> {
     private record Case<State>(Class<? extends ReplicaSignal> signal, BiConsumer<State, ReplicaSignal> handler) {}
 
@@ -15,7 +15,7 @@ public final class SignalHandler<State> {
         this.cases = List.copyOf(cases);
     }
 
-    /** Does what the first case for {@code signal} says, if there is one. */
+    /** Returns a handler that passes the state through {@code mapping} before each case. */
     SignalHandler<State> withState(UnaryOperator<State> mapping) {
         return new SignalHandler<>(cases.stream()
                 .map(each -> new Case<State>(
@@ -32,24 +32,24 @@ public final class SignalHandler<State> {
         }
     }
 
-    /** Those for which there is a case. */
+    /** Returns the signal types that have a case. */
     List<Class<? extends ReplicaSignal>> signals() {
         return cases.stream().<Class<? extends ReplicaSignal>>map(Case::signal).toList();
     }
 
-    /** Gathers cases. */
+    /** Builds a signal handler from cases. The first matching case handles a signal. */
     public static final class Builder<State> {
         private final List<Case<State>> cases = new ArrayList<>();
 
         Builder() {}
 
-        /** Runs {@code handler} with the committed state when {@code signal} happens. */
+        /** Runs {@code handler} with the committed state for each signal of the given type. */
         public <S extends ReplicaSignal> Builder<State> onSignal(Class<S> signal, BiConsumer<State, S> handler) {
-            cases.add(new Case<>(signal, (state, happened) -> handler.accept(state, signal.cast(happened))));
+            cases.add(new Case<>(signal, (state, received) -> handler.accept(state, signal.cast(received))));
             return this;
         }
 
-        /** The handler with the cases so far; other signals are ignored. */
+        /** Builds a handler from the cases added so far. Other signals are ignored. */
         public SignalHandler<State> build() {
             return new SignalHandler<>(cases);
         }

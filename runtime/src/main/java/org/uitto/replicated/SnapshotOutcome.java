@@ -4,23 +4,23 @@ import java.util.Optional;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 
 /**
- * What became of taking a snapshot because somebody asked for it.
+ * The outcome of a snapshot request.
  *
- * @param result what happened
- * @param index the index of the last entry that the node's newest snapshot includes; 0 if it has none
- * @param trouble why it failed; empty unless it did
+ * @param result the result
+ * @param index the last included index of the node's latest snapshot; 0 if it has none
+ * @param trouble the error; empty unless the snapshot failed
  */
 public record SnapshotOutcome(Result result, long index, Optional<String> trouble)
         implements NoSerializationVerificationNeeded {
-    /** What happened. */
+    /** The result of a snapshot request. */
     public enum Result {
-        /** It was taken and is durable; the log was cut behind it, as far as it need not be kept. */
+        /** The snapshot is durable, and the log was compacted as far as retention allows. */
         TAKEN,
-        /** Nothing was applied since the last snapshot. */
+        /** No entry was applied since the last snapshot. */
         NOTHING_NEW,
-        /** One is under way already, taken by the replica itself or for another who asked. */
+        /** Another snapshot is already in progress, started automatically or by another request. */
         UNDER_WAY,
-        /** It could not be taken or stored. */
+        /** The snapshot could not be created or stored. */
         FAILED
     }
 }

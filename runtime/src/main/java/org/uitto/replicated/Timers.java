@@ -10,16 +10,17 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.Timer;
 
 /**
- * Which commands are to come to a replicated actor by themselves, and when: what {@link ReplicatedBehavior#timers} says of a
- * state. Immutable.
+ * An immutable set of timers, each of which sends a command to the replicated actor. Returned by
+ * {@link ReplicatedBehavior#timers}.
  *
- * <p>Each timer has a key. Of two under one key only the later addition counts. Timers of {@linkplain org.uitto.entity entities} are found
- * again by the class and the text of their keys: a key whose {@code toString} differs between nodes begins anew on the next leader.
+ * <p>Each timer has a key, and a later timer replaces an earlier one with the same key. Timers of {@linkplain
+ * org.uitto.entity entities} are identified by the class and the {@code toString} of their keys, so a timer whose key
+ * prints differently on another node restarts after a leader change.
  */
 public final class Timers<Command> {
     private static final Timers<?> NONE = new Timers<>(null, "", null);
 
-    // Additions hang together, so that a state with many timers costs no copy for each.
+    // A linked list, so that adding a timer does not copy the others.
     private final @Nullable Timers<Command> before;
     private final Object key;
     private final @Nullable Timer<Command> timer;
@@ -30,33 +31,34 @@ public final class Timers<Command> {
         this.timer = timer;
     }
 
-    /** No timer. */
-    @SuppressWarnings("unchecked") // There is no command in it.
+    /** Returns the empty set of timers. */
+    @SuppressWarnings("unchecked") // The empty set holds no command.
     public static <Command> Timers<Command> none() {
         return (Timers<Command>) NONE;
     }
 
     /**
-     * With {@code command} at {@code time} by the leader's clock, or as soon after it as a node leads. The command comes again, after
-     * seconds, until a state no longer asks for this timer: a deadline is kept though a leader is lost, or a handler fails.
+     * Adds a timer that sends {@code command} at {@code time} by the leader's clock, or as soon afterwards as there is
+     * a leader. The command is repeated every few seconds until the state no longer has this timer, so a deadline
+     * survives a leader failure or a failing handler.
      *
-     * @param key tells this timer from the others; has {@code equals}, such as a text or a record
+     * @param key identifies the timer; must implement {@code equals}, like a string or a record
      */
     public Timers<Command> at(Object key, Instant time, Command command) {
         return with(key, new Timer<>(Optional.of(time), Duration.ZERO, command));
     }
 
     /**
-     * With {@code command} each time that {@code interval} has passed. It begins anew when another node begins to lead; an
-     * entity's goes on.
+     * Adds a timer that sends {@code command} every {@code interval}. The interval restarts after a leader change,
+     * except for the timer of an entity.
      *
-     * @param key tells this timer from the others; has {@code equals}, such as a text or a record
-     * @param interval more than zero
+     * @param key identifies the timer; must implement {@code equals}, like a string or a record
+     * @param interval must be positive
      */
     public Timers<Command> every(Object key, Duration interval, Command command) {
         if (interval.isZero() || interval.isNegative()) {
-            throw new IllegalArgumentException(
-                    "Timer " + key + " can't ring every " + interval + ": name a time above zero");
+            throw new IllegalArgumentException("The interval of timer " + key + " must be positive, but is "
+                    + org.uitto.text.internal.Durations.format(interval));
         }
         return with(key, new Timer<>(Optional.empty(), interval, command));
     }
@@ -65,7 +67,7 @@ public final class Timers<Command> {
         return new Timers<>(this, Objects.requireNonNull(newKey), newTimer);
     }
 
-    /** Those that count. */
+    /** Returns the latest timer for each key. */
     Map<Object, Timer<Command>> byKey() {
         Map<Object, Timer<Command>> all = new LinkedHashMap<>();
         for (Timers<Command> each = this; each != null && each.timer != null; each = each.before) {
@@ -74,7 +76,7 @@ public final class Timers<Command> {
         return all;
     }
 
-    /** Whether {@code other} has the same commands under the same keys for the same times. */
+    /** Returns whether {@code other} has the same keys, commands and schedules. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Timers<?> timers && byKey().equals(timers.byKey());

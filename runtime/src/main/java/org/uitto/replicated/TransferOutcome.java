@@ -5,35 +5,38 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.uitto.log.NodeId;
 
 /**
- * What became of handing leadership over (thesis §3.10).
+ * The outcome of a leadership transfer (thesis §3.10).
  *
- * @param result what happened
- * @param leader who leads now, as far as the node that was asked knows
- * @param reason why it is not as it was to be, in words for the operator; empty if it is, or nobody knows
+ * @param result the result
+ * @param leader the current leader, as known to the contacted node
+ * @param reason why the transfer failed, as text for an operator; empty if it succeeded or the reason is unknown
  */
 public record TransferOutcome(Result result, Optional<NodeId> leader, String reason)
         implements NoSerializationVerificationNeeded {
-    /** One without a reason. */
+    /** Creates an outcome without a reason. */
     public TransferOutcome(Result result, Optional<NodeId> leader) {
         this(result, leader, "");
     }
 
-    /** The same, for {@code why}. */
+    /** Returns a copy with the reason {@code why}. */
     public TransferOutcome because(String why) {
         return new TransferOutcome(result, leader, why);
     }
 
-    /** What happened. */
+    /** The result of a leadership transfer. */
     public enum Result {
-        /** Another node leads. */
+        /** Another node is now the leader. */
         TRANSFERRED,
-        /** Nothing came of it in time: the node leads on. Its target was perhaps too far behind, or went away. */
+        /**
+         * The transfer timed out, and the node remains the leader. The target may have been too far behind or
+         * unreachable.
+         */
         ABANDONED,
-        /** The node that was asked does not lead. */
+        /** The contacted node is not the leader. */
         NOT_LEADER,
         /**
-         * Nothing was begun: the target is no other member, has no say yet, or has not answered of late; or leadership is being handed to
-         * another node, or was just now in vain.
+         * The transfer was not started: the target is not another member, cannot vote yet or has not replied recently;
+         * or a transfer to another node is in progress or has just timed out.
          */
         NO_SUCCESSOR
     }

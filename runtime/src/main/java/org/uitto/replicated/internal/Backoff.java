@@ -2,60 +2,57 @@ package org.uitto.replicated.internal;
 
 import java.time.Duration;
 
-/**
- * When to try something again: each time after twice as long, up to a bound. If it was not tried for a long while, it begins anew.
- * Not thread-safe.
- */
+/** Exponential backoff with an upper bound. Resets itself after a long period without attempts. Not thread-safe. */
 final class Backoff {
     private static final int MAX_DOUBLINGS = 4;
-    private static final int PUT_OFF_DOUBLINGS = 6;
+    private static final int POSTPONED_DOUBLINGS = 6;
 
     private final long firstNanos;
     private int doublings;
-    private boolean tried;
-    private boolean isPutOff;
-    private long triedAtNanos;
+    private boolean attempted;
+    private boolean isPostponed;
+    private long lastAttemptNanos;
 
-    /** @param first how long to wait after the first try */
+    /** @param first the delay after the first attempt */
     Backoff(Duration first) {
         this.firstNanos = first.toNanos();
     }
 
-    /** How long to wait after that many tries, at least one. */
-    static long nanosAfter(Duration first, int tries) {
-        return first.toNanos() << Math.min(tries - 1, MAX_DOUBLINGS);
+    /** Returns the delay after {@code attempts} attempts, which must be at least 1. */
+    static long nanosAfter(Duration first, int attempts) {
+        return first.toNanos() << Math.min(attempts - 1, MAX_DOUBLINGS);
     }
 
-    /** Whether it is time for the next try. */
+    /** Returns whether the next attempt is due. */
     boolean isDue(long nowNanos) {
-        return !tried || nowNanos - triedAtNanos >= waitNanos();
+        return !attempted || nowNanos - lastAttemptNanos >= waitNanos();
     }
 
-    /** How long the next try comes after the last. */
+    /** Returns the delay between the last attempt and the next. */
     long waitNanos() {
-        return firstNanos << (isPutOff ? PUT_OFF_DOUBLINGS : doublings);
+        return firstNanos << (isPostponed ? POSTPONED_DOUBLINGS : doublings);
     }
 
-    /** It was tried now. */
-    void tried(long nowNanos) {
-        // By the longest wait, not the present one: on a machine that is overloaded each try is late, and must not
-        // bring the next one sooner.
-        boolean goesOn = tried && nowNanos - triedAtNanos < 4 * Math.max(waitNanos(), firstNanos << MAX_DOUBLINGS);
-        doublings = goesOn ? Math.min(doublings + 1, MAX_DOUBLINGS) : 0;
-        tried = true;
-        triedAtNanos = nowNanos;
-        isPutOff = false;
+    void attempted(long nowNanos) {
+        // Compare with the maximum delay, not the current one: on an overloaded machine every attempt is late, which
+        // must not reset the backoff.
+        boolean isConsecutive =
+                attempted && nowNanos - lastAttemptNanos < 4 * Math.max(waitNanos(), firstNanos << MAX_DOUBLINGS);
+        doublings = isConsecutive ? Math.min(doublings + 1, MAX_DOUBLINGS) : 0;
+        attempted = true;
+        lastAttemptNanos = nowNanos;
+        isPostponed = false;
     }
 
-    /** The next try is hardly needed: if the bound is reached, it comes after four times as long. */
-    void putOff() {
-        isPutOff = doublings == MAX_DOUBLINGS;
+    /** Quadruples the next delay if it is already at its maximum. For a retry that is unlikely to be needed. */
+    void postpone() {
+        isPostponed = doublings == MAX_DOUBLINGS;
     }
 
-    /** Things have changed: the next try need not wait. */
+    /** Makes the next attempt due immediately. */
     void reset() {
-        tried = false;
+        attempted = false;
         doublings = 0;
-        isPutOff = false;
+        isPostponed = false;
     }
 }

@@ -22,8 +22,8 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.ValueCodec.CodecException;
 
 /**
- * Finds, before a replica starts, what of its behavior's commands, events and states can't be written as bytes: as far as the types
- * tell that the behavior's class names, and as far as its empty state shows.
+ * Checks, before a replica starts, that its behavior's commands, events and states can be serialized, as far as the
+ * behavior's type arguments and its empty state reveal.
  */
 public final class BehaviorClasses {
     private static final int COMMAND = 0;
@@ -40,24 +40,31 @@ public final class BehaviorClasses {
         this.types = typesOf(behavior);
     }
 
-    /** What to do so that the events and the state of {@code behavior} can be stored; empty if nothing is known to be missing. */
+    /**
+     * Returns instructions to make the events and the state of {@code behavior} serializable; empty if no problem was
+     * found.
+     */
     public static Optional<String> missingForLog(ActorSystem<?> system, ReplicatedBehavior<?, ?, ?> behavior) {
         BehaviorClasses classes = new BehaviorClasses(system, behavior.getClass());
         Optional<String> missing = classes.missing(List.of(classes.types[EVENT], classes.types[STATE]));
         return missing.isPresent() ? missing : missingIn(system, Inside.emptyState(behavior));
     }
 
-    /** What to do so that all commands of {@code behavior} can be sent by other nodes; empty if nothing is known to be missing. */
+    /**
+     * Returns instructions to make the commands of {@code behavior} serializable for remote senders; empty if no
+     * problem was found.
+     */
     public static Optional<String> missingForCommands(ActorSystem<?> system, ReplicatedBehavior<?, ?, ?> behavior) {
         BehaviorClasses classes = new BehaviorClasses(system, behavior.getClass());
         return classes.missing(List.of(classes.types[COMMAND]));
     }
 
     /**
-     * What to do so that {@code behavior} can be a part of another one, whose events and state hold those of it: Uitto's own serializer has
-     * to know them. Empty if nothing is known to be missing.
+     * Returns instructions to make {@code behavior} usable as a hosted behavior, such as an entity; empty if no problem
+     * was found. The host's events and state contain those of the behavior, so Uitto's Kryo serializer must know their
+     * classes.
      */
-    public static Optional<String> missingForPart(ActorSystem<?> system, ReplicatedBehavior<?, ?, ?> behavior) {
+    public static Optional<String> missingForHosted(ActorSystem<?> system, ReplicatedBehavior<?, ?, ?> behavior) {
         BehaviorClasses classes = new BehaviorClasses(system, behavior.getClass());
         return classes.kryo.missingRegistrations(
                 List.of(classes.types[COMMAND], classes.types[EVENT], classes.types[STATE]));
@@ -76,19 +83,19 @@ public final class BehaviorClasses {
     }
 
     private Optional<String> missing(List<Type> roots) {
-        List<Type> byKryo = new ArrayList<>();
-        roots.forEach(root -> gather(root, byKryo));
-        return kryo.missingRegistrations(byKryo);
+        List<Type> kryoTypes = new ArrayList<>();
+        roots.forEach(root -> collectKryoTypes(root, kryoTypes));
+        return kryo.missingRegistrations(kryoTypes);
     }
 
-    /** Those that no other serializer takes. */
-    private void gather(Type type, List<Type> byKryo) {
+    /** Collects the types that are not bound to a serializer other than Kryo. */
+    private void collectKryoTypes(Type type, List<Type> kryoTypes) {
         if (type instanceof Class<?> plain && plain.isSealed() && !plain.isEnum()) {
             for (Class<?> permitted : plain.getPermittedSubclasses()) {
-                gather(permitted, byKryo);
+                collectKryoTypes(permitted, kryoTypes);
             }
         } else if (isForKryo(type instanceof ParameterizedType generic ? generic.getRawType() : type)) {
-            byKryo.add(type);
+            kryoTypes.add(type);
         }
     }
 
@@ -101,7 +108,7 @@ public final class BehaviorClasses {
             Serializer serializer = serialization.serializerFor(plain);
             return serializer instanceof KryoSerializer || serializer instanceof DisabledJavaSerializer;
         } catch (NotSerializableException e) {
-            return true; // Nobody else takes it.
+            return true; // No other serializer is bound to it.
         }
     }
 
@@ -111,7 +118,7 @@ public final class BehaviorClasses {
         return raw instanceof Class<?> plain ? plain : Object.class;
     }
 
-    /** Command, event and state, as the class of a behavior names them. */
+    /** Returns the command, event and state type arguments of a behavior class. */
     private static Type[] typesOf(Class<?> behavior) {
         Map<Type, Type> bound = new HashMap<>();
         for (Class<?> type = behavior; type != null && type != Object.class; type = type.getSuperclass()) {

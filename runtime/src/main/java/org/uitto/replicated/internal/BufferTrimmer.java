@@ -2,17 +2,17 @@ package org.uitto.replicated.internal;
 
 import com.esotericsoftware.kryo.io.Output;
 
-/** Has a buffer that is used again and again give back what a single large value has made it take. */
+/** Shrinks a reusable buffer after a single large value has grown it. */
 final class BufferTrimmer {
-    private static final int MOST_BYTES = 1 << 20;
-    private static final int FEW_BYTES = 4096;
+    private static final int MAX_RETAINED_BYTES = 1 << 20;
+    private static final int INITIAL_BYTES = 4096;
 
     private BufferTrimmer() {}
 
-    /** {@code buffer} holds nothing any more. */
+    /** Empties {@code buffer}, and shrinks it if it is large. */
     static void reset(Output buffer) {
-        if (buffer.getBuffer().length > MOST_BYTES) {
-            buffer.setBuffer(new byte[FEW_BYTES], -1);
+        if (buffer.getBuffer().length > MAX_RETAINED_BYTES) {
+            buffer.setBuffer(new byte[INITIAL_BYTES], -1);
         } else {
             buffer.reset();
         }

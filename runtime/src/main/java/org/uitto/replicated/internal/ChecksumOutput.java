@@ -10,7 +10,9 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.KryoSerializer;
 
-/** Makes a checksum of what is written to it and keeps none of it: for a state of any size. Not thread-safe. */
+/**
+ * An output that checksums and discards the written bytes, so that it works for a state of any size. Not thread-safe.
+ */
 final class ChecksumOutput extends Output {
     private static final int BUFFER_BYTES = 64 << 10;
 
@@ -21,9 +23,9 @@ final class ChecksumOutput extends Output {
     }
 
     /**
-     * The checksum of {@code head} and of {@code state} in the bytes that {@code system} makes of it.
+     * Returns the checksum of {@code head} followed by {@code state}, serialized by {@code system}.
      *
-     * @throws KryoSerializationException if it can't be made into any
+     * @throws KryoSerializationException if the state cannot be serialized
      */
     static String of(ActorSystem<?> system, byte[] head, Object state) throws KryoSerializationException {
         Serializer serializer = ValueCodec.serializerFor(system, state);
@@ -37,9 +39,9 @@ final class ChecksumOutput extends Output {
         return output.checksum();
     }
 
-    /** The checksum of all that was written so far, in hexadecimal. */
+    /** Returns the checksum of the bytes written so far, in hexadecimal. */
     String checksum() {
-        pass();
+        drainBuffer();
         return String.format(Locale.ROOT, "%08x", checksum.getValue());
     }
 
@@ -48,7 +50,7 @@ final class ChecksumOutput extends Output {
         if (required <= capacity - position) {
             return false;
         }
-        pass();
+        drainBuffer();
         if (required > capacity) {
             capacity = required;
             buffer = new byte[required];
@@ -56,15 +58,15 @@ final class ChecksumOutput extends Output {
         return true;
     }
 
-    private void pass() {
+    private void drainBuffer() {
         checksum.update(buffer, 0, position);
         total += position;
         position = 0;
     }
 
-    /** What was written before is gone: no layout can go back to it. */
+    /** Unsupported: earlier bytes are discarded, so a serializer cannot seek back to them. */
     @Override
     public void setPosition(int position) {
-        throw new KryoException("Nothing that is written for its checksum can be gone back to");
+        throw new KryoException("Cannot seek in an output that only computes a checksum");
     }
 }

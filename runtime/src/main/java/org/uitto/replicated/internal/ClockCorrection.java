@@ -29,7 +29,7 @@ final class ClockCorrection<Command> {
 
     private final ReplicaSetup setup;
     private final @Nullable HostingBehavior host;
-    private final CommandEndpoint<Command, ?, ?> door;
+    private final CommandEndpoint<Command, ?, ?> endpoint;
     private final BooleanSupplier holdsCommands;
     private final ActorContext<ReplicaInput> context;
     private final TimerScheduler<ReplicaInput> scheduler;
@@ -42,37 +42,37 @@ final class ClockCorrection<Command> {
     ClockCorrection(
             ReplicaSetup setup,
             @Nullable HostingBehavior host,
-            CommandEndpoint<Command, ?, ?> door,
+            CommandEndpoint<Command, ?, ?> endpoint,
             BooleanSupplier holdsCommands,
             ActorContext<ReplicaInput> context,
             TimerScheduler<ReplicaInput> scheduler) {
         this.setup = setup;
         this.host = host;
-        this.door = door;
+        this.endpoint = endpoint;
         this.holdsCommands = holdsCommands;
         this.context = context;
         this.scheduler = scheduler;
     }
 
-    /** Returns the time to which an entry with these remarks sets the group's time back, if it does. */
-    static Optional<Long> timeIn(EntryMetadata remarks) {
-        return remarks.get(EntryMetadata.TIME_SET_BACK)
+    /** Returns the time to which an entry with this metadata sets the group's time back, if it does. */
+    static Optional<Long> timeIn(EntryMetadata metadata) {
+        return metadata.get(EntryMetadata.TIME_SET_BACK)
                 .map(bytes -> ByteBuffer.wrap(bytes).getLong());
     }
 
     /** Starts a correction if this node leads and the group's time is ahead of its clock. */
     void check() {
-        Leadership<Command, ?, ?> leading = door.leadership();
-        long setbackMillis = leading == null ? 0 : leading.takeSetback();
-        if (leading != null && setbackMillis > 0) {
+        Leadership<Command, ?, ?> leadership = endpoint.leadership();
+        long setbackMillis = leadership == null ? 0 : leadership.takeSetback();
+        if (leadership != null && setbackMillis > 0) {
             context.getLog()
                     .warn(
                             "The time of group {} is {} ms ahead of the clock of its leader {}; its timers are rescheduled. A clock is or was wrong: check the time synchronization (NTP).",
                             setup.comparing().group(),
                             setbackMillis,
                             setup.self());
-            term = leading.term();
-            remaining = host == null ? Collections.emptyIterator() : host.timerCorrections(leading.ahead());
+            term = leadership.term();
+            remaining = host == null ? Collections.emptyIterator() : host.timerCorrections(leadership.ahead());
             continueLater();
         }
     }
@@ -84,15 +84,16 @@ final class ClockCorrection<Command> {
     /** Handles the next few commands, or finishes. */
     @SuppressWarnings("unchecked")
     void step() {
-        Leadership<Command, ?, ?> leading = door.leadership();
+        Leadership<Command, ?, ?> leadership = endpoint.leadership();
         Iterator<?> commands = remaining;
-        if (leading == null || leading.term() != term || commands == null) {
+        if (leadership == null || leadership.term() != term || commands == null) {
             remaining = null;
-        } else if (door.isHandingOver() || holdsCommands.getAsBoolean()) {
+        } else if (endpoint.isTransferring() || holdsCommands.getAsBoolean()) {
             continueLater();
         } else if (commands.hasNext()) {
-            for (int i = 0; i < TIMERS_PER_STEP && commands.hasNext() && !leading.isFull(); i++) {
-                leading.handleOwn((Command) commands.next(), context.getSystem().ignoreRef());
+            for (int i = 0; i < TIMERS_PER_STEP && commands.hasNext() && !leadership.isFull(); i++) {
+                leadership.handleOwn(
+                        (Command) commands.next(), context.getSystem().ignoreRef());
             }
             continueLater();
         } else {
@@ -101,7 +102,7 @@ final class ClockCorrection<Command> {
                 byte[] time = ByteBuffer.allocate(Long.BYTES)
                         .putLong(setup.clock().getAsLong())
                         .array();
-                door.proposeOwn(
+                endpoint.proposeInternal(
                         Payloads.single(
                                 EntryKind.NO_OP,
                                 EntryMetadata.NONE

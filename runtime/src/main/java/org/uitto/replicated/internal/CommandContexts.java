@@ -9,75 +9,78 @@ import java.util.TreeMap;
 import org.uitto.replicated.internal.ValueCodec.CodecException;
 
 /**
- * What travels with the commands of one message for those who follow them, see {@link org.uitto.replicated.internal.CommandTracer}; most
+ * The trace contexts of the commands in one message; see {@link org.uitto.replicated.internal.CommandTracer}. Most
  * messages have none.
  *
- * <p>Layout: none take no bytes. Else {@link #MARK} (1 byte), how many, and for each the command's place in the message, the length
- * and the bytes. They stand behind the last command, before the shapes of the commands' classes, where version 0.1 does not look.
+ * <p>Layout: no bytes if there are none. Otherwise {@link #MARK} (1 byte), the count, and for each context the
+ * command's position in the message, the length and the bytes. They follow the last command and precede the schemas of
+ * the commands' classes; 0.1 ignores these trailing bytes.
  */
 public final class CommandContexts {
-    /** None at all. */
+    /** No contexts. */
     public static final CommandContexts NONE = new CommandContexts(new TreeMap<>());
 
-    /** The most bytes that one takes besides its own. */
+    /** The maximum overhead per context. */
     static final int OVERHEAD_BYTES = 6;
 
-    /** No shapes begin like this. */
+    /** A byte that never starts the schemas. */
     private static final byte MARK = -1;
 
-    private static final byte[] NOTHING = new byte[0];
+    private static final byte[] NO_BYTES = new byte[0];
 
-    private final SortedMap<Integer, byte[]> byPlace;
+    private final SortedMap<Integer, byte[]> byPosition;
 
-    private CommandContexts(SortedMap<Integer, byte[]> byPlace) {
-        this.byPlace = byPlace;
+    private CommandContexts(SortedMap<Integer, byte[]> byPosition) {
+        this.byPosition = byPosition;
     }
 
-    /** @param byPlace by the places of their commands in the message, from 0 */
-    static CommandContexts of(Map<Integer, byte[]> byPlace) {
-        return byPlace.isEmpty() ? NONE : new CommandContexts(new TreeMap<>(byPlace));
+    /** @param byPosition the contexts by the 0-based position of their command in the message */
+    static CommandContexts of(Map<Integer, byte[]> byPosition) {
+        return byPosition.isEmpty() ? NONE : new CommandContexts(new TreeMap<>(byPosition));
     }
 
     boolean isEmpty() {
-        return byPlace.isEmpty();
+        return byPosition.isEmpty();
     }
 
-    /** That of the command at {@code place}; no bytes if it has none. */
-    byte[] at(int place) {
-        return byPlace.getOrDefault(place, NOTHING);
+    /** Returns the context of the command at {@code position}; empty if it has none. */
+    byte[] at(int position) {
+        return byPosition.getOrDefault(position, NO_BYTES);
     }
 
     void write(Output output) {
-        if (!byPlace.isEmpty()) {
+        if (!byPosition.isEmpty()) {
             output.writeByte(MARK);
-            output.writeVarInt(byPlace.size(), true);
-            byPlace.forEach((place, context) -> {
-                output.writeVarInt(place, true);
+            output.writeVarInt(byPosition.size(), true);
+            byPosition.forEach((position, context) -> {
+                output.writeVarInt(position, true);
                 output.writeVarInt(context.length, true);
                 output.writeBytes(context);
             });
         }
     }
 
-    /** Those at the position of {@code input}, which moves behind them; none if something else is there. */
+    /**
+     * Reads the contexts at the position of {@code input}. Returns {@link #NONE} without advancing if there are none.
+     */
     static CommandContexts read(Input input) throws CodecException {
         if (input.end() || input.getBuffer()[input.position()] != MARK) {
             return NONE;
         }
         try {
             input.readByte();
-            SortedMap<Integer, byte[]> byPlace = new TreeMap<>();
+            SortedMap<Integer, byte[]> byPosition = new TreeMap<>();
             for (int left = input.readVarInt(true); left > 0; left--) {
-                int place = input.readVarInt(true);
+                int position = input.readVarInt(true);
                 int length = input.readVarInt(true);
                 if (length < 0 || length > input.limit() - input.position()) {
-                    throw new KryoException("One claims " + length + " bytes");
+                    throw new KryoException("invalid context length of " + length + " bytes");
                 }
-                byPlace.put(place, input.readBytes(length));
+                byPosition.put(position, input.readBytes(length));
             }
-            return of(byPlace);
+            return of(byPosition);
         } catch (KryoException e) {
-            throw new CodecException("What follows the commands for their traces can't be read: " + e.getMessage(), e);
+            throw new CodecException("Cannot read the trace contexts of a command batch: " + e.getMessage(), e);
         }
     }
 }

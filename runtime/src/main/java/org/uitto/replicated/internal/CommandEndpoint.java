@@ -25,86 +25,91 @@ import org.uitto.role.internal.RaftInput.ConfirmReads;
 import org.uitto.role.internal.RaftInput.Propose;
 
 /**
- * A replica's door to proxies. While this node leads, their commands go to its {@link Leadership}, or wait here as long as nobody may
- * handle them; else they are told who leads. Not thread-safe.
+ * Handles the requests that proxies send to a replica. On the leader, commands go to the {@link Leadership}, or are
+ * held while they cannot be handled yet. On other nodes, the proxy is redirected to the leader. Not thread-safe.
  */
 final class CommandEndpoint<Command, Event, State> {
     private final ReplicaSetup setup;
     private final ActorRef<RaftInput> raft;
-    private final BatchHandling<Command, Event, State> batches;
-    private final ReplyBatcher answers;
-    private final BooleanSupplier awaitsOlder;
+    private final CommandBatchHandler<Command, Event, State> batches;
+    private final ReplyBatcher replies;
+    private final BooleanSupplier mustHoldCommands;
     private final LeaderWatch watch = new LeaderWatch();
     private final ValueLimits limits;
 
     private long term;
     private Optional<NodeId> leader = Optional.empty();
     private @Nullable Leadership<Command, Event, State> leadership;
-    private boolean isHandingOver;
+    private boolean isTransferring;
     private Lineage lineage = Lineage.UNKNOWN;
     private final List<CommandBatch> held = new ArrayList<>();
 
-    /** @param awaitsOlder whether commands wait, because those of earlier leaders are still to be applied or the state is in doubt */
+    /**
+     * @param mustHoldCommands whether commands must wait, because entries of earlier leaders are not applied yet or the
+     *     state may have diverged
+     */
     CommandEndpoint(
             ReplicaSetup setup,
             ActorRef<RaftInput> raft,
             ValueCodec codec,
-            ReplyBatcher answers,
-            BooleanSupplier awaitsOlder,
+            ReplyBatcher replies,
+            BooleanSupplier mustHoldCommands,
             CommandTracing tracing,
             ValueLimits limits) {
         this.setup = setup;
         this.raft = raft;
-        this.batches = new BatchHandling<>(codec, setup.comparing().group(), setup.self(), tracing);
-        this.answers = answers;
-        this.awaitsOlder = awaitsOlder;
+        this.batches = new CommandBatchHandler<>(codec, setup.comparing().group(), setup.self(), tracing);
+        this.replies = replies;
+        this.mustHoldCommands = mustHoldCommands;
         this.limits = limits;
     }
 
-    /** The group takes messages in pieces from now on: whoever sends commands may go by it. */
-    void takesPieces() {
+    /** Records that the group now accepts chunked messages, and notifies the proxies. */
+    void enableChunking() {
         limits.takePieces();
         watch.takesPieces(leaderIs());
     }
 
     /** Sets the lineage that proxies receive together with the leader. */
-    void report(Lineage confirmed) {
+    void updateLineage(Lineage confirmed) {
         if (confirmed.currentId() != lineage.currentId()) {
             lineage = confirmed;
             watch.tellLineage(leaderIs());
         }
     }
 
-    /** The latest term that is known. */
+    /** Returns the latest known term. */
     long term() {
         return term;
     }
 
-    /** The other node that leads that term; empty if it is this one or unknown. */
+    /** Returns the leader of that term; empty if it is this node or unknown. */
     Optional<NodeId> leader() {
         return leader;
     }
 
-    /** The leadership of this node; null while it does not lead. */
+    /** Returns this node's leadership; null unless it is the leader. */
     @Nullable
     Leadership<Command, Event, State> leadership() {
         return leadership;
     }
 
-    /** This node was elected for {@code newTerm}. Nobody is told: it is yet to be seen whether it can answer. */
-    void elected(long newTerm) {
+    /**
+     * Records that this node was elected in {@code newTerm}. Proxies are not notified until it is ready to serve them.
+     */
+    void onElected(long newTerm) {
         term = newTerm;
         leader = Optional.empty();
     }
 
-    /** This node leads from now on. */
-    void leads(Leadership<Command, Event, State> newLeadership) {
+    /** Starts serving as the leader, and notifies the proxies. */
+    void onLeaderReady(Leadership<Command, Event, State> newLeadership) {
         leadership = newLeadership;
         watch.tell(leaderIs());
     }
 
-    /** Another node leads, or nobody that is known. */
-    void isLed(long newTerm, Optional<NodeId> newLeader) {
+    /** Records that another node is the leader, or that the leader is unknown. */
+    void onLeaderChanged(long newTerm, Optional<NodeId> newLeader) {
         term = newTerm;
         leader = newLeader;
         if (leader.isPresent()) {
@@ -113,44 +118,44 @@ final class CommandEndpoint<Command, Event, State> {
     }
 
     /**
-     * This node does not lead any more, if it did. Returns what is over then.
+     * Ends this node's leadership and returns it; null if it was not the leader.
      *
-     * @param refused is given the reads that wait for its lease
+     * @param refused receives the reads that were waiting for its lease
      */
     @Nullable
     Leadership<Command, Event, State> close(Consumer<ReadBatch> refused) {
         Leadership<Command, Event, State> ended = leadership;
         if (ended != null) {
             ended.abandon();
-            answers.send();
+            replies.send();
             ended.takeLeaseReads().forEach(refused);
             leadership = null;
-            isHandingOver = false;
+            isTransferring = false;
             List<CommandBatch> waited = List.copyOf(held);
             held.clear();
-            waited.forEach(this::refuse); // None of them was handled: they may be sent again.
+            waited.forEach(this::refuse); // None of them was handled, so they are safe to retry.
         }
         leader = Optional.empty();
         return ended;
     }
 
-    /** Leadership is being handed over: until that ends, commands wait. */
-    void handsOver() {
-        isHandingOver = leadership != null;
+    /** Holds commands until the leadership transfer that has just started ends. */
+    void onTransferStarted() {
+        isTransferring = leadership != null;
         raft.tell(new RaftInput.ProposalsHeld(term));
     }
 
-    boolean isHandingOver() {
-        return isHandingOver;
+    boolean isTransferring() {
+        return isTransferring;
     }
 
-    /** This node goes on leading. */
-    void goesOn() {
-        isHandingOver = false;
+    /** Resumes handling commands after an aborted transfer. */
+    void onTransferAborted() {
+        isTransferring = false;
         handleHeld();
     }
 
-    /** Has what waited handled. What still has to wait is held again. */
+    /** Handles the held commands. Those that still have to wait are held again. */
     void handleHeld() {
         List<CommandBatch> waited = List.copyOf(held);
         held.clear();
@@ -160,68 +165,68 @@ final class CommandEndpoint<Command, Event, State> {
     void handle(CommandBatch batch) {
         if (leadership == null || leadership.term() != batch.sending().term()) {
             refuse(batch);
-        } else if (isHandingOver || awaitsOlder.getAsBoolean()) {
+        } else if (isTransferring || mustHoldCommands.getAsBoolean()) {
             held.add(batch);
         } else if (leadership.admits(batch)) {
             batches.handle(leadership, batch);
-            tellRaft(leadership);
-            answers.send();
+            flushToRaft(leadership);
+            replies.send();
         }
     }
 
     private void refuse(CommandBatch batch) {
         Sending sending = batch.sending();
         for (int i = 0; i < batch.payload().count(); i++) {
-            answers.add(
+            replies.add(
                     batch.proxy(),
                     new Failed(
                             sending.firstNumber() + i,
                             sending.attempt(),
                             Failure.NOT_LEADER,
-                            "This node does not lead term " + sending.term()));
+                            "This node is not the leader of term " + sending.term()));
         }
-        answers.send();
-        tellLeader(batch.proxy()); // Behind the answers: the proxy forgets its leader when it is refused.
+        replies.send();
+        sendLeaderInfo(batch.proxy()); // After the replies, because a refusal makes the proxy forget its leader.
     }
 
     void openSession(OpenSession request) {
-        if (leadership == null || isHandingOver) {
-            tellLeader(request.proxy()); // It asks again.
+        if (leadership == null || isTransferring) {
+            sendLeaderInfo(request.proxy()); // The proxy retries.
         } else {
             leadership.openSession(request.proxy());
-            tellRaft(leadership);
+            flushToRaft(leadership);
         }
     }
 
-    void askReadIndex(GetReadIndex question) {
+    void requestReadIndex(GetReadIndex request) {
         if (leadership == null) {
-            tellLeader(question.proxy());
+            sendLeaderInfo(request.proxy());
         } else {
-            leadership.askReadIndex(question.proxy(), question.ticket());
-            tellRaft(leadership);
+            leadership.askReadIndex(request.proxy(), request.ticket());
+            flushToRaft(leadership);
         }
     }
 
-    /** Gives Raft what the commands handled so far want of it. */
-    void tellRaft(Leadership<Command, Event, State> leading) {
+    /** Sends Raft the proposals and read confirmations that the handled commands need. */
+    void flushToRaft(Leadership<Command, Event, State> leading) {
         leading.takeProposals().ifPresent(payloads -> raft.tell(new Propose(leading.term(), payloads)));
         leading.takeConfirmation().ifPresent(ticket -> raft.tell(new ConfirmReads(leading.term(), ticket)));
     }
 
-    /** Puts an entry into the log that no command asks for, unless {@code ofTerm} is ending. */
-    void proposeOwn(Payloads entry, long ofTerm) {
-        if (!isHandingOver) {
+    /** Proposes an entry that no command caused, unless a leadership transfer is ending {@code ofTerm}. */
+    void proposeInternal(Payloads entry, long ofTerm) {
+        if (!isTransferring) {
             raft.tell(new Propose(ofTerm, entry));
         }
     }
 
-    /** Tells who leads, and once more when that changes. */
-    void whoLeads(WhoLeads question) {
-        tellLeader(question.replyTo());
-        watch.add(question.replyTo());
+    /** Replies with the current leader, and notifies the proxy of the next leader change. */
+    void onLeaderQuery(WhoLeads request) {
+        sendLeaderInfo(request.replyTo());
+        watch.add(request.replyTo());
     }
 
-    void tellLeader(ActorRef<ProxyInput> proxy) {
+    void sendLeaderInfo(ActorRef<ProxyInput> proxy) {
         watch.tell(proxy, leaderIs());
     }
 

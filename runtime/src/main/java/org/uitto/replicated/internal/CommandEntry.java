@@ -9,17 +9,19 @@ import org.uitto.replicated.internal.ReplicaInput.Sending;
 import org.uitto.replicated.internal.ValueCodec.CodecException;
 
 /**
- * What the log holds of one command: which it was, its reply, and its events (thesis §6.3).
+ * The header of a command's log entry: the command's identity and its reply. The events follow it (thesis §6.3).
  *
- * <p>Layout: 1, or 2 if the reply is a large one (1 byte), session, number, number less {@code firstUnanswered}, time (varints), length of the reply plus
- * 1, or 0 if there is none (varint), reply, events.
+ * <p>Layout: 1, or 2 for a large reply (1 byte); session, number, number minus {@code firstUnanswered} and time
+ * (varints); length of the reply plus 1, or 0 if there is none (varint); reply; events.
  *
- * @param session the session of the proxy that sent it
- * @param number the proxy's number of it
- * @param firstUnanswered the lowest number for which the proxy awaited an answer when it sent this one; at most {@code number}
- * @param timeMillis the group's time, see {@link Sessions#timeMillis()}
- * @param reply as {@link ValueCodec} writes it; empty if there is none
- * @param isReplyLarge whether {@link Sessions} are to forget earlier replies for it; never in a log that version 0.1 reads, which keeps all
+ * @param session the session of the proxy that sent the command
+ * @param number the command's sequence number in that session
+ * @param firstUnanswered the lowest sequence number still awaiting a reply when the proxy sent this command; at most
+ *     {@code number}
+ * @param timeMillis the group's time; see {@link Sessions#timeMillis()}
+ * @param reply the reply as serialized by {@link ValueCodec}; empty if there is none
+ * @param isReplyLarge whether {@link Sessions} must evict earlier replies for it; never set in a log that 0.1 reads,
+ *     because 0.1 keeps all replies
  */
 record CommandEntry(
         long session,
@@ -37,7 +39,7 @@ record CommandEntry(
                 sending.session(), origin.number(), sending.firstUnanswered(), timeMillis, reply, isReplyLarge);
     }
 
-    /** Appends what the log is to hold of it, all but the events, which are to follow. */
+    /** Writes the header. The caller appends the events. */
     void write(Output output) {
         output.writeByte(isReplyLarge ? WITH_LARGE_REPLY : ORDINARY);
         output.writeVarLong(session, true);
@@ -57,19 +59,19 @@ record CommandEntry(
         return new CommandKey(session, number);
     }
 
-    /** What its leader says behind the reply of the classes of its events, see {@link TermSchemas}. */
-    ClassShapes shapesBehindReply(ValueCodec codec) throws CodecException {
+    /** Returns the schemas of the event classes that the leader stored after the reply; see {@link TermSchemas}. */
+    ClassShapes schemasAfterReply(ValueCodec codec) throws CodecException {
         return reply.isEmpty() ? ClassShapes.NONE : codec.shapesBehind(reply.get());
     }
 
-    /** What {@code input} holds of a command up to its events, at which it is then. */
+    /** Reads the header, leaving {@code input} at the first event. */
     static CommandEntry read(Input input) throws CodecException {
         try {
             byte version = input.readByte();
             if (version != ORDINARY && version != WITH_LARGE_REPLY) {
                 throw new CodecException(
-                        "The entry of a command has layout " + version + "; this version of Uitto reads " + ORDINARY
-                                + " and " + WITH_LARGE_REPLY + ". Was it written by another version?");
+                        "The command entry has unsupported format " + version + "; this version of Uitto reads "
+                                + ORDINARY + " and " + WITH_LARGE_REPLY + ". Was it written by another version?");
             }
             long session = input.readVarLong(true);
             long number = input.readVarLong(true);
@@ -79,7 +81,7 @@ record CommandEntry(
             Optional<byte[]> reply = replyBytes < 0 ? Optional.empty() : Optional.of(input.readBytes(replyBytes));
             return new CommandEntry(session, number, firstUnanswered, timeMillis, reply, version == WITH_LARGE_REPLY);
         } catch (KryoException | IndexOutOfBoundsException | NegativeArraySizeException e) {
-            throw new CodecException("The entry of a command is damaged: " + e.getMessage(), e);
+            throw new CodecException("The command entry is corrupt: " + e.getMessage(), e);
         }
     }
 }

@@ -1,9 +1,9 @@
 package org.uitto.replicated.internal;
 
 /**
- * Names a command for ever.
+ * The permanent, unique id of a command.
  *
  * @param session the session of the proxy that sent it
- * @param number the proxy's number of it
+ * @param number its sequence number in that session
  */
 record CommandKey(long session, long number) {}

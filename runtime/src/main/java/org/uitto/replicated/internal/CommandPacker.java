@@ -17,11 +17,11 @@ import org.uitto.replicated.internal.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.ValueCodec.CodecException;
 
 /**
- * Makes one message of what has gathered, up to a number and a size: of commands that were sent before and have consecutive
- * numbers, or of others, which get theirs as they leave. Not thread-safe.
+ * Packs waiting commands into one message, up to a maximum count and size. A message holds either retries with
+ * consecutive sequence numbers, or new commands, which are numbered when they are sent. Not thread-safe.
  */
 final class CommandPacker {
-    /** Commands that go together, and how. */
+    /** The commands of one message, and its payload. */
     record Packed(List<PendingCommand> commands, CommandPayload payload) {
         Packed {
             commands = List.copyOf(commands);
@@ -34,16 +34,16 @@ final class CommandPacker {
     private final BiConsumer<PendingCommand, CodecException> rejected;
     private final Output buffer = new Output(4096, -1);
     private final SizeLimit limit;
-    /** Of what was chosen, by its place. */
+    /** The trace contexts of the chosen commands, by position. */
     private final Map<Integer, byte[]> contexts = new HashMap<>();
 
     private int contextsBytes;
 
     /**
-     * A packer.
+     * Creates a packer.
      *
-     * @param home where the commands come from
-     * @param rejected is told what can't be carried
+     * @param home shortens the reply-to paths of this process
+     * @param rejected receives the commands that cannot be serialized or are too large
      */
     CommandPacker(
             ValueCodec codec,
@@ -57,48 +57,51 @@ final class CommandPacker {
         this.limit = new SizeLimit(settings.maxCommandBytes(), "uitto.proxy.max-command-bytes");
     }
 
-    /** Takes the first of {@code waiting}, as objects for a replica in this process. */
+    /** Removes a batch from the head of {@code waiting}, unserialized, for a replica in this process. */
     Packed local(ArrayDeque<PendingCommand> waiting) {
         List<PendingCommand> chosen = new ArrayList<>();
         List<Object> commands = new ArrayList<>();
-        while (goesOn(waiting, chosen)) {
+        while (canAddNext(waiting, chosen)) {
             PendingCommand next = waiting.remove();
-            noteContext(chosen.size(), next.asker().context());
+            addContext(chosen.size(), next.asker().context());
             chosen.add(next);
             commands.add(next.command());
         }
         return new Packed(chosen, new LocalCommands(commands, takeContexts()));
     }
 
-    /** How large a command may be that is carried in a message. */
+    /** Returns the size limit for a command in an unchunked message. */
     SizeLimit limit() {
         return limit;
     }
 
-    /** Takes the first of {@code waiting}, as bytes; empty if all that were tried can't be carried at all. */
+    /** Removes and serializes a batch from the head of {@code waiting}; empty if every command tried was rejected. */
     Optional<Packed> serialized(ArrayDeque<PendingCommand> waiting) {
         return serialized(waiting, limit);
     }
 
-    /** Does what {@link #serialized(ArrayDeque)} does, with commands of up to {@code most}; one that is too large for a message goes alone. */
-    Optional<Packed> serialized(ArrayDeque<PendingCommand> waiting, SizeLimit most) {
+    /**
+     * Like {@link #serialized(ArrayDeque)}, but accepts commands up to {@code maxSize}. A command that exceeds the
+     * batch size is sent alone.
+     */
+    Optional<Packed> serialized(ArrayDeque<PendingCommand> waiting, SizeLimit maxSize) {
         BufferTrimmer.reset(buffer);
         codec.takeShapes();
         home.beginRun();
         codec.beginRun();
         try {
-            return serializedInRun(waiting, most);
+            return serializedInRun(waiting, maxSize);
         } finally {
             codec.endRun();
         }
     }
 
-    private Optional<Packed> serializedInRun(ArrayDeque<PendingCommand> waiting, SizeLimit most) {
+    private Optional<Packed> serializedInRun(ArrayDeque<PendingCommand> waiting, SizeLimit maxSize) {
         List<PendingCommand> chosen = new ArrayList<>();
-        while (goesOn(waiting, chosen)) {
+        while (canAddNext(waiting, chosen)) {
             int start = buffer.position();
             try {
-                append(waiting.element(), most);
+                append(waiting.element(), maxSize);
             } catch (CodecException e) {
                 buffer.setPosition(start);
                 home.takeBack();
@@ -106,12 +109,12 @@ final class CommandPacker {
                 continue;
             }
             byte[] context = waiting.element().asker().context();
-            int behindBytes = contextsBytes + context.length + codec.shapesLengthBytes();
-            if (buffer.position() + behindBytes > settings.maxBatchBytes() && start > 0) {
+            int trailerBytes = contextsBytes + context.length + codec.shapesLengthBytes();
+            if (buffer.position() + trailerBytes > settings.maxBatchBytes() && start > 0) {
                 buffer.setPosition(start);
                 break;
             }
-            noteContext(chosen.size(), context);
+            addContext(chosen.size(), context);
             chosen.add(waiting.remove());
         }
         takeContexts().write(buffer);
@@ -122,9 +125,9 @@ final class CommandPacker {
                         chosen, new SerializedCommands(chosen.size(), ByteString.fromArrayUnsafe(buffer.toBytes()))));
     }
 
-    private void noteContext(int place, byte[] context) {
+    private void addContext(int position, byte[] context) {
         if (context.length > 0) {
-            contexts.put(place, context);
+            contexts.put(position, context);
             contextsBytes += context.length + CommandContexts.OVERHEAD_BYTES;
         }
     }
@@ -136,18 +139,18 @@ final class CommandPacker {
         return taken;
     }
 
-    private boolean goesOn(ArrayDeque<PendingCommand> waiting, List<PendingCommand> chosen) {
+    private boolean canAddNext(ArrayDeque<PendingCommand> waiting, List<PendingCommand> chosen) {
         return !waiting.isEmpty()
                 && chosen.size() < settings.maxBatchCommands()
                 && (chosen.isEmpty() || chosen.get(chosen.size() - 1).isFollowedBy(waiting.element()));
     }
 
-    private void append(PendingCommand command, SizeLimit most) throws CodecException {
+    private void append(PendingCommand command, SizeLimit maxSize) throws CodecException {
         int start = buffer.position();
-        codec.appendCommand(command.command(), buffer, home, most);
+        codec.appendCommand(command.command(), buffer, home, maxSize);
         int lengthBytes = buffer.position() - start;
-        if (lengthBytes > most.maxBytes()) {
-            throw new CodecException("The command has " + lengthBytes + " bytes; " + most.inWords());
+        if (lengthBytes > maxSize.maxBytes()) {
+            throw new CodecException("The command has " + lengthBytes + " bytes; " + maxSize.inWords());
         }
     }
 }

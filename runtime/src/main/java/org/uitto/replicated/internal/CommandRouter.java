@@ -19,17 +19,17 @@ import org.uitto.replicated.internal.ProxyInput.StreamedCommands;
 import scala.runtime.BoxedUnit;
 
 /**
- * Passes commands on to one of several replicated actors, on the thread of whoever sends them. It holds them back until it is told to whom, and then
- * they go in the order in which they came. Thread-safe.
+ * Routes commands to one of several replicated actors, on the sender's thread. Buffers commands until the destinations
+ * are known, and then forwards them in arrival order. Thread-safe.
  */
 public final class CommandRouter {
     private static final String MAX_HELD = "uitto.proxy.max-waiting-commands";
 
-    /** A message that is held back, and since when. */
+    /** A buffered message and its arrival time. */
     private record Held(Object message, long sinceNanos) {}
 
-    /** To whom messages go: the actor in the place that {@code placeOf} says, of a command, if there are several. */
-    private record Way(List<ActorRef<Object>> actors, ToIntFunction<Object> placeOf) {
+    /** The destinations. If there are several, {@code indexOf} selects one for each command. */
+    private record Routes(List<ActorRef<Object>> actors, ToIntFunction<Object> placeOf) {
         void send(Object message) {
             if (actors.size() == 1) {
                 actors.get(0).tell(message);
@@ -44,12 +44,12 @@ public final class CommandRouter {
             List<Object> commands = run.commands();
             int first = 0;
             while (first < commands.size()) {
-                int place = placeOf.applyAsInt(commands.get(first));
+                int index = placeOf.applyAsInt(commands.get(first));
                 int end = first + 1;
-                while (end < commands.size() && placeOf.applyAsInt(commands.get(end)) == place) {
+                while (end < commands.size() && placeOf.applyAsInt(commands.get(end)) == index) {
                     end++;
                 }
-                actors.get(place)
+                actors.get(index)
                         .tell(new StreamedCommands(
                                 commands.subList(first, end), run.firstTicket() + first, run.stream()));
                 first = end;
@@ -61,26 +61,26 @@ public final class CommandRouter {
     private final ActorSystem<?> system;
     private final String name;
     private final int maxHeld;
-    private final Duration giveUpAfter;
+    private final Duration timeout;
     private final Runnable onHeld;
     private final ActorRef<Object> ref;
     private final Deque<Held> held = new ArrayDeque<>();
-    private boolean isTimed;
-    private volatile @Nullable Way way;
+    private boolean isTimeoutScheduled;
+    private volatile @Nullable Routes routes;
 
     /**
-     * Holds back all that comes.
+     * Creates a router that buffers all messages until {@link #open} is called.
      *
-     * @param name for messages, and a part of the path of {@link #ref}
-     * @param clockNanos tells how long each command has waited
-     * @param onHeld is run when it begins to hold something back
+     * @param name used in error messages and in the path of {@link #ref}
+     * @param clockNanos measures how long each command has waited
+     * @param onHeld runs when the buffer becomes non-empty
      */
     public CommandRouter(ActorSystem<?> system, String name, LongSupplier clockNanos, Runnable onHeld) {
         this.clockNanos = clockNanos;
         this.system = system;
         this.name = name;
         this.maxHeld = system.settings().config().getInt(MAX_HELD);
-        this.giveUpAfter = system.settings().config().getDuration("uitto.proxy.give-up-after");
+        this.timeout = system.settings().config().getDuration("uitto.proxy.give-up-after");
         this.onHeld = onHeld;
         LocalActorRef parent = (LocalActorRef) ((ExtendedActorSystem) Adapter.toClassic(system)).systemGuardian();
         this.ref = Adapter.toTyped(parent.underlying()
@@ -92,28 +92,29 @@ public final class CommandRouter {
                         "uitto-router-" + name));
     }
 
-    /** Takes commands from this system and from others, for as long as this one lasts. */
+    /** Returns a reference that accepts local and remote commands for the lifetime of the actor system. */
     public ActorRef<Object> ref() {
         return ref;
     }
 
     /**
-     * Passes on what was held back, and from now on all that comes.
+     * Forwards the buffered messages, and all later ones.
      *
-     * @param actors at least one
-     * @param placeOf which of them a command is for, if there are several
+     * @param actors the destinations; at least one
+     * @param indexOf returns the index of a command's destination, if there are several
      */
-    public synchronized void open(List<ActorRef<Object>> actors, ToIntFunction<Object> placeOf) {
-        Way found = new Way(actors, placeOf);
+    public synchronized void open(List<ActorRef<Object>> actors, ToIntFunction<Object> indexOf) {
+        Routes found = new Routes(actors, indexOf);
         held.forEach(each -> found.send(each.message()));
         held.clear();
-        way = found; // Last: whoever sees it overtakes nobody.
+        routes = found; // Set last, so that a sender that sees it cannot overtake buffered messages.
     }
 
     /**
-     * Fails what has been held back for {@code uitto.proxy.give-up-after}, and the rest when its time has come, unless it is told to whom before.
+     * Fails the commands that have been buffered for {@code uitto.proxy.give-up-after}. The others fail when they time
+     * out, unless the router is opened first.
      *
-     * @return whether there is a rest
+     * @return whether commands remain buffered
      */
     public boolean fail(ReplicationException reason) {
         List<Object> failed = new ArrayList<>();
@@ -121,16 +122,16 @@ public final class CommandRouter {
         synchronized (this) {
             long nowNanos = clockNanos.getAsLong();
             next = held.peek();
-            while (next != null && leftNanos(next, nowNanos) <= 0) {
+            while (next != null && remainingNanos(next, nowNanos) <= 0) {
                 failed.add(held.remove().message());
                 next = held.peek();
             }
-            if (next != null && !isTimed) {
-                isTimed = true;
+            if (next != null && !isTimeoutScheduled) {
+                isTimeoutScheduled = true;
                 system.scheduler()
                         .scheduleOnce(
-                                Duration.ofNanos(leftNanos(next, nowNanos)),
-                                () -> timeHasCome(reason),
+                                Duration.ofNanos(remainingNanos(next, nowNanos)),
+                                () -> onTimeout(reason),
                                 system.executionContext());
             }
         }
@@ -138,22 +139,22 @@ public final class CommandRouter {
         return next != null;
     }
 
-    private long leftNanos(Held message, long nowNanos) {
-        return message.sinceNanos() + giveUpAfter.toNanos() - nowNanos;
+    private long remainingNanos(Held message, long nowNanos) {
+        return message.sinceNanos() + timeout.toNanos() - nowNanos;
     }
 
-    private void timeHasCome(ReplicationException reason) {
+    private void onTimeout(ReplicationException reason) {
         synchronized (this) {
-            isTimed = false;
+            isTimeoutScheduled = false;
         }
         fail(reason);
     }
 
     private void tell(Object message) {
         if (message instanceof AutoReceivedMessage) {
-            return; // Nobody ends it.
+            return; // Messages such as PoisonPill must not stop the router.
         }
-        Way known = way;
+        Routes known = routes;
         if (known == null) {
             hold(message);
         } else {
@@ -164,7 +165,7 @@ public final class CommandRouter {
     private void hold(Object message) {
         int count;
         synchronized (this) {
-            Way known = way;
+            Routes known = routes;
             if (known != null) {
                 known.send(message);
                 return;
@@ -179,8 +180,8 @@ public final class CommandRouter {
         } else if (count >= maxHeld) {
             SendFailure.failed(
                     message,
-                    new ReplicationException.Overloaded(
-                            "The router of " + name + " holds back " + count + " commands already (" + MAX_HELD + ")"));
+                    new ReplicationException.Overloaded("The router of " + name + " is overloaded: " + count
+                            + " commands are already buffered (" + MAX_HELD + ")"));
         }
     }
 }

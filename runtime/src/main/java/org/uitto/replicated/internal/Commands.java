@@ -117,7 +117,7 @@ final class Commands {
             latestLeader = Optional.of(leader);
             send(leader, isLocal, term, session.get(), nowNanos);
         } else if (sessionRequest.isDue(nowNanos)) {
-            sessionRequest.tried(nowNanos);
+            sessionRequest.attempted(nowNanos);
             leader.tell(new OpenSession(returnAddress));
         }
     }

@@ -256,7 +256,7 @@ final class CommittedState<Event, State> {
 
     private void record(CommandEntry command) throws CodecException {
         sessions.record(command);
-        shapes = shapes.and(command.shapesBehindReply(codec));
+        shapes = shapes.and(command.schemasAfterReply(codec));
     }
 
     private void enter(long term) {
@@ -328,7 +328,7 @@ final class CommittedState<Event, State> {
                     entry.setBuffer(array, offset, length);
                     CommandEntry command = CommandEntry.read(entry);
                     commands.add(command.key());
-                    shapesThen = shapesThen.and(command.shapesBehindReply(codec));
+                    shapesThen = shapesThen.and(command.schemasAfterReply(codec));
                     timeMillis = Math.max(timeMillis, command.timeMillis());
                     seen = afterEvents(seen, shapesThen, index);
                 }

@@ -135,6 +135,6 @@ public final class HostedBehavior<Command, Event, State> {
 
     /** What to do so that {@code behavior} can be a part of another one; empty if no class is known to be missing. */
     public static Optional<String> missingClasses(ActorSystem<?> system, ReplicatedBehavior<?, ?, ?> behavior) {
-        return BehaviorClasses.missingForPart(system, behavior);
+        return BehaviorClasses.missingForHosted(system, behavior);
     }
 }

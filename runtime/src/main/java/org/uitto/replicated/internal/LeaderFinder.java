@@ -44,7 +44,7 @@ final class LeaderFinder {
         locator.learn(news.members());
         takesPieces |= news.takesPieces(); // A group does not go back.
         if (news.contact().isEmpty() && leader.isEmpty()) {
-            search.putOff(); // That replica says by itself when there is one.
+            search.postpone(); // That replica says by itself when there is one.
         }
         if (news.contact().isEmpty() || news.term() < latestTerm) {
             return false;
@@ -88,7 +88,7 @@ final class LeaderFinder {
      */
     void searchIfDue(long nowNanos) {
         if (search.isDue(nowNanos)) {
-            search.tried(nowNanos);
+            search.attempted(nowNanos);
             search();
         }
     }

@@ -42,7 +42,7 @@ final class ReadEndpoint<Command, Event, State> {
         boolean isByLease = batch.minIndex() == ReadBatch.BY_LEASE;
         if (othersKnowBetter() || (leading == null && isByLease)) {
             waiting.refuse(batch);
-            commands.tellLeader(batch.proxy());
+            commands.sendLeaderInfo(batch.proxy());
         } else if (leading != null && isByLease) {
             raft.tell(new ConfirmReads(leading.term(), leading.awaitLease(batch), true));
         } else {

@@ -135,7 +135,7 @@ final class Reads {
         if (asking.isEmpty() && !needsIndex.isEmpty()) {
             asking = Optional.of(new Asking(nextTicket++, nowNanos, needsIndex));
             needsIndex = new ArrayList<>();
-            indexRequest.tried(nowNanos);
+            indexRequest.attempted(nowNanos);
             leader.tell(new GetReadIndex(returnAddress, asking.get().ticket()));
         }
     }

@@ -235,7 +235,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 setup.comparing(),
                 new HandlerClasses(own, applied.state())::checksum,
                 askRaft,
-                door::proposeOwn,
+                door::proposeInternal,
                 this::onComparison,
                 repair.verification());
         this.comparison = new StateComparison(setup.self(), parts, applied, context);
@@ -274,8 +274,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 .onMessage(FromRaft.class, message -> message.notice().accept(this))
                 .onMessage(CommandBatch.class, stays(door::handle))
                 .onMessage(OpenSession.class, stays(door::openSession))
-                .onMessage(GetReadIndex.class, stays(door::askReadIndex))
-                .onMessage(WhoLeads.class, stays(door::whoLeads))
+                .onMessage(GetReadIndex.class, stays(door::requestReadIndex))
+                .onMessage(WhoLeads.class, stays(door::onLeaderQuery))
                 .onMessage(ReadBatch.class, stays(reads::ask))
                 .onMessage(PiecesAgreed.class, stays(agreed -> onPiecesAgreed()))
                 .onMessage(GetEvents.class, stays(events::ask))
@@ -310,7 +310,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     }
 
     private void onPiecesAgreed() {
-        door.takesPieces();
+        door.enableChunking();
         snapshots.takeAnySize();
     }
 
@@ -342,13 +342,13 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     @Override
     public Behavior<ReplicaInput> onTransferBegun(TransferBegun begun) {
-        door.handsOver();
+        door.onTransferStarted();
         return this;
     }
 
     @Override
     public Behavior<ReplicaInput> onTransferAbandoned(TransferAbandoned abandoned) {
-        door.goesOn();
+        door.onTransferAborted();
         answerHandOvers(TransferOutcome.Result.ABANDONED);
         return this;
     }
@@ -389,7 +389,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     private void updateLineage() {
         lineage.update(door.term(), door.leadership() != null || door.leader().isPresent());
-        door.report(lineage.confirmed());
+        door.updateLineage(lineage.confirmed());
     }
 
     private void giveLineage(Lineage latest) {
@@ -424,7 +424,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         Leadership<Command, Event, State> leading = door.leadership();
         if (leading == null) {
             return; // It runs on the next leader.
-        } else if (door.isHandingOver() || leading.isFull() || repair.holdsRequests()) {
+        } else if (door.isTransferring() || leading.isFull() || repair.holdsRequests()) {
             timers.postpone(timer.key());
             return;
         }
@@ -432,13 +432,13 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         timers.ring(timer.key(), leading.ahead())
                 .ifPresent(command ->
                         leading.handleOwn(command, getContext().getSystem().ignoreRef()));
-        door.tellRaft(leading);
+        door.flushToRaft(leading);
         answers.send();
     }
 
     private void onClockCorrection() {
         clockCorrection.step();
-        Optional.ofNullable(door.leadership()).ifPresent(door::tellRaft);
+        Optional.ofNullable(door.leadership()).ifPresent(door::flushToRaft);
         answers.send();
     }
 
@@ -570,7 +570,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             return unusable("The entries " + gained.uncommitted(), "applied", UserFailures.contain(e));
         }
         long term = gained.term();
-        door.elected(term);
+        door.onElected(term);
         if (applied.gaps().isBehind()) {
             givingWay.leads(term);
             return this; // Nobody is told that this node leads: its answers would be wrong.
@@ -585,7 +585,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 getContext().getLog(),
                 limits);
         lineage.giveToBehavior(ahead.lineage());
-        door.leads(new Leadership<>(term, ahead, behavior, parts));
+        door.onLeaderReady(new Leadership<>(term, ahead, behavior, parts));
         updateLineage();
         signals.leadershipGained(term, gained.olderUpToIndex());
         comparison.leadershipGained(term);
@@ -598,7 +598,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     public Behavior<ReplicaInput> onLeaderChanged(LeaderChanged changed) {
         endLeadership();
         applied.isLedBy(changed.leader());
-        door.isLed(changed.term(), changed.leader());
+        door.onLeaderChanged(changed.term(), changed.leader());
         reads.stateChanged();
         updateLineage();
         if (changed.leader().isPresent()) {

@@ -18,7 +18,7 @@ class BackoffTest {
         List<Long> tries = new ArrayList<>();
         for (long now = 0; now <= end; now++) {
             if (backoff.isDue(START + now)) {
-                backoff.tried(START + now);
+                backoff.attempted(START + now);
                 tries.add(now);
             }
         }
@@ -37,32 +37,32 @@ class BackoffTest {
         backoff.reset();
 
         assertTrue(backoff.isDue(START + 101));
-        backoff.tried(START + 101);
+        backoff.attempted(START + 101);
         assertFalse(backoff.isDue(START + 110));
         assertTrue(backoff.isDue(START + 111));
     }
 
     @Test
     void triesThatAreLateDoNotBringTheNextOneSooner() {
-        backoff.tried(START);
-        backoff.tried(START + 100);
-        backoff.tried(START + 200);
+        backoff.attempted(START);
+        backoff.attempted(START + 100);
+        backoff.attempted(START + 200);
 
         assertEquals(40, backoff.waitNanos());
     }
 
     @Test
     void isPutOffOnlyAtTheBoundAndOnlyOnce() {
-        backoff.tried(START);
-        backoff.putOff();
+        backoff.attempted(START);
+        backoff.postpone();
         assertEquals(10, backoff.waitNanos());
 
         triesUntil(150);
-        backoff.putOff();
+        backoff.postpone();
         assertFalse(backoff.isDue(START + 789));
         assertTrue(backoff.isDue(START + 790));
 
-        backoff.tried(START + 790);
+        backoff.attempted(START + 790);
         assertEquals(160, backoff.waitNanos());
     }
 
@@ -70,7 +70,7 @@ class BackoffTest {
     void beginsAnewAfterAWhileWithoutATry() {
         triesUntil(100);
 
-        backoff.tried(START + 1_000);
+        backoff.attempted(START + 1_000);
 
         assertTrue(backoff.isDue(START + 1_010));
     }

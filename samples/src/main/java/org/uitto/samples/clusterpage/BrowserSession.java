@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.samples.clusterpage.GroupRecord.Happening;
-import org.uitto.samples.clusterpage.GroupRecord.Sample;
+import org.uitto.samples.clusterpage.GroupHistory.ElectionEvent;
+import org.uitto.samples.clusterpage.GroupHistory.Sample;
 
 /**
  * The session of one browser that watches a group of this node. Updates are built on demand, so nothing queues up for a
@@ -19,7 +19,7 @@ final class BrowserSession {
     private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final String node;
-    private final NodeRecord record;
+    private final NodeHistory record;
     private final String group;
     private final String connections;
     private final Traffic traffic;
@@ -36,7 +36,7 @@ final class BrowserSession {
      *
      * @param group the group to watch; it need not exist
      */
-    BrowserSession(Raft raft, NodeRecord record, String group) {
+    BrowserSession(Raft raft, NodeHistory record, String group) {
         this.node = raft.node().orElseThrow().value();
         this.record = record;
         this.connections = raft.operations().connections().toString();
@@ -74,7 +74,7 @@ final class BrowserSession {
 
     private void putStatus(ObjectNode update) {
         ReplicaStatus status =
-                record.of(group, GroupRecord::status).flatMap(known -> known).orElse(null);
+                record.of(group, GroupHistory::status).flatMap(known -> known).orElse(null);
         if (status != null && !status.equals(sentStatus)) {
             sentStatus = status;
             PageJson.putStatus(update.putObject("status"), status);
@@ -82,11 +82,11 @@ final class BrowserSession {
     }
 
     private void putEvents(ObjectNode update) {
-        List<Happening> events = record.of(group, known -> known.happeningsAfter(sentEventNumber))
-                .orElse(List.of());
+        List<ElectionEvent> events =
+                record.of(group, known -> known.eventsAfter(sentEventNumber)).orElse(List.of());
         if (!events.isEmpty()) {
             ArrayNode list = update.putArray("happenings");
-            events.forEach(event -> PageJson.putHappening(list.addObject(), event));
+            events.forEach(event -> PageJson.putEvent(list.addObject(), event));
             sentEventNumber = events.get(events.size() - 1).number();
         }
     }

@@ -55,7 +55,7 @@ public final class ClusterPage {
     private final Optional<Raft> member;
     private final Map<String, WebAddress> nodes;
     private final Optional<ActionRoute> actions;
-    private final NodeRecord record = new NodeRecord();
+    private final NodeHistory record = new NodeHistory();
     private final AtomicInteger sessions = new AtomicInteger();
 
     private ClusterPage(Optional<Raft> member, Map<String, WebAddress> nodes, Optional<PageActions> actions) {
@@ -75,7 +75,8 @@ public final class ClusterPage {
             ActorSystem<?> system, Map<String, WebAddress> nodes, Optional<PageActions> actions) {
         ClusterPage page = new ClusterPage(Optional.of(Raft.get(system)), nodes, actions);
         Raft.get(system)
-                .dependOn(system.systemActorOf(RecordKeeper.create(page.record), "uitto-cluster-page", Props.empty()));
+                .dependOn(
+                        system.systemActorOf(HistoryRecorder.create(page.record), "uitto-cluster-page", Props.empty()));
         return page;
     }
 

@@ -10,8 +10,8 @@ import org.uitto.ProtocolEvent.Direction;
 import org.uitto.ProtocolEvent.Message;
 
 /**
- * How long this node waits for its peers: from sending entries until it hears that they are on the peer's disk, and from a
- * heartbeat to its answer. Bounded: what can't be kept is not measured. Not thread-safe.
+ * Measures the latency to each peer: from sending entries to their acknowledgement as durable, and the heartbeat round
+ * trip. Messages beyond the size limits are not measured. Not thread-safe.
  */
 final class Latencies {
     private static final int MAX_PEERS = 64;
@@ -19,16 +19,16 @@ final class Latencies {
 
     private record Sent(long index, long atNanos) {}
 
-    /** What is known of one peer. */
+    /** The measurements of one peer. */
     private static final class Peer {
         private final Deque<Sent> waiting = new ArrayDeque<>();
         private final Mean stored = new Mean();
         private final Mean heartbeats = new Mean();
         private long heartbeatAtNanos;
-        private boolean heartbeatIsOut;
+        private boolean heartbeatInFlight;
     }
 
-    /** Of times. */
+    /** A running mean of durations. */
     private static final class Mean {
         private long sumNanos;
         private int count;
@@ -49,7 +49,7 @@ final class Latencies {
 
     private final Map<String, Peer> peers = new HashMap<>();
 
-    void see(Message message, long nowNanos) {
+    void observe(Message message, long nowNanos) {
         if (peers.size() >= MAX_PEERS && !peers.containsKey(message.peer().value())) {
             return;
         }
@@ -62,8 +62,8 @@ final class Latencies {
     }
 
     private static void sent(Peer peer, Message message, long nowNanos) {
-        if (message.type().equals("Heartbeat") && !peer.heartbeatIsOut) {
-            peer.heartbeatIsOut = true;
+        if (message.type().equals("Heartbeat") && !peer.heartbeatInFlight) {
+            peer.heartbeatInFlight = true;
             peer.heartbeatAtNanos = nowNanos;
         } else if (message.entryCount() > 0 && peer.waiting.size() < MAX_WAITING) {
             peer.waiting.add(new Sent(message.index(), nowNanos));
@@ -71,8 +71,8 @@ final class Latencies {
     }
 
     private static void received(Peer peer, Message message, long nowNanos) {
-        if (message.type().equals("HeartbeatReply") && peer.heartbeatIsOut) {
-            peer.heartbeatIsOut = false;
+        if (message.type().equals("HeartbeatReply") && peer.heartbeatInFlight) {
+            peer.heartbeatInFlight = false;
             peer.heartbeats.add(nowNanos - peer.heartbeatAtNanos);
         } else if (message.type().equals("AppendEntriesReply") && message.refused()) {
             peer.waiting.clear();
@@ -83,7 +83,7 @@ final class Latencies {
         }
     }
 
-    /** Puts in what was measured since it was last asked, in microseconds, and forgets it. */
+    /** Adds the means since the last call to {@code json}, in microseconds, and resets them. */
     void drainTo(ObjectNode json) {
         peers.forEach((id, peer) -> {
             ObjectNode latency = json.objectNode();

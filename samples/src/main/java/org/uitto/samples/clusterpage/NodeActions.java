@@ -12,60 +12,58 @@ import java.util.concurrent.CompletionStage;
 import org.uitto.Raft;
 import org.uitto.log.NodeId;
 
-/** What an operator may do by the page of a node, if its settings say so: nothing that loses anything. */
+/** The operator actions that a node's page offers if its settings enable them. None of them can lose data. */
 public final class NodeActions implements PageActions {
     private static final String TRANSFER = "transfer";
     private static final String SNAPSHOT = "snapshot";
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final Raft raft;
-    private final Map<String, String> contacts;
+    private final Map<String, String> addresses;
 
-    /** @param contacts the address of each node, {@code host:port}, as in {@code uitto.members} */
-    public NodeActions(Raft raft, Map<String, String> contacts) {
+    /** @param addresses the address of each node, {@code host:port}, as in {@code uitto.members} */
+    public NodeActions(Raft raft, Map<String, String> addresses) {
         this.raft = raft;
-        this.contacts = new TreeMap<>(contacts);
+        this.addresses = new TreeMap<>(addresses);
     }
 
     @Override
     public String why() {
-        return "For operators: nothing here loses anything, and clients hardly notice.";
+        return "For operators: these actions lose no data and have little effect on clients.";
     }
 
     @Override
     public List<PageAction> offered() {
-        List<String> nodes = new ArrayList<>(contacts.keySet());
+        List<String> nodes = new ArrayList<>(addresses.keySet());
         return List.of(
                 new PageAction(
                         TRANSFER,
-                        "Let it lead",
-                        "The leader hands leadership of this group over to the node, in a few round trips.",
+                        "Make leader",
+                        "Transfers leadership of this group to the node, in a few round trips.",
                         nodes),
                 new PageAction(
                         SNAPSHOT,
                         "Take a snapshot",
-                        "The node writes the state of this group down, so that it need not keep the entries that led to"
-                                + " it.",
+                        "The node saves the state of this group, so that it can discard the log entries that the snapshot covers.",
                         nodes));
     }
 
     @Override
     public CompletionStage<String> perform(String action, String target, String group) {
-        String contact = contacts.get(target);
-        if (contact == null || !(action.equals(TRANSFER) || action.equals(SNAPSHOT))) {
-            return CompletableFuture.failedFuture(
-                    new IllegalStateException("There is no such action, or no such node."));
+        String address = addresses.get(target);
+        if (address == null || !(action.equals(TRANSFER) || action.equals(SNAPSHOT))) {
+            return CompletableFuture.failedFuture(new IllegalStateException("Unknown action or node."));
         } else if (action.equals(TRANSFER)) {
             return raft.operations()
-                    .transferLeadership(group, Optional.of(new NodeId(target)), ANSWER_WITHIN)
-                    .thenApply(outcome -> target + " was to lead: " + inWords(outcome.result()) + ".");
+                    .transferLeadership(group, Optional.of(new NodeId(target)), TIMEOUT)
+                    .thenApply(outcome -> "Leadership transfer to " + target + ": " + describe(outcome.result()) + ".");
         }
         return raft.operations()
-                .takeSnapshot(group, contact, ANSWER_WITHIN)
-                .thenApply(outcome -> target + " was to take a snapshot: " + inWords(outcome.result()) + ".");
+                .takeSnapshot(group, address, TIMEOUT)
+                .thenApply(outcome -> "Snapshot on " + target + ": " + describe(outcome.result()) + ".");
     }
 
-    private static String inWords(Enum<?> result) {
+    private static String describe(Enum<?> result) {
         return result.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 }

@@ -5,10 +5,10 @@ import java.util.List;
 /**
  * A button of the page.
  *
- * @param id what the button asks for
- * @param label what is written on it
- * @param explanation what happens then, in one sentence, for somebody who has never heard of Raft
- * @param targets to what it can be done at the moment: nodes by their ids, links as two ids with a space between them
+ * @param id the action that the button requests
+ * @param label the button's text
+ * @param explanation the effect, in one sentence, for a reader who does not know Raft
+ * @param targets the current valid targets: nodes by id, and links as two ids separated by a space
  */
 public record PageAction(String id, String label, String explanation, List<String> targets) {
     public PageAction {

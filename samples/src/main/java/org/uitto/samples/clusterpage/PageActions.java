@@ -3,19 +3,20 @@ package org.uitto.samples.clusterpage;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** What a page lets whoever can open it do. A page does nothing unless it was given such. Thread-safe. */
+/** The actions that a page offers to anyone who can open it. Without them the page is read-only. Thread-safe. */
 public interface PageActions {
-    /** What this is for, in one sentence. */
+    /** Returns the purpose of these actions, in one sentence. */
     String why();
 
-    /** All actions, also those that have no target at the moment. */
+    /** Returns all actions, including those that currently have no target. */
     List<PageAction> offered();
 
     /**
-     * Does one of them.
+     * Performs an action.
      *
      * @param group the group that the page shows
-     * @return what came of it, in one sentence; fails with an {@link IllegalStateException} that says why it can't be done
+     * @return the result in one sentence; fails with an {@link IllegalStateException} that gives the reason if the
+     *     action is not possible
      */
     CompletionStage<String> perform(String action, String target, String group);
 }

@@ -9,10 +9,10 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.PeerStatus;
-import org.uitto.samples.clusterpage.GroupRecord.Happening;
-import org.uitto.samples.clusterpage.GroupRecord.Sample;
+import org.uitto.samples.clusterpage.GroupHistory.ElectionEvent;
+import org.uitto.samples.clusterpage.GroupHistory.Sample;
 
-/** What the page is told, in JSON. */
+/** Encodes the page's data as JSON. */
 final class PageJson {
     private static final int MAX_TEXT = 500;
 
@@ -22,19 +22,19 @@ final class PageJson {
         return JsonNodeFactory.instance.objectNode();
     }
 
-    /** One line about a group. */
+    /** Writes the summary of a group. */
     static void putSummary(ObjectNode json, ReplicaStatus status) {
         GroupStatus group = status.group();
         json.put("name", group.group().value())
-                .put("role", inWords(group.role()))
+                .put("role", jsonName(group.role()))
                 .put("term", group.term())
                 .put("leader", group.leader().map(NodeId::value).orElse(null))
-                .put("members", cut(group.configuration().toString()))
+                .put("members", truncate(group.configuration().toString()))
                 .put("last", group.lastLog().index())
                 .put("commit", group.commitIndex());
     }
 
-    /** All that is known about this node in a group. */
+    /** Writes the full status of this node in a group. */
     static void putStatus(ObjectNode json, ReplicaStatus status) {
         GroupStatus group = status.group();
         putSummary(json, status);
@@ -51,7 +51,7 @@ final class PageJson {
                 .put("writingMillis", group.disk().underWayMillis())
                 .put("transferTo", group.transferTarget().map(NodeId::value).orElse(null))
                 .put("quiescent", group.quiescent())
-                .put("trouble", group.trouble().map(PageJson::cut).orElse(null));
+                .put("trouble", group.trouble().map(PageJson::truncate).orElse(null));
         ArrayNode peers = json.putArray("peers");
         group.peers().forEach(peer -> putPeer(peers.addObject(), peer));
     }
@@ -60,15 +60,15 @@ final class PageJson {
         json.put("id", peer.node().value())
                 .put("match", peer.matchIndex())
                 .put("next", peer.nextIndex())
-                .put("mode", inWords(peer.mode()))
-                .put("standing", inWords(peer.standing()))
+                .put("mode", jsonName(peer.mode()))
+                .put("standing", jsonName(peer.standing()))
                 .put("lag", peer.lagEntries())
                 .put("heardMillis", peer.heardMillisAgo())
                 .put("inFlight", peer.inFlightMessages())
                 .put("inFlightBytes", peer.inFlightBytes());
     }
 
-    /** How a node stood at a moment, for the curves. */
+    /** Writes one status sample, for the charts. */
     static void putSample(ObjectNode json, Sample sample) {
         GroupStatus group = sample.status().group();
         json.put("at", sample.atMillis()).put("commit", group.commitIndex());
@@ -78,12 +78,11 @@ final class PageJson {
         }
     }
 
-    static void putHappening(ObjectNode json, Happening happening) {
-        json.put("at", happening.atMillis()).put("term", happening.term());
-        happening.candidate().ifPresent(candidate -> json.put("votedFor", candidate));
-        happening
-                .role()
-                .ifPresent(change -> json.put("role", inWords(change.role())).put("leader", leader(change)));
+    static void putEvent(ObjectNode json, ElectionEvent event) {
+        json.put("at", event.atMillis()).put("term", event.term());
+        event.candidate().ifPresent(candidate -> json.put("votedFor", candidate));
+        event.role()
+                .ifPresent(change -> json.put("role", jsonName(change.role())).put("leader", leader(change)));
     }
 
     private static @org.jspecify.annotations.Nullable String leader(RoleChanged change) {
@@ -92,11 +91,11 @@ final class PageJson {
                 : change.leader().map(NodeId::value).orElse(null);
     }
 
-    private static String cut(String text) {
+    private static String truncate(String text) {
         return text.length() <= MAX_TEXT ? text : text.substring(0, MAX_TEXT) + "…";
     }
 
-    private static String inWords(Enum<?> value) {
+    private static String jsonName(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

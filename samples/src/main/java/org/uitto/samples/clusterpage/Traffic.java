@@ -16,23 +16,23 @@ import org.uitto.ProtocolEvent.Message;
 import org.uitto.log.LogPosition;
 
 /**
- * Sums up what happens in one group between two looks at it. However much that is, the sum has no more parts than there are
- * peers and types of messages. Thread-safe.
+ * Aggregates the protocol messages of one group between two polls. Its size depends only on the number of peers and
+ * message types. Thread-safe.
  */
 final class Traffic implements Consumer<ProtocolEvent> {
-    private static final int MAX_LANES = 256;
-    private static final int MAX_TURNS = 32;
+    private static final int MAX_KINDS = 256;
+    private static final int MAX_TERM_ENDS = 32;
 
-    private record Lane(Direction direction, String peer, String type, boolean refused) {}
+    private record MessageKind(Direction direction, String peer, String type, boolean refused) {}
 
-    private static final class Load {
+    private static final class Counts {
         private long count;
         private long entries;
     }
 
     private final String group;
-    private final Map<Lane, Load> lanes = new LinkedHashMap<>();
-    private final List<LogPosition> turns = new ArrayList<>();
+    private final Map<MessageKind, Counts> counts = new LinkedHashMap<>();
+    private final List<LogPosition> termEnds = new ArrayList<>();
     private final Latencies latencies = new Latencies();
     private @Nullable LogMoved log;
     private boolean logHasMoved;
@@ -53,10 +53,11 @@ final class Traffic implements Consumer<ProtocolEvent> {
     }
 
     private synchronized void onMessage(Message message, long nowNanos) {
-        latencies.see(message, nowNanos);
-        Lane lane = new Lane(message.direction(), message.peer().value(), message.type(), message.refused());
-        if (lanes.size() < MAX_LANES || lanes.containsKey(lane)) {
-            Load load = lanes.computeIfAbsent(lane, added -> new Load());
+        latencies.observe(message, nowNanos);
+        MessageKind kind =
+                new MessageKind(message.direction(), message.peer().value(), message.type(), message.refused());
+        if (counts.size() < MAX_KINDS || counts.containsKey(kind)) {
+            Counts load = counts.computeIfAbsent(kind, added -> new Counts());
             load.count++;
             load.entries += message.entryCount();
         }
@@ -64,33 +65,34 @@ final class Traffic implements Consumer<ProtocolEvent> {
 
     private synchronized void onLog(LogMoved moved) {
         LogMoved before = log;
-        if (before != null && before.last().term() != moved.last().term() && turns.size() < MAX_TURNS) {
-            turns.add(before.last());
+        if (before != null && before.last().term() != moved.last().term() && termEnds.size() < MAX_TERM_ENDS) {
+            termEnds.add(before.last());
         }
         log = moved;
         logHasMoved = true;
     }
 
-    /** Puts in what has happened since it was last asked, and forgets it. */
-    synchronized void drainTo(ObjectNode news) {
-        if (!lanes.isEmpty()) {
-            ArrayNode list = news.putArray("messages");
-            lanes.forEach((lane, load) -> list.addArray()
-                    .add(lane.direction().name().toLowerCase(Locale.ROOT))
-                    .add(lane.peer())
-                    .add(lane.type())
-                    .add(lane.refused())
+    /** Adds the activity since the last call to {@code update}, and resets it. */
+    synchronized void drainTo(ObjectNode update) {
+        if (!counts.isEmpty()) {
+            ArrayNode list = update.putArray("messages");
+            counts.forEach((kind, load) -> list.addArray()
+                    .add(kind.direction().name().toLowerCase(Locale.ROOT))
+                    .add(kind.peer())
+                    .add(kind.type())
+                    .add(kind.refused())
                     .add(load.count)
                     .add(load.entries));
-            lanes.clear();
+            counts.clear();
         }
         if (log != null && logHasMoved) {
-            ObjectNode moved =
-                    news.putObject("log").put("durable", log.durable().index()).put("commit", log.commitIndex());
+            ObjectNode moved = update.putObject("log")
+                    .put("durable", log.durable().index())
+                    .put("commit", log.commitIndex());
             put(moved.putArray("last"), log.last());
             ArrayNode ends = moved.putArray("turns");
-            turns.forEach(end -> put(ends.addArray(), end));
-            turns.clear();
+            termEnds.forEach(end -> put(ends.addArray(), end));
+            termEnds.clear();
             logHasMoved = false;
         }
     }

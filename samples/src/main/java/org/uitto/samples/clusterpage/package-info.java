@@ -1,6 +1,6 @@
 /**
- * A page that shows the groups of a cluster at work, for any application to mount: a route that serves the page and, to each
- * browser, a stream of what happens on this node. The page itself gathers from all nodes that it can reach.
+ * A live view of a cluster's groups that any application can mount: a route that serves the page and streams this
+ * node's activity to each browser. The page collects data from all nodes that it can reach.
  */
 @NullMarked
 package org.uitto.samples.clusterpage;

@@ -8,45 +8,43 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /**
- * A number that can be added to, kept by all nodes of a cluster: a first replicated actor to learn from.
+ * A counter replicated on all nodes of a cluster: the introductory example of a replicated actor.
  *
- * <p>A node runs its replica, and gets a ref to the actor as a whole, with
- *
+ * <p>A node starts its replica, and gets a reference to the replicated actor, with
  * <pre>{@code
  * ActorRef<Counter.Command> counter = Raft.get(system).start(ReplicatedActor.of("counter", Counter::new));
  * }</pre>
  *
- * <p>and a system that runs no replica gets the same ref with
- *
+ * <p>and a system that runs no replica gets the same reference with
  * <pre>{@code
  * ActorRef<Counter.Command> counter = Raft.get(system).ref(Counter.Command.class, "counter");
  * }</pre>
  *
- * <p>Commands, events, state and replies travel between processes, so each of their classes is registered under {@code
- * uitto.kryo.registrations} (here in {@code application.conf}), and those that travel by themselves are {@link
- * KryoSerializable}.
+ * <p>Commands, events, state and replies are sent between processes, so each of their classes is registered under
+ * {@code uitto.kryo.registrations} (here in {@code application.conf}), and the top-level ones are
+ * {@link KryoSerializable}.
  */
 public final class Counter extends ReplicatedBehavior<Counter.Command, Counter.Added, Counter.Value> {
     /** The name of the actor on every node. */
     public static final String NAME = "counter";
 
-    /** What the counter is told. Commands are handled by one node, the leader, and are not replicated. */
+    /** The counter's commands. Only the leader handles commands; they are not replicated. */
     public sealed interface Command extends KryoSerializable {}
 
     /**
      * Adds {@code amount}, which may be negative.
      *
-     * @param replyTo hears the value afterwards, once the addition is on the disks of a majority
+     * @param replyTo receives the new value once the addition is durable on a majority
      */
     public record Add(long amount, ActorRef<Value> replyTo) implements Command {}
 
-    /** Asks for the value. The answer holds every addition that was acknowledged before the question. */
+    /** Requests the value. The reply includes every addition that was acknowledged before the request. */
     public record Get(ActorRef<Value> replyTo) implements Command {}
 
-    /** What is replicated: a fact, in the past tense, free of whoever asked for it. */
+    /** The replicated event: a fact, named in the past tense, without the reply address. */
     public record Added(long amount) implements KryoSerializable {}
 
-    /** The state, an immutable value, and also what the counter answers. */
+    /** The immutable state, which is also the reply. */
     public record Value(long value) implements KryoSerializable {
         private boolean canTake(long amount) {
             return amount >= 0 ? value <= Long.MAX_VALUE - amount : value >= Long.MIN_VALUE - amount;
@@ -58,7 +56,7 @@ public final class Counter extends ReplicatedBehavior<Counter.Command, Counter.A
         return new Value(0);
     }
 
-    /** What a command does: handlers look at the state and return an effect; they change nothing themselves. */
+    /** Command handlers read the state and return an effect; they do not change anything themselves. */
     @Override
     protected CommandHandler<Command, Added, Value> commandHandler() {
         return newCommandHandlerBuilder()
@@ -69,8 +67,8 @@ public final class Counter extends ReplicatedBehavior<Counter.Command, Counter.A
     }
 
     /**
-     * The event is replicated first; the reply leaves when it is committed, and not at all if it is not. A handler that
-     * throws rejects the command: whoever asked is told why, and nothing is written.
+     * The event is replicated first, and the reply is sent only once it is committed. A handler that throws rejects the
+     * command: the caller gets the reason, and nothing is persisted.
      */
     private Effect<Added, Value> add(Value state, Add add) {
         if (!state.canTake(add.amount())) {
@@ -80,7 +78,7 @@ public final class Counter extends ReplicatedBehavior<Counter.Command, Counter.A
         return Effect().persist(new Added(add.amount())).thenReply(add.replyTo(), after -> after);
     }
 
-    /** What an event does. It runs on every node, and must depend on its arguments alone. */
+    /** The event handler runs on every node, so it must be deterministic. */
     @Override
     protected EventHandler<Value, Added> eventHandler() {
         return newEventHandlerBuilder()

@@ -1,4 +1,4 @@
-/** A first replicated actor, to learn from. */
+/** The introductory example of a replicated actor. */
 @NullMarked
 package org.uitto.samples.counter;
 

@@ -11,8 +11,8 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCalls;
 
 /**
- * etcd's service {@code Auth} of a cluster that has no users, and can have none: whoever asks about one hears what etcd says then, whoever
- * wants to add one is refused.
+ * etcd's {@code Auth} service for a cluster that does not support users. Queries get the response of an etcd without
+ * users; requests to add a user or role are rejected.
  */
 final class AuthService implements BindableService {
     private final EtcdNode node;
@@ -33,13 +33,13 @@ final class AuthService implements BindableService {
         R empty = ((PrototypeMarshaller<R>) method.getResponseMarshaller()).getMessagePrototype();
         service.addMethod(
                 method,
-                ServerCalls.asyncUnaryCall((request, call) -> Answers.read(call, node.fresh(), state -> {
+                ServerCalls.asyncUnaryCall((request, call) -> GrpcReplies.read(call, node.readLinearizable(), state -> {
                     refuse(name);
                     return withHeader(empty, node.header(state));
                 })));
     }
 
-    /** Throws what etcd says to {@code method}, unless that is an empty answer. */
+    /** Throws etcd's error for {@code method}, unless etcd returns an empty response. */
     private static void refuse(String method) {
         switch (method) {
             case "AuthDisable", "UserList", "RoleList" -> {}
@@ -48,13 +48,13 @@ final class AuthService implements BindableService {
             case "UserAdd", "RoleAdd" ->
                 throw Status.UNIMPLEMENTED
                         .withDescription(
-                                "there are no users here: let clients in by certificates, with --trusted-ca-file")
+                                "users and roles are not supported: authenticate clients by certificate, with --trusted-ca-file")
                         .asRuntimeException();
             default -> throw (method.startsWith("User") ? EtcdError.NO_SUCH_USER : EtcdError.NO_SUCH_ROLE).refusal();
         }
     }
 
-    @SuppressWarnings("unchecked") // A message with another header is one of the same kind.
+    @SuppressWarnings("unchecked") // Setting the header does not change the message type.
     private static <R> R withHeader(R empty, ResponseHeader header) {
         Message.Builder response = ((Message) empty).toBuilder();
         return (R) response.setField(response.getDescriptorForType().findFieldByName("header"), header)

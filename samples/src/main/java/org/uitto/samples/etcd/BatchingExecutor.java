@@ -6,14 +6,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The way from one thread to another. What the first has gathered by the time it has done all that was at hand is done by the other at one
- * go: so that is woken once, and what comes of it leaves together. They keep their order. Thread-safe.
+ * Hands tasks from one executor to another in batches. A batch is submitted once the source has finished its queued
+ * work, so the target wakes up once and its output is flushed together. Preserves task order. Thread-safe.
  */
 final class BatchingExecutor implements Executor {
     private final Executor from;
     private final Executor to;
-    private final Queue<Runnable> gathered = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean isCalled = new AtomicBoolean();
+    private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     BatchingExecutor(Executor from, Executor to) {
         this.from = from;
@@ -22,26 +22,26 @@ final class BatchingExecutor implements Executor {
 
     @Override
     public void execute(Runnable task) {
-        gathered.add(task);
-        call();
+        queue.add(task);
+        schedule();
     }
 
-    private void call() {
-        if (!isCalled.getAndSet(true)) {
+    private void schedule() {
+        if (!isScheduled.getAndSet(true)) {
             from.execute(() -> to.execute(this::runAll));
         }
     }
 
-    /** Runs once at a time, so that the tasks keep their order. */
+    /** Never runs concurrently with itself, which preserves task order. */
     private void runAll() {
         try {
-            for (Runnable next = gathered.poll(); next != null; next = gathered.poll()) {
+            for (Runnable next = queue.poll(); next != null; next = queue.poll()) {
                 next.run();
             }
         } finally {
-            isCalled.set(false);
-            if (!gathered.isEmpty()) { // It came between the last look and this.
-                call();
+            isScheduled.set(false);
+            if (!queue.isEmpty()) { // A task arrived after the last poll.
+                schedule();
             }
         }
     }

@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * What is known of whoever has sent a request, beside what it says.
+ * The context of the client that sent a request.
  *
- * @param needsLeader whether its watches are to end when this node knows no leader
- * @param thread that of its connection, which reads requests and writes answers; must not block
+ * @param needsLeader whether its watches must be cancelled when this node has no leader
+ * @param thread the event loop of its connection; must not be blocked
  */
 record Caller(boolean needsLeader, Executor thread) {
-    /** The {@link #thread} among what gRPC knows of a connection. */
+    /** The key of {@link #thread} in gRPC's connection attributes. */
     static final Attributes.Key<Executor> THREAD = Attributes.Key.create("etcd-caller-thread");
 
     private static final Context.Key<Caller> CURRENT =
@@ -24,13 +24,14 @@ record Caller(boolean needsLeader, Executor thread) {
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Whose request is being looked at; nobody's in particular where none is. */
+    /** Returns the caller of the current request, or a default outside of a request. */
     static Caller current() {
         return CURRENT.get();
     }
 
-    /** Notes who calls, for as long as gRPC tells the service of the call. */
-    static <Q, R> ServerCall.Listener<Q> note(ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    /** A gRPC interceptor that sets the current caller during the service's callbacks. */
+    static <Q, R> ServerCall.Listener<Q> intercept(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Executor thread = Optional.ofNullable(call.getAttributes().get(THREAD)).orElse(Runnable::run);
         Caller caller = new Caller("true".equals(headers.get(HAS_LEADER)), thread);
         return Contexts.interceptCall(Context.current().withValue(CURRENT, caller), call, headers, next);

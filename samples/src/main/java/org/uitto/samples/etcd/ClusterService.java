@@ -17,8 +17,8 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 
 /**
- * etcd's service {@code Cluster}, as far as it only reads: members are changed with Uitto's own command {@code members}. Its messages are
- * from the library of {@link ElectionService}, since the other does not have all methods.
+ * The read-only part of etcd's {@code Cluster} service; membership is changed with Uitto's {@code members} command. It
+ * uses the same protobuf library as {@link ElectionService}, because the other one lacks some methods.
  */
 final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final EtcdNode node;
@@ -29,10 +29,10 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> call) {
-        // The settings say so: it needs no leader. etcd's header has no revision here either.
+        // The list comes from the configuration, so it needs no leader. As in etcd, the header has no revision.
         MemberListResponse.Builder response =
-                MemberListResponse.newBuilder().setHeader(Answers.convert(ResponseHeader.parser(), node.header(0)));
-        node.members().all().forEach(member -> response.addMembers(Answers.convert(Member.parser(), member)));
+                MemberListResponse.newBuilder().setHeader(GrpcReplies.convert(ResponseHeader.parser(), node.header(0)));
+        node.members().all().forEach(member -> response.addMembers(GrpcReplies.convert(Member.parser(), member)));
         call.onNext(response.build());
         call.onCompleted();
     }
@@ -73,7 +73,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     private static void refuse(StreamObserver<?> call) {
         call.onError(Status.UNIMPLEMENTED
-                .withDescription("members are changed with the command \"members\" of Uitto, not by etcd's API")
+                .withDescription(
+                        "membership changes through etcd's API are not supported: use Uitto's command \"members\"")
                 .asRuntimeException());
     }
 }

@@ -13,7 +13,10 @@ import java.util.stream.Stream;
 import org.uitto.samples.etcd.DatabaseFile.Bucket;
 import org.uitto.samples.etcd.DatabaseFile.Entry;
 
-/** What an etcd with the same keys, revisions and leases would have in its database: so etcd's own tools can read it. */
+/**
+ * Converts a store to the contents of an etcd database with the same keys, revisions and leases, so that etcd's tools
+ * can read it.
+ */
 final class DatabaseContent {
     private DatabaseContent() {}
 
@@ -35,7 +38,7 @@ final class DatabaseContent {
         return new Bucket(name, List.<Entry>of()::iterator);
     }
 
-    /** What is left of the keys' changes up to the oldest revision, and all later ones. */
+    /** Returns the latest version of each key at the oldest revision, followed by all later changes. */
     private static Iterator<Entry> changes(Store store) {
         Revision oldest = store.oldest();
         Stream<KeyValue> first =
@@ -45,37 +48,37 @@ final class DatabaseContent {
         return Iterators.transform(Stream.concat(first, later).iterator(), new Numbering()::entry);
     }
 
-    /** Each change is found by its revision, and by its place among those of the same. */
+    /** Keys each change by its revision and its sub-revision, the position within that revision. */
     private static final class Numbering {
         private long revision;
-        private long place;
+        private long subRevision;
 
         Entry entry(KeyValue change) {
-            place = change.getModRevision() == revision ? place + 1 : 0;
+            subRevision = change.getModRevision() == revision ? subRevision + 1 : 0;
             revision = change.getModRevision();
             return Revision.isDeletion(change)
                     ? new Entry(
-                            key(revision, place).concat(ByteString.copyFromUtf8("t")),
+                            key(revision, subRevision).concat(ByteString.copyFromUtf8("t")),
                             KeyValue.newBuilder()
                                     .setKey(change.getKey())
                                     .build()
                                     .toByteString())
-                    : new Entry(key(revision, place), change.toByteString());
+                    : new Entry(key(revision, subRevision), change.toByteString());
         }
     }
 
-    private static ByteString key(long revision, long place) {
+    private static ByteString key(long revision, long subRevision) {
         return ByteString.copyFrom(ByteBuffer.allocate(17)
                 .putLong(revision)
                 .put((byte) '_')
-                .putLong(place)
+                .putLong(subRevision)
                 .flip());
     }
 
     private static Iterator<Entry> leases(Store store) {
         return store.leases().stream()
                 .sorted((one, other) -> Long.compareUnsigned(one.id(), other.id()))
-                .map(lease -> new Entry(bytes(lease.id()), written(lease)))
+                .map(lease -> new Entry(bytes(lease.id()), encode(lease)))
                 .iterator();
     }
 
@@ -83,8 +86,8 @@ final class DatabaseContent {
         return ByteString.copyFrom(ByteBuffer.allocate(8).putLong(number).flip());
     }
 
-    /** A message {@code Lease} of etcd's own, which no client knows: 1 is the id, 2 how long it lives. */
-    private static ByteString written(Lease lease) {
+    /** Encodes etcd's internal {@code Lease} message: field 1 is the id, field 2 the TTL. */
+    private static ByteString encode(Lease lease) {
         ByteString.Output bytes = ByteString.newOutput();
         CodedOutputStream message = CodedOutputStream.newInstance(bytes);
         try {
@@ -92,7 +95,7 @@ final class DatabaseContent {
             message.writeInt64(2, lease.ttlSeconds());
             message.flush();
         } catch (IOException e) {
-            throw new IllegalStateException("Memory can always be written to", e);
+            throw new IllegalStateException("Unexpected failure writing to memory", e);
         }
         return bytes.toByteString();
     }

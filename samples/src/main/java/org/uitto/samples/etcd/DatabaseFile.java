@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A file in the format of etcd's database, that of the library bbolt: sorted trees in pages, one for each bucket, and two first pages that
- * say where all begins. It is never whole in memory: its pages are made in their order whenever somebody wants them.
+ * Writes a file in bbolt format, which etcd uses for its database: one B+ tree per bucket, and two meta pages that
+ * point to the root. The file is never held in memory; its pages are generated in order on demand.
  */
 final class DatabaseFile {
     private static final int PAGE_BYTES = 4096;
@@ -31,32 +31,32 @@ final class DatabaseFile {
     private static final long FIRST_AFTER_META = 2;
 
     private final List<Bucket> buckets;
-    private final Whereabouts found;
+    private final FileLayout layout;
 
     /** @param buckets in the order of their names */
     DatabaseFile(List<Bucket> buckets) {
         this.buckets = buckets;
-        this.found = writeTrees(page -> {}); // The first pages tell what is known only once the others are made.
+        this.layout = writeTrees(page -> {}); // A dry run, because the meta pages depend on the pages that follow them.
     }
 
     /**
-     * Keys with values.
+     * A named set of entries.
      *
-     * @param entries gives all of them, in the order of their keys, as often as it is asked
+     * @param entries supplies all entries in key order; may be called repeatedly
      */
     record Bucket(String name, Supplier<Iterator<Entry>> entries) {}
 
     /** A key with its value. */
     record Entry(ByteString key, ByteString value) {}
 
-    /** Where the tree of all buckets begins, and how many pages there are. */
-    private record Whereabouts(long root, long pages) {}
+    /** The root page of the bucket tree, and the total page count. */
+    private record FileLayout(long root, long pages) {}
 
     /**
-     * What lies in a page.
+     * An element of a page.
      *
-     * @param isBucket whether {@code value} tells where a tree begins
-     * @param child in a branch the page that begins with {@code key}
+     * @param isBucket whether {@code value} points to the root of a bucket
+     * @param child in a branch page, the page whose first key is {@code key}
      */
     private record Element(boolean isBucket, long child, ByteString key, ByteString value) {
         static Element of(Entry entry) {
@@ -68,7 +68,7 @@ final class DatabaseFile {
         }
 
         static Element bucket(String name, long root) {
-            // Behind the page is a counter that etcd does not use.
+            // The root page is followed by a sequence counter that etcd does not use.
             ByteBuffer where =
                     littleEndian(new byte[16]).putLong(root).putLong(0).flip();
             return new Element(true, 0, ByteString.copyFrom(name, UTF_8), ByteString.copyFrom(where));
@@ -84,24 +84,27 @@ final class DatabaseFile {
     }
 
     long bytes() {
-        return found.pages() * PAGE_BYTES;
+        return layout.pages() * PAGE_BYTES;
     }
 
-    /** Makes the file, from front to end. */
+    /** Generates the file's pages in order. */
     void writeTo(Consumer<byte[]> pages) {
         pages.accept(meta(0));
         pages.accept(meta(1));
         writeTrees(pages);
     }
 
-    /** There are two, so that one is whole whenever bbolt writes the other: the one with the higher number holds. */
+    /**
+     * Builds a meta page. bbolt keeps two so that one is intact while it writes the other; the higher transaction id
+     * wins.
+     */
     private byte[] meta(int number) {
         byte[] bytes = new byte[PAGE_BYTES];
         ByteBuffer page = littleEndian(bytes);
         page.putLong(number).putInt(META).putInt(0);
         page.putInt(MAGIC).putInt(VERSION).putInt(PAGE_BYTES).putInt(0);
-        page.putLong(found.root()).putLong(0);
-        page.putLong(FIRST_AFTER_META).putLong(found.pages()).putLong(number);
+        page.putLong(layout.root()).putLong(0);
+        page.putLong(FIRST_AFTER_META).putLong(layout.pages()).putLong(number);
         page.putLong(fnv1a(bytes, HEADER_BYTES, page.position()));
         return bytes;
     }
@@ -114,7 +117,7 @@ final class DatabaseFile {
         return hash;
     }
 
-    private Whereabouts writeTrees(Consumer<byte[]> target) {
+    private FileLayout writeTrees(Consumer<byte[]> target) {
         Pages pages = new Pages(target);
         pages.write(FREE_PAGES, List.of());
         List<Element> roots = new ArrayList<>();
@@ -123,10 +126,10 @@ final class DatabaseFile {
                     bucket.name(), pages.writeTree(bucket.entries().get())));
         }
         long root = pages.write(LEAF, roots);
-        return new Whereabouts(root, pages.next);
+        return new FileLayout(root, pages.next);
     }
 
-    /** Makes pages one after the other. */
+    /** Writes consecutive pages. */
     private static final class Pages {
         private final Consumer<byte[]> target;
         private long next = FIRST_AFTER_META;
@@ -135,7 +138,7 @@ final class DatabaseFile {
             this.target = target;
         }
 
-        /** Gives the page with which the tree begins, which is the last of them. */
+        /** Writes a tree and returns its root page, which is written last. */
         long writeTree(Iterator<Entry> entries) {
             List<Element> level = writeLevel(LEAF, Iterators.transform(entries, Element::of));
             while (level.size() > 1) {
@@ -144,7 +147,7 @@ final class DatabaseFile {
             return level.get(0).child();
         }
 
-        /** Fills pages with {@code elements}, and gives an element for each of these pages. */
+        /** Fills pages with {@code elements}, and returns a branch element for each page. */
         private List<Element> writeLevel(int kind, Iterator<Element> elements) {
             List<Element> written = new ArrayList<>();
             List<Element> page = new ArrayList<>();
@@ -167,7 +170,7 @@ final class DatabaseFile {
             return written;
         }
 
-        /** Gives the number of the page. What needs more room than one has those behind it too. */
+        /** Writes a page, with overflow pages if needed, and returns its number. */
         long write(int kind, List<Element> elements) {
             int used = HEADER_BYTES + elements.stream().mapToInt(Element::bytes).sum();
             int count = (used + PAGE_BYTES - 1) / PAGE_BYTES;
@@ -177,7 +180,7 @@ final class DatabaseFile {
                     .putShort((short) kind)
                     .putShort((short) elements.size())
                     .putInt(count - 1);
-            int data = elements.size() * ELEMENT_BYTES; // As far away from the element that tells of it.
+            int data = elements.size() * ELEMENT_BYTES; // The offset of the data, relative to its element.
             for (Element element : elements) {
                 if (kind == BRANCH) {
                     page.putInt(data).putInt(element.key().size()).putLong(element.child());

@@ -24,21 +24,24 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** etcd's service {@code Election}. Its messages are from another library than those of the rest, but the same on the wire. */
+/**
+ * etcd's {@code Election} service. Its message classes come from a different library than the others, but have the same
+ * wire format.
+ */
 final class ElectionService extends ElectionGrpc.ElectionImplBase {
     private final EtcdNode node;
-    private final WaiterQueue line;
+    private final WaiterQueue queue;
 
-    ElectionService(EtcdNode node, WaiterQueue line) {
+    ElectionService(EtcdNode node, WaiterQueue queue) {
         this.node = node;
-        this.line = line;
+        this.queue = queue;
     }
 
     @Override
     public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> call) {
-        WaiterQueue.Waiting waiting = line.new Waiting();
+        WaiterQueue.Waiting waiting = queue.new Waiting();
         ((ServerCallStreamObserver<CampaignResponse>) call).setOnCancelHandler(waiting::giveUp);
-        Answers.answerAsClient(
+        GrpcReplies.replyAsClient(
                 call,
                 () -> waiting.come(request.getName(), request.getLease(), request.getValue())
                         .thenCompose(place -> proclaimed(place, request.getValue()))
@@ -52,7 +55,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
                                 .build()));
     }
 
-    /** Who was in the line already may have come with another value. */
+    /** Updates the value of a candidate that was already queued with a different one. */
     private CompletionStage<WaiterQueue.Place> proclaimed(WaiterQueue.Place place, ByteString value) {
         var key = place.key();
         return key.getValue().equals(value)
@@ -62,7 +65,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     }
 
     private CompletionStage<TxnResponse> proclaim(ByteString key, long created, long lease, ByteString value) {
-        return line.execute(TxnRequest.newBuilder()
+        return queue.execute(TxnRequest.newBuilder()
                         .addCompare(WaiterQueue.createdAt(key, created))
                         .addSuccess(RequestOp.newBuilder().setRequestPut(WaiterQueue.put(key, lease, value)))
                         .build())
@@ -77,8 +80,8 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     @Override
     public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> call) {
         LeaderKey leader = request.getLeader();
-        Answers.answerAsClient(call, () -> {
-            checkGiven(request.hasLeader());
+        GrpcReplies.replyAsClient(call, () -> {
+            requireLeaderField(request.hasLeader());
             return proclaim(leader.getKey(), leader.getRev(), leader.getLease(), request.getValue())
                     .thenApply(done -> ProclaimResponse.newBuilder()
                             .setHeader(header(done.getHeader().getRevision()))
@@ -89,9 +92,9 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     @Override
     public void resign(ResignRequest request, StreamObserver<ResignResponse> call) {
         LeaderKey leader = request.getLeader();
-        Answers.answerAsClient(call, () -> {
-            checkGiven(request.hasLeader());
-            return line.leave(leader.getKey(), leader.getRev())
+        GrpcReplies.replyAsClient(call, () -> {
+            requireLeaderField(request.hasLeader());
+            return queue.leave(leader.getKey(), leader.getRev())
                     .thenApply(done -> ResignResponse.newBuilder()
                             .setHeader(header(done.getHeader().getRevision()))
                             .build());
@@ -100,15 +103,15 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> call) {
-        Answers.read(
+        GrpcReplies.read(
                 call,
-                node.fresh(),
+                node.readLinearizable(),
                 state -> WaiterQueue.holder(state.latest(), request.getName())
                         .map(holder -> leaderResponse(state.latest(), holder))
                         .orElseThrow(() -> refused("no leader")));
     }
 
-    private static void checkGiven(boolean hasLeader) {
+    private static void requireLeaderField(boolean hasLeader) {
         if (!hasLeader) {
             throw Status.UNKNOWN
                     .withDescription("\"leader\" field must be provided")
@@ -116,58 +119,60 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         }
     }
 
-    private static RuntimeException refused(String words) {
-        return Status.UNKNOWN.withDescription("election: " + words).asRuntimeException();
+    private static RuntimeException refused(String message) {
+        return Status.UNKNOWN.withDescription("election: " + message).asRuntimeException();
     }
 
     private LeaderResponse leaderResponse(Revision revision, com.ibm.etcd.api.KeyValue holder) {
         return LeaderResponse.newBuilder()
                 .setHeader(header(revision.number()))
-                .setKv(Answers.convert(KeyValue.parser(), holder))
+                .setKv(GrpcReplies.convert(KeyValue.parser(), holder))
                 .build();
     }
 
     @Override
     public void observe(LeaderRequest request, StreamObserver<LeaderResponse> call) {
         Observation observation = new Observation(request.getName(), (ServerCallStreamObserver<LeaderResponse>) call);
-        observation.begin();
+        observation.start();
     }
 
-    /** Tells who leads, and each time that this changes or says something else. */
+    /** Streams the current leader, and every change of the leader or its value. */
     private final class Observation {
         private final ByteString name;
         private final ServerCallStreamObserver<LeaderResponse> call;
-        private final SynchronizationContext turns =
-                new SynchronizationContext((thread, failure) -> Answers.failure(failure));
-        private Optional<com.ibm.etcd.api.KeyValue> told = Optional.empty();
-        private long nextRevision = Long.MAX_VALUE; // Until it is known where to begin.
+        private final SynchronizationContext serial =
+                new SynchronizationContext((thread, failure) -> GrpcReplies.failure(failure));
+        private Optional<com.ibm.etcd.api.KeyValue> lastSent = Optional.empty();
+        private long nextRevision = Long.MAX_VALUE; // Until the start revision is known.
 
         Observation(ByteString name, ServerCallStreamObserver<LeaderResponse> call) {
             this.name = name;
             this.call = call;
         }
 
-        void begin() {
-            Runnable stop = node.local().listen(() -> turns.execute(this::look));
+        void start() {
+            Runnable stop = node.local().listen(() -> serial.execute(this::sendChanges));
             call.setOnCancelHandler(stop);
-            call.setOnReadyHandler(() -> turns.execute(this::look));
-            node.atLast(node::fresh, call::isCancelled)
-                    .thenAccept(state -> turns.execute(() -> {
+            call.setOnReadyHandler(() -> serial.execute(this::sendChanges));
+            node.retry(node::readLinearizable, call::isCancelled)
+                    .thenAccept(state -> serial.execute(() -> {
                         nextRevision = state.revision();
-                        look();
+                        sendChanges();
                     }));
         }
 
-        /** One revision after the other, since several may come before this is called, and each may say something else. */
-        private void look() {
+        /**
+         * Processes the revisions one by one, because several may arrive between calls and each may change the leader.
+         */
+        private void sendChanges() {
             for (Revision revision : node.local().latest().from(nextRevision)) {
                 if (call.isCancelled() || !call.isReady()) {
                     return;
                 }
                 nextRevision = revision.number() + 1;
                 Optional<com.ibm.etcd.api.KeyValue> holder = WaiterQueue.holder(revision, name);
-                if (holder.isPresent() && !holder.equals(told)) {
-                    told = holder;
+                if (holder.isPresent() && !holder.equals(lastSent)) {
+                    lastSent = holder;
                     call.onNext(leaderResponse(revision, holder.get()));
                 }
             }
@@ -175,6 +180,6 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     }
 
     private ResponseHeader header(long revision) {
-        return Answers.convert(ResponseHeader.parser(), node.header(revision));
+        return GrpcReplies.convert(ResponseHeader.parser(), node.header(revision));
     }
 }

@@ -14,8 +14,8 @@ import org.uitto.tools.commandline.ServingNode;
 import org.uitto.tools.commandline.SettingsRefused;
 
 /**
- * An etcd in this process: one node, which keeps its data in a folder, or one of a cluster. For tests, and for applications that
- * bring their own.
+ * An in-process etcd server: a single node with a data directory, or one node of a cluster. For tests, and for
+ * applications that embed etcd.
  */
 public final class EmbeddedEtcd implements AutoCloseable {
     static final String LOOPBACK = ServiceCommand.LOOPBACK;
@@ -27,25 +27,26 @@ public final class EmbeddedEtcd implements AutoCloseable {
     }
 
     /**
-     * Starts one on a free port of this machine, and returns when it serves.
+     * Starts a single node on a free loopback port, and returns when it is ready.
      *
-     * @param data the folder for its data, which is made if it is missing; what is in it from before is there again
-     * @throws SettingsRefused if the folder can't be used
+     * @param data the data directory; it is created if missing, and existing data is recovered
+     * @throws SettingsRefused if the directory cannot be used
      */
     public static EmbeddedEtcd start(Path data) {
         return start(single(data), LOOPBACK, 0);
     }
 
-    /** The settings of a node that is alone. */
+    /** Returns the settings of a single-node cluster. */
     static Config single(Path data) {
         return ServingNode.alone(data, "etcd-single.conf");
     }
 
     /**
-     * Starts the node that {@code settings} describe, and returns when it serves: in a cluster that takes a majority.
+     * Starts the node that {@code settings} describe, and returns when it is ready, which in a cluster requires a
+     * majority.
      *
-     * @param port 0 for any that is free
-     * @throws SettingsRefused if it can't be
+     * @param port 0 for any free port
+     * @throws SettingsRefused if the node cannot start with these settings
      */
     static EmbeddedEtcd start(Config settings, String host, int port) {
         Config all = ConfigFactory.parseResources("etcd-node.conf")
@@ -58,9 +59,9 @@ public final class EmbeddedEtcd implements AutoCloseable {
     }
 
     /**
-     * Serves it on a node that runs already, where its settings say.
+     * Serves etcd's API on a running node, at the address in its settings.
      *
-     * @throws SettingsRefused if it can't listen there
+     * @throws SettingsRefused if the address is missing or cannot be bound
      */
     public static void serve(ActorSystem<?> system) {
         Config settings = system.settings().config();
@@ -68,13 +69,13 @@ public final class EmbeddedEtcd implements AutoCloseable {
         String node = settings.getString("uitto.node");
         Contact address = own.addresses().get(node);
         if (address == null) {
-            throw new SettingsRefused("uitto-etcd.addresses does not say where node " + node
-                    + " serves clients. Write it as " + node + " = \"127.0.0.1:2379\".");
+            throw new SettingsRefused("uitto-etcd.addresses has no client address for node " + node
+                    + ". Add one such as " + node + " = \"127.0.0.1:2379\".");
         }
         EtcdServer.start(system, new InetSocketAddress(address.host(), address.port()), own);
     }
 
-    /** Where clients find it, such as {@code http://127.0.0.1:2379}. */
+    /** Returns the client URL, such as {@code http://127.0.0.1:2379}. */
     public URI endpoint() {
         return node.uri();
     }
@@ -87,12 +88,12 @@ public final class EmbeddedEtcd implements AutoCloseable {
         return node.system();
     }
 
-    /** Why it has ended, if that was because its replica takes no part any more. */
+    /** Returns the error, if the server stopped because its replica failed. */
     Optional<String> trouble() {
         return node.trouble();
     }
 
-    /** Ends it. Its data stay. */
+    /** Stops the server. Its data is kept. */
     @Override
     public void close() {
         node.close();

@@ -8,12 +8,11 @@ import org.uitto.tools.commandline.ServiceCommand;
 import org.uitto.tools.commandline.ServingNode;
 import picocli.CommandLine.Command;
 
-/** {@code etcd}: runs a node that serves etcd's clients until it is told to end. */
+/** {@code etcd}: runs an etcd-compatible server until it is stopped. */
 @Command(
         name = "etcd",
-        description =
-                "Runs a node that etcd's clients talk to, until it is ended (SIGTERM or Ctrl-C): one by itself, or with"
-                        + " --config one of a cluster. Says in one line when it is ready.")
+        description = "Runs an etcd-compatible server until it is stopped (SIGTERM or Ctrl-C): a single node, or with"
+                + " --config a node of a cluster. Prints one line when it is ready.")
 public final class EtcdCommand extends ServiceCommand {
     /** Called by the command line. */
     public EtcdCommand() {

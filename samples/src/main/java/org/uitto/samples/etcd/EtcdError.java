@@ -2,7 +2,7 @@ package org.uitto.samples.etcd;
 
 import io.grpc.Status;
 
-/** What etcd refuses, with its codes and its words: clients compare both. */
+/** etcd's errors, with its exact status codes and texts, because clients compare both. */
 enum EtcdError {
     EMPTY_KEY(Status.Code.INVALID_ARGUMENT, "key is not provided"),
     KEY_NOT_FOUND(Status.Code.INVALID_ARGUMENT, "key not found"),
@@ -31,35 +31,35 @@ enum EtcdError {
     TIMEOUT(Status.Code.UNAVAILABLE, "request timed out");
 
     private final Status.Code code;
-    private final String words;
+    private final String message;
 
-    EtcdError(Status.Code code, String words) {
+    EtcdError(Status.Code code, String message) {
         this.code = code;
-        this.words = "etcdserver: " + words;
+        this.message = "etcdserver: " + message;
     }
 
-    String words() {
-        return words;
+    String message() {
+        return message;
     }
 
-    /** As gRPC tells it. */
+    /** Returns the error as a gRPC status. */
     Status status() {
-        return code.toStatus().withDescription(words);
+        return code.toStatus().withDescription(message);
     }
 
-    /** Ends the handling of a request that is refused so. */
+    /** Returns an exception that fails a request with this error. */
     Refusal refusal() {
         return new Refusal(this);
     }
 
-    /** A request is refused. It has no stack trace, since it is a fault of nobody here. */
+    /** A rejected request. It has no stack trace, because it does not indicate a server bug. */
     static final class Refusal extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         private final EtcdError error;
 
         private Refusal(EtcdError error) {
-            super(error.words, null, false, false);
+            super(error.message, null, false, false);
             this.error = error;
         }
 

@@ -15,26 +15,26 @@ import org.uitto.node.Contact;
 import org.uitto.tools.commandline.ServiceSettings;
 
 /**
- * The members of the cluster as etcd's clients know them: by numbers, which here stand for the names.
+ * The cluster members as etcd clients see them, with numeric ids derived from the node names.
  *
- * @param clusterId stands for the cluster's name
+ * @param clusterId derived from the cluster name
  * @param own this node
- * @param all in the order of their names, this node too
+ * @param all all members including this node, sorted by name
  */
 record EtcdMembers(long clusterId, Member own, List<Member> all) {
     /**
-     * As the settings of this node have them.
+     * Reads the members from this node's settings.
      *
-     * @param listening where this node serves clients if {@code own} does not say
+     * @param listening this node's client address, used if {@code own} has none
      */
     static EtcdMembers of(Config settings, EtcdSettings own, InetSocketAddress listening) {
         String self = settings.getString("uitto.node");
         Map<String, Contact> clients = new HashMap<>(own.addresses());
         clients.putIfAbsent(self, ServiceSettings.contact(listening));
         Map<String, Member> members = new TreeMap<>();
-        settings.getObject("uitto.members").forEach((name, contact) -> {
+        settings.getObject("uitto.members").forEach((name, address) -> {
             Member.Builder member =
-                    Member.newBuilder().setID(idOf(name)).setName(name).addPeerURLs("http://" + contact.unwrapped());
+                    Member.newBuilder().setID(idOf(name)).setName(name).addPeerURLs("http://" + address.unwrapped());
             Optional.ofNullable(clients.get(name)).ifPresent(known -> member.addClientURLs(own.scheme() + known));
             members.put(name, member.build());
         });
@@ -44,7 +44,7 @@ record EtcdMembers(long clusterId, Member own, List<Member> all) {
                 List.copyOf(members.values()));
     }
 
-    /** Never 0, which means nobody. */
+    /** Never returns 0, which means "no member" in etcd. */
     static long idOf(String name) {
         return Hashing.sha256().hashString(name, StandardCharsets.UTF_8).asLong() | 1;
     }

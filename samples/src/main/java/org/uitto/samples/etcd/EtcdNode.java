@@ -30,18 +30,18 @@ import org.uitto.samples.etcd.RevisionedStore.Answer;
 import org.uitto.samples.etcd.RevisionedStore.Command;
 
 /**
- * This node's part in the store: its replica, and the ways to read from it and to change it. Thread-safe.
+ * This node's replica of the store, and the operations to read and write it. Thread-safe.
  *
- * <p>What it returns fails with {@link EtcdError.Refusal} if etcd has a word for the reason.
+ * <p>The returned stages fail with {@link EtcdError.Refusal} if etcd has a matching error.
  */
 final class EtcdNode {
-    /** How long etcd lets a request wait: five seconds, and two elections. */
-    private static final Duration PATIENCE = Duration.ofSeconds(7);
+    /** etcd's request timeout: 5 s plus two election timeouts. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
-    /** Between the thread of a connection and the actors'. */
-    private record Ways(Executor toStore, Executor back) {}
+    /** The executors that hand work from a connection's thread to the actors, and back. */
+    private record Handoff(Executor toStore, Executor back) {}
 
     private final ActorSystem<?> system;
     private final Executor executor;
@@ -50,14 +50,14 @@ final class EtcdNode {
     private final ActorRef<Command> store;
     private final EtcdMembers members;
     private final CompletionStage<Store> caughtUp;
-    private final AtomicLong answeredRevision = new AtomicLong();
-    private final Map<Executor, Ways> ways = new ConcurrentHashMap<>();
+    private final AtomicLong returnedRevision = new AtomicLong();
+    private final Map<Executor, Handoff> handoffs = new ConcurrentHashMap<>();
     private volatile Optional<GroupStatus> group = Optional.empty();
 
     /**
-     * Starts the replica of the node that {@code system} is.
+     * Starts the replica on {@code system}.
      *
-     * @param executor answers requests; may block
+     * @param executor handles requests; may block
      */
     EtcdNode(ActorSystem<?> system, Executor executor, EtcdMembers members, Limits limits) {
         this.system = system;
@@ -66,21 +66,22 @@ final class EtcdNode {
         this.raft = Raft.get(system);
         this.local = new LocalStore(executor);
         this.store = raft.start(ReplicatedActor.of(RevisionedStore.NAME, () -> new RevisionedStore(limits, local)));
-        this.caughtUp = atLast(() -> fresh().thenCompose(state -> look().thenApply(seen -> state)), () -> false);
+        this.caughtUp = retry(
+                () -> readLinearizable().thenCompose(state -> queryStatus().thenApply(seen -> state)), () -> false);
     }
 
-    /** What {@code look} finds: it is tried again until it succeeds, or {@code isOver}, or the node ends. */
-    CompletionStage<Store> atLast(Supplier<CompletionStage<Store>> look, BooleanSupplier isOver) {
-        return look.get()
-                .exceptionallyCompose(failure -> isOver.getAsBoolean()
+    /** Retries {@code read} until it succeeds, {@code isCancelled} returns true, or the node stops. */
+    CompletionStage<Store> retry(Supplier<CompletionStage<Store>> read, BooleanSupplier isCancelled) {
+        return read.get()
+                .exceptionallyCompose(failure -> isCancelled.getAsBoolean()
                                 || system.getWhenTerminated()
                                         .toCompletableFuture()
                                         .isDone()
                         ? CompletableFuture.failedStage(failure)
-                        : Stages.after(system, RETRY_PAUSE).thenCompose(waited -> atLast(look, isOver)));
+                        : Stages.after(system, RETRY_PAUSE).thenCompose(waited -> retry(read, isCancelled)));
     }
 
-    /** Done once this node has all that the cluster had when it started: before, it has nothing to say. */
+    /** Completes once this node has everything that was committed when it started. It serves no reads before that. */
     CompletionStage<Store> caughtUp() {
         return caughtUp;
     }
@@ -93,9 +94,9 @@ final class EtcdNode {
         return members;
     }
 
-    /** Asks how this node's replica stands. */
-    CompletionStage<ReplicaStatus> look() {
-        return raft.operations().statuses(PATIENCE).thenApply(all -> {
+    /** Queries the status of this node's replica. */
+    CompletionStage<ReplicaStatus> queryStatus() {
+        return raft.operations().statuses(REQUEST_TIMEOUT).thenApply(all -> {
             ReplicaStatus own = all.groups().stream()
                     .filter(replica -> replica.group().group().value().equals(RevisionedStore.NAME))
                     .findFirst()
@@ -105,7 +106,7 @@ final class EtcdNode {
         });
     }
 
-    /** How the replica stood when somebody has looked last. */
+    /** Returns the replica's status as of the last query. */
     Optional<GroupStatus> group() {
         return group;
     }
@@ -126,9 +127,9 @@ final class EtcdNode {
         return header(state.revision());
     }
 
-    /** What each response begins with. Its client knows of {@code revision} from then on. */
+    /** Builds a response header, and records that a client has seen {@code revision}. */
     ResponseHeader header(long revision) {
-        noteAnswered(revision);
+        recordReturned(revision);
         return ResponseHeader.newBuilder()
                 .setClusterId(members.clusterId())
                 .setMemberId(members.own().getID())
@@ -137,36 +138,39 @@ final class EtcdNode {
                 .build();
     }
 
-    /** The state with all that was acknowledged to anybody before this call, from this node's replica. */
-    CompletionStage<Store> fresh() {
-        return answered(
+    /** Reads the local replica linearizably: the state includes every write acknowledged before this call. */
+    CompletionStage<Store> readLinearizable() {
+        return checkReply(
                         Stages.direct(raft.<Command, Answer>read(
                                 RevisionedStore.NAME,
                                 Consistency.linearizable(),
                                 RevisionedStore.Locate::new,
-                                PATIENCE)),
+                                REQUEST_TIMEOUT)),
                         executor)
-                .thenCompose(answer -> {
-                    long position = ((RevisionedStore.Located) answer).position();
-                    return inTime(local.when(state -> state.position() >= position));
+                .thenCompose(reply -> {
+                    long position = ((RevisionedStore.Located) reply).position();
+                    return withTimeout(local.when(state -> state.position() >= position));
                 });
     }
 
-    /** The state as this node has it, with all that it has answered itself. */
-    CompletionStage<Store> recent() {
-        return inTime(caughtUp.toCompletableFuture().copy()).thenCompose(ignored -> {
-            long revision = answeredRevision.get();
-            return inTime(local.when(state -> state.revision() >= revision));
+    /**
+     * Reads the local replica, possibly stale. The state includes every revision that this node has returned to a
+     * client.
+     */
+    CompletionStage<Store> readSerializable() {
+        return withTimeout(caughtUp.toCompletableFuture().copy()).thenCompose(ignored -> {
+            long revision = returnedRevision.get();
+            return withTimeout(local.when(state -> state.revision() >= revision));
         });
     }
 
-    /** This node's replica may lag, or be cut off: no request waits for it longer than for a leader. */
-    private CompletionStage<Store> inTime(CompletableFuture<Store> coming) {
-        return coming.orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+    /** Applies the request timeout, because the local replica may be lagging or partitioned. */
+    private CompletionStage<Store> withTimeout(CompletableFuture<Store> pending) {
+        return pending.orTimeout(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .handleAsync(
                         (state, failure) -> {
                             if (failure != null) {
-                                throw inEtcdsWords(failure);
+                                throw toEtcdError(failure);
                             }
                             return state;
                         },
@@ -174,44 +178,44 @@ final class EtcdNode {
     }
 
     /**
-     * Tells the store to change something. Whoever calls is answered on the thread of its connection: it has to write the answer
-     * anyway, and so writes those that come together at once.
+     * Sends a write command to the store. The result completes on the caller's connection thread, which has to write
+     * the response anyway and can then flush several together.
      */
-    <A extends Answer> CompletionStage<A> tell(Class<A> expected, Function<ActorRef<Answer>, Command> command) {
-        Ways ways = this.ways.computeIfAbsent(Caller.current().thread(), this::waysOf);
-        // What was read together is asked together, once all of it was looked at: so it travels in one message.
-        CompletionStage<Answer> asked = CompletableFuture.supplyAsync(
-                        () -> Stages.direct(
-                                AskPattern.<Command, Answer>ask(store, command::apply, PATIENCE, system.scheduler())),
-                        ways.toStore())
+    <A extends Answer> CompletionStage<A> execute(Class<A> expected, Function<ActorRef<Answer>, Command> command) {
+        Handoff handoff = handoffs.computeIfAbsent(Caller.current().thread(), this::handoffFor);
+        // Requests that were read together are sent together, so that they share one message.
+        CompletionStage<Answer> sent = CompletableFuture.supplyAsync(
+                        () -> Stages.direct(AskPattern.<Command, Answer>ask(
+                                store, command::apply, REQUEST_TIMEOUT, system.scheduler())),
+                        handoff.toStore())
                 .thenCompose(Function.identity());
-        return answered(asked, ways.back()).thenApply(expected::cast);
+        return checkReply(sent, handoff.back()).thenApply(expected::cast);
     }
 
-    private Ways waysOf(Executor client) {
+    private Handoff handoffFor(Executor client) {
         Executor actors = system.executionContext();
-        return new Ways(new BatchingExecutor(client, actors), new BatchingExecutor(actors, client));
+        return new Handoff(new BatchingExecutor(client, actors), new BatchingExecutor(actors, client));
     }
 
-    /** Notes up to which revision clients of this node know of. */
-    void noteAnswered(long revision) {
-        answeredRevision.accumulateAndGet(revision, Math::max);
+    /** Records the highest revision that this node has returned to a client. */
+    void recordReturned(long revision) {
+        returnedRevision.accumulateAndGet(revision, Math::max);
     }
 
-    private static CompletionStage<Answer> answered(CompletionStage<Answer> asked, Executor handler) {
-        return asked.handleAsync(
-                (answer, failure) -> {
+    private static CompletionStage<Answer> checkReply(CompletionStage<Answer> sent, Executor handler) {
+        return sent.handleAsync(
+                (reply, failure) -> {
                     if (failure != null) {
-                        throw inEtcdsWords(failure);
-                    } else if (answer instanceof RevisionedStore.Refused refused) {
+                        throw toEtcdError(failure);
+                    } else if (reply instanceof RevisionedStore.Refused refused) {
                         throw refused.error().refusal();
                     }
-                    return answer;
+                    return reply;
                 },
                 handler);
     }
 
-    private static RuntimeException inEtcdsWords(Throwable failure) {
+    private static RuntimeException toEtcdError(Throwable failure) {
         Throwable cause = Optional.ofNullable(failure instanceof CompletionException ? failure.getCause() : failure)
                 .orElse(failure);
         if (cause instanceof TimeoutException || cause instanceof ReplicationException.UnknownOutcome) {
@@ -220,7 +224,10 @@ final class EtcdNode {
             return EtcdError.NO_LEADER.refusal();
         } else if (cause instanceof ReplicationException.Overloaded) {
             return EtcdError.TOO_MANY_REQUESTS.refusal();
-        } else if (cause instanceof ReplicationException.Rejected) { // The store's handlers refuse in etcd's words.
+        } else if (cause
+                instanceof
+                ReplicationException
+                        .Rejected) { // The store's handlers reject with etcd errors, so only the size limit gets here.
             return EtcdError.REQUEST_TOO_LARGE.refusal();
         }
         return new CompletionException(cause);

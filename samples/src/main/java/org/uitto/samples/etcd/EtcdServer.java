@@ -23,9 +23,9 @@ import org.uitto.laboratory.cluster.ReplicaWatch;
 import org.uitto.tools.commandline.ServingNode;
 import org.uitto.tools.commandline.SettingsRefused;
 
-/** Serves etcd's API on one node. Ends with its actor system. */
+/** Serves etcd's API on one node. Stops with its actor system. */
 final class EtcdServer {
-    /** What gRPC adds to a request, as etcd reckons it. */
+    /** etcd's allowance for gRPC overhead on top of the request size limit. */
     private static final int OVERHEAD_BYTES = 512 * 1024;
 
     private EtcdServer() {}
@@ -33,34 +33,34 @@ final class EtcdServer {
     /**
      * Starts this node's replica and listens at {@code address}; requests wait until there is a leader.
      *
-     * @throws SettingsRefused if it can't listen there
+     * @throws SettingsRefused if the address cannot be bound
      */
     static ReplicaWatch start(ActorSystem<?> system, InetSocketAddress address, EtcdSettings settings) {
         Executor executor = newExecutor();
         EtcdMembers members = EtcdMembers.of(system.settings().config(), settings, address);
         EtcdNode node = new EtcdNode(system, executor, members, settings.limits());
         int maxRequestBytes = settings.maxRequestBytes();
-        HttpEndpoints pages = new HttpEndpoints(node, settings.limits());
-        WaiterQueue line = new WaiterQueue(node);
+        HttpEndpoints endpoints = new HttpEndpoints(node, settings.limits());
+        WaiterQueue waiters = new WaiterQueue(node);
         Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
-        PortUnificationHandler door = new PortUnificationHandler(
+        PortUnificationHandler negotiator = new PortUnificationHandler(
                 settings.tls(),
-                connection -> JsonGateway.serve(connection, methods, executor, pages, maxRequestBytes * 2));
+                connection -> JsonGateway.serve(connection, methods, executor, endpoints, maxRequestBytes * 2));
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
-                .directExecutor() // Nothing is done there that takes long.
-                .intercept(Caller::note)
+                .directExecutor() // The handlers return quickly.
+                .intercept(Caller::intercept)
                 .maxInboundMessageSize(maxRequestBytes + OVERHEAD_BYTES)
                 .addService(new HealthService())
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
-                .handshakeTimeout(36_500, TimeUnit.DAYS) // Who speaks JSON never shakes hands.
-                .protocolNegotiator(door);
+                .handshakeTimeout(36_500, TimeUnit.DAYS) // JSON clients never complete a gRPC handshake.
+                .protocolNegotiator(negotiator);
         for (BindableService service : List.of(
                 new KvService(node, maxRequestBytes),
                 new LeaseService(node),
                 new WatchService(node, settings.progressInterval()),
-                new LockService(node, line),
-                new ElectionService(node, line),
+                new LockService(node, waiters),
+                new ElectionService(node, waiters),
                 new ClusterService(node),
                 new MaintenanceService(node),
                 new AuthService(node))) {
@@ -71,14 +71,14 @@ final class EtcdServer {
             }
         }
         try {
-            endWith(system, builder.build().start(), door);
-            return new ReplicaWatch(system, node::look, node.caughtUp());
+            stopOnShutdown(system, builder.build().start(), negotiator);
+            return new ReplicaWatch(system, node::queryStatus, node.caughtUp());
         } catch (IOException e) {
             throw ServingNode.cannotListen("an etcd", address, e);
         }
     }
 
-    /** Many threads, so that a few large reads don't hold up all small ones. They end by themselves when there is nothing more to do. */
+    /** Creates a pool with many threads, so that a few large reads do not delay the small ones. Idle threads exit. */
     static Executor newExecutor() {
         int threads = Math.max(16, 4 * Runtime.getRuntime().availableProcessors());
         ThreadFactory daemons = new ThreadFactoryBuilder()
@@ -91,11 +91,11 @@ final class EtcdServer {
         return executor;
     }
 
-    /** At once: watches last for ever. */
-    private static void endWith(ActorSystem<?> system, Server server, PortUnificationHandler door) {
+    /** Shuts down without waiting for calls, because watches never finish. */
+    private static void stopOnShutdown(ActorSystem<?> system, Server server, PortUnificationHandler negotiator) {
         CoordinatedShutdown.get(system).addTask(CoordinatedShutdown.PhaseServiceUnbind(), "etcd-api", () -> {
             server.shutdown();
-            return door.disconnectAll().handle((closed, failure) -> {
+            return negotiator.disconnectAll().handle((closed, failure) -> {
                 server.shutdownNow();
                 return Done.getInstance();
             });

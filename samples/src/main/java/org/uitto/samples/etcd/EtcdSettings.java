@@ -14,13 +14,13 @@ import org.uitto.tools.commandline.ServiceSettings;
 import org.uitto.tools.commandline.SettingsRefused;
 
 /**
- * The block {@code uitto-etcd} of a node's settings, explained in {@code application.conf}.
+ * The {@code uitto-etcd} settings, documented in {@code application.conf}.
  *
- * @param limits how much the store keeps
- * @param addresses where each node serves clients, as far as that is said
- * @param maxRequestBytes the largest request that changes something
- * @param progressInterval how often a client that watches is told how far it is, if nothing happens
- * @param tls what clients must speak, if anything
+ * @param limits the size limits of the store
+ * @param addresses the configured client address of each node
+ * @param maxRequestBytes the maximum size of a write request
+ * @param progressInterval the interval of progress notifications on an idle watch
+ * @param tls the TLS context for clients, if TLS is enabled
  */
 record EtcdSettings(
         Limits limits,
@@ -31,13 +31,16 @@ record EtcdSettings(
     private static final String ROOT = "uitto-etcd";
     private static final long MIB = 1024 * 1024;
 
-    /** A snapshot may have 2047 MiB. Some of it is for what lies around the keys, and for the requests that make a store full. */
+    /**
+     * A snapshot is limited to 2047 MiB. The margin is for per-key overhead and for the requests that take a store over
+     * its quota.
+     */
     private static final long SNAPSHOT_BYTES = 2000 * MIB;
 
-    /** How much memory there must be for a stored byte: it is there twice while a state is read anew, and history takes some. */
+    /** The heap needed per stored byte: the state exists twice while it is reloaded, and history needs some too. */
     private static final int HEAP_PER_BYTE = 4;
 
-    /** @throws SettingsRefused if one of them is out of its range, or of another form */
+    /** @throws SettingsRefused if a setting is out of range or has the wrong type */
     static EtcdSettings of(Config settings) {
         ServiceSettings all = new ServiceSettings(settings, ROOT);
         return all.read(() -> {
@@ -66,7 +69,7 @@ record EtcdSettings(
         return tls.isEmpty()
                 ? Optional.empty()
                 : Optional.of(GrpcSslContexts.configure(tls.get())
-                        // Who knows both gets the first, by which it can ask in JSON.
+                        // A client that offers both gets HTTP/1.1, which serves the JSON gateway.
                         .applicationProtocolConfig(new ApplicationProtocolConfig(
                                 ApplicationProtocolConfig.Protocol.ALPN,
                                 ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
@@ -76,12 +79,12 @@ record EtcdSettings(
                         .build());
     }
 
-    /** What the addresses of clients begin with. */
+    /** Returns the scheme prefix of client URLs. */
     String scheme() {
         return tls.isPresent() ? "https://" : "http://";
     }
 
-    /** The same for a node that listens elsewhere than its settings say. */
+    /** Removes this node's client address, for a node that listens on a different one. */
     static Config withoutOwnAddress(Config settings) {
         return new ServiceSettings(settings, ROOT).withoutOwnAddress();
     }

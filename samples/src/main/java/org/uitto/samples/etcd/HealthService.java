@@ -10,9 +10,12 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 
-/** gRPC's own question of whether there is a server, which Kubernetes and others ask of any: as etcd does, it says yes for as long as it runs. */
+/**
+ * The standard gRPC health check, used by Kubernetes and others. As in etcd, it reports SERVING as long as the server
+ * runs.
+ */
 final class HealthService implements BindableService {
-    /** Its messages have one field each, as these have, and so are the same on the wire. */
+    /** The health messages have one field each, so these wrapper types have the same wire format. */
     static final MethodDescriptor<StringValue, Int32Value> CHECK =
             MethodDescriptor.<StringValue, Int32Value>newBuilder()
                     .setType(MethodDescriptor.MethodType.UNARY)
@@ -30,7 +33,7 @@ final class HealthService implements BindableService {
                 .build();
     }
 
-    /** The server as a whole is the service without a name. */
+    /** An empty service name means the whole server. */
     private static void check(StringValue service, StreamObserver<Int32Value> call) {
         if (service.getValue().isEmpty()) {
             call.onNext(SERVING);

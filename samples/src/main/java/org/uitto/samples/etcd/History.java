@@ -7,10 +7,10 @@ import scala.collection.immutable.Vector;
 import scala.collection.immutable.Vector$;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Revisions with consecutive numbers, at least one. Immutable: one more costs a copy of the last few. */
+/** An immutable, non-empty sequence of consecutive revisions. An append copies only the last few. */
 record History(Vector<Revision> revisions) {
     static History of(Revision only) {
-        return new History(Vector$.MODULE$.empty()).and(only);
+        return new History(Vector$.MODULE$.empty()).append(only);
     }
 
     Revision oldest() {
@@ -21,30 +21,30 @@ record History(Vector<Revision> revisions) {
         return revisions.last();
     }
 
-    /** Null if it is forgotten, or still to come. */
+    /** Returns the revision, or null if it is compacted or in the future. */
     @Nullable
     Revision at(long number) {
-        return number < oldest().number() || number > latest().number() ? null : revisions.apply(placeOf(number));
+        return number < oldest().number() || number > latest().number() ? null : revisions.apply(indexOf(number));
     }
 
-    /** That of this number and all later ones, as far as they are here. */
+    /** Returns the retained revisions from {@code number} on. */
     List<Revision> from(long number) {
-        return CollectionConverters.asJava(revisions.drop(placeOf(number)));
+        return CollectionConverters.asJava(revisions.drop(indexOf(number)));
     }
 
-    /** Without those before one that is here. */
+    /** Drops the revisions before {@code number}, which must be retained. */
     History since(long number) {
-        return new History(revisions.drop(placeOf(number)));
+        return new History(revisions.drop(indexOf(number)));
     }
 
-    /** With the one that follows the latest. */
-    @SuppressWarnings("unchecked") // Java can't choose among the methods of this name that a Vector has.
-    History and(Revision next) {
+    /** Appends the next revision. */
+    @SuppressWarnings("unchecked") // Java cannot resolve Vector's overloads of appended.
+    History append(Revision next) {
         Seq<Revision> before = revisions;
         return new History((Vector<Revision>) before.appended(next));
     }
 
-    private int placeOf(long number) {
+    private int indexOf(long number) {
         return (int) Math.min(Math.max(number, oldest().number()) - oldest().number(), revisions.length());
     }
 }

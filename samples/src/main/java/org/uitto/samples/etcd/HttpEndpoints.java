@@ -12,7 +12,7 @@ import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.tools.metrics.ResidentMemory;
 
-/** What a node tells of itself to whoever has no client of etcd: whose API it speaks, whether it is healthy, and a few of etcd's metrics. */
+/** etcd's plain HTTP endpoints: version, health, and a subset of its metrics. */
 final class HttpEndpoints {
     private final EtcdNode node;
     private final Limits limits;
@@ -22,21 +22,21 @@ final class HttpEndpoints {
         this.limits = limits;
     }
 
-    /** @param type that of {@code text} */
+    /** @param type the content type of {@code text} */
     record Page(HttpResponseStatus status, CharSequence type, String text) {
         static Page json(HttpResponseStatus status, String text) {
             return new Page(status, HttpHeaderValues.APPLICATION_JSON, text);
         }
     }
 
-    /** What is at {@code path}, if anything. */
+    /** Returns the response for {@code path}, or empty if there is no such endpoint. */
     Optional<CompletionStage<Page>> at(String path) {
         return switch (path) {
             case "/version" ->
                 Optional.of(CompletableFuture.completedFuture(Page.json(
                         HttpResponseStatus.OK,
                         "{\"etcdserver\":\"" + MaintenanceService.ETCD_VERSION + "\",\"etcdcluster\":\"3.4.0\"}")));
-            case "/health" -> Optional.of(node.fresh().handle((state, failure) -> health(failure == null)));
+            case "/health" -> Optional.of(node.readLinearizable().handle((state, failure) -> health(failure == null)));
             case "/metrics" -> Optional.of(metrics());
             default -> Optional.empty();
         };
@@ -49,7 +49,7 @@ final class HttpEndpoints {
     }
 
     private CompletionStage<Page> metrics() {
-        return node.look().handle((replica, failure) -> {
+        return node.queryStatus().handle((replica, failure) -> {
             Store state = node.local().latest();
             Optional<GroupStatus> group = failure == null ? Optional.of(replica.group()) : Optional.empty();
             Map<String, Long> gauges = new LinkedHashMap<>();

@@ -20,66 +20,66 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * A request of JSON over HTTP as the services see it, who know calls of gRPC only: what they answer becomes the response. Of one message
- * a body, of many one line after the other.
+ * Adapts a JSON-over-HTTP request to a gRPC call. A unary response becomes the body; a streaming response has one line
+ * per message.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // Whoever writes in vain hears of it by the connection.
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the connection, which cancels the call.
 final class JsonCall<Q, R> extends ServerCall<Q, R> {
     private final MethodDescriptor<Q, R> method;
     private final ChannelHandlerContext client;
-    private final Runnable whenOver;
-    private final Executor turns;
+    private final Runnable onComplete;
+    private final Executor serial;
     private final Listener<Q> service;
-    private final boolean isSingle;
-    private boolean hasBegun;
+    private final boolean isUnary;
+    private boolean headersSent;
     private volatile boolean isCancelled;
 
     /**
-     * Hands {@code requests} to the service.
+     * Passes {@code requests} to the service.
      *
-     * @param executor runs it
-     * @param whenOver is run when the client has been answered
+     * @param executor runs the service
+     * @param onComplete runs once the response has been written
      */
     JsonCall(
             ServerMethodDefinition<Q, R> definition,
             List<Q> requests,
             ChannelHandlerContext client,
             Executor executor,
-            Runnable whenOver) {
+            Runnable onComplete) {
         this.method = definition.getMethodDescriptor();
         this.client = client;
-        this.whenOver = whenOver;
-        this.turns = MoreExecutors.newSequentialExecutor(executor);
-        this.isSingle = method.getType() == MethodDescriptor.MethodType.UNARY;
+        this.onComplete = onComplete;
+        this.serial = MoreExecutors.newSequentialExecutor(executor);
+        this.isUnary = method.getType() == MethodDescriptor.MethodType.UNARY;
         this.service = definition.getServerCallHandler().startCall(this, new Metadata());
-        turns.execute(() -> {
+        serial.execute(() -> {
             requests.forEach(service::onMessage);
             service.onHalfClose();
             service.onReady();
         });
     }
 
-    /** The client has gone. */
+    /** Cancels the call because the client has disconnected. */
     void cancel() {
         isCancelled = true;
-        turns.execute(service::onCancel);
+        serial.execute(service::onCancel);
     }
 
     @Override
     public void sendMessage(R message) {
         String json = JsonGateway.print(message);
-        send(isSingle ? json : "{\"result\":" + json + "}\n");
+        send(isUnary ? json : "{\"result\":" + json + "}\n");
     }
 
     private void send(String text) {
-        begin();
+        startResponse();
         client.writeAndFlush(new DefaultHttpContent(JsonGateway.bytes(text)))
-                .addListener(written -> turns.execute(service::onReady));
+                .addListener(written -> serial.execute(service::onReady));
     }
 
-    private void begin() {
-        if (!hasBegun) {
-            hasBegun = true;
+    private void startResponse() {
+        if (!headersSent) {
+            headersSent = true;
             var response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
             response.headers().set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON);
             HttpUtil.setTransferEncodingChunked(response, true);
@@ -91,14 +91,14 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
     public void close(Status status, Metadata trailers) {
         HttpObject last = LastHttpContent.EMPTY_LAST_CONTENT;
         if (status.isOk()) {
-            begin();
-        } else if (hasBegun) {
+            startResponse();
+        } else if (headersSent) {
             send(JsonFailures.inStream(status));
         } else {
-            last = JsonFailures.response(status, isSingle);
+            last = JsonFailures.response(status, isUnary);
         }
-        client.writeAndFlush(last).addListener(written -> whenOver.run());
-        turns.execute(service::onComplete);
+        client.writeAndFlush(last).addListener(written -> onComplete.run());
+        serial.execute(service::onComplete);
     }
 
     @Override
@@ -118,11 +118,11 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
 
     @Override
     public void request(int count) {
-        // All have come.
+        // All requests have already arrived.
     }
 
     @Override
     public void sendHeaders(Metadata headers) {
-        // They say nothing that a client of JSON knows.
+        // gRPC headers mean nothing to a JSON client.
     }
 }

@@ -7,46 +7,45 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 
-/** Failures of gRPC as etcd tells them in JSON over HTTP. */
+/** Formats gRPC errors as etcd's JSON gateway does. */
 final class JsonFailures {
     private JsonFailures() {}
 
-    /** @param isSingle whether there would have been one answer */
-    static FullHttpResponse response(Status status, boolean isSingle) {
+    /** @param isUnary whether the method returns a single response */
+    static FullHttpResponse response(Status status, boolean isUnary) {
         return JsonGateway.response(
-                HttpResponseStatus.valueOf(httpStatus(status.getCode())), isSingle ? text(status) : inStream(status));
+                HttpResponseStatus.valueOf(httpStatus(status.getCode())), isUnary ? text(status) : inStream(status));
     }
 
-    /** A request that is no JSON, or not that of its method. */
+    /** Returns the status for a request that is not valid JSON or does not match its method. */
     static Status unreadable(IOException failure) {
-        String words = failure instanceof JsonProcessingException json
-                ? json.getOriginalMessage() // Without where in which source.
-                : String.valueOf(failure.getMessage())
-                        .replaceFirst("^[\\w.$]+: ", ""); // Or the class that has noticed.
-        return Status.INVALID_ARGUMENT.withDescription(words);
+        String message = failure instanceof JsonProcessingException json
+                ? json.getOriginalMessage() // Without the source location.
+                : String.valueOf(failure.getMessage()).replaceFirst("^[\\w.$]+: ", ""); // Without the exception class.
+        return Status.INVALID_ARGUMENT.withDescription(message);
     }
 
-    private static String words(Status status) {
+    private static String message(Status status) {
         return status.getDescription() == null ? status.getCode().toString() : status.getDescription();
     }
 
-    /** Of a method that gives one answer: the words twice, and the code of gRPC. */
+    /** Formats the error of a unary method: the message twice, and the gRPC code. */
     static String text(Status status) {
         var text = JsonNodeFactory.instance.objectNode();
-        text.put("error", words(status))
-                .put("message", words(status))
+        text.put("error", message(status))
+                .put("message", message(status))
                 .put("code", status.getCode().value());
         return text.toString();
     }
 
-    /** Of a method that gives many, as the last of them, or the only one. */
+    /** Formats the error of a streaming method, as its last or only message. */
     static String inStream(Status status) {
         int httpStatus = httpStatus(status.getCode());
         var text = JsonNodeFactory.instance.objectNode();
         text.putObject("error")
                 .put("grpc_code", status.getCode().value())
                 .put("http_code", httpStatus)
-                .put("message", words(status))
+                .put("message", message(status))
                 .put("http_status", HttpResponseStatus.valueOf(httpStatus).reasonPhrase());
         return text.toString();
     }

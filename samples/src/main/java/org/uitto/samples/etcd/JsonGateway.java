@@ -43,13 +43,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * etcd's API as JSON over HTTP, for one connection: each path stands for a method of gRPC. 64-bit numbers are texts, bytes are in base64,
- * and what has its default is left out, as etcd does it.
+ * Serves etcd's JSON gateway on one connection; each path maps to a gRPC method. As in etcd, 64-bit numbers are
+ * strings, bytes are base64, and default values are omitted.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // As in JsonCall.
 final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
-    private static final Pattern METHOD = Pattern.compile("/v3(?:beta)?/(.*)"); // Clients that know etcd 3.3 say beta.
-    private static final Map<String, String> OWN_PATHS = Map.of(
+    private static final Pattern METHOD =
+            Pattern.compile("/v3(?:beta)?/(.*)"); // Clients written for etcd 3.3 use v3beta.
+    private static final Map<String, String> IRREGULAR_PATHS = Map.of(
             "kv/compact", "kv/compaction",
             "watch/watch", "watch",
             "maintenance/moveleader", "maintenance/transfer-leadership",
@@ -63,71 +64,75 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
     private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
 
-    private record Question(HttpMethod method, String path, String body, boolean isOfWebPage) {}
+    private record QueuedRequest(HttpMethod method, String path, String body, boolean hasOrigin) {}
 
     private final Map<String, ServerMethodDefinition<?, ?>> methods;
     private final Executor executor;
-    private final HttpEndpoints pages;
-    private final Queue<Question> questions = new ArrayDeque<>();
+    private final HttpEndpoints endpoints;
+    private final Queue<QueuedRequest> queue = new ArrayDeque<>();
     private @Nullable JsonCall<?, ?> call;
 
-    private JsonGateway(Map<String, ServerMethodDefinition<?, ?>> methods, Executor executor, HttpEndpoints pages) {
+    private JsonGateway(Map<String, ServerMethodDefinition<?, ?>> methods, Executor executor, HttpEndpoints endpoints) {
         this.methods = methods;
         this.executor = executor;
-        this.pages = pages;
+        this.endpoints = endpoints;
     }
 
     /**
-     * Serves it to the client of {@code connection}.
+     * Installs the gateway on {@code connection}.
      *
      * @param methods by their {@link #paths}
-     * @param executor runs them
-     * @param pages are there besides
+     * @param executor runs the methods
+     * @param endpoints the plain HTTP endpoints
      */
     static void serve(
             ChannelPipeline connection,
             Map<String, ServerMethodDefinition<?, ?>> methods,
             Executor executor,
-            HttpEndpoints pages,
+            HttpEndpoints endpoints,
             int maxRequestBytes) {
         connection.addLast(
                 new HttpServerCodec(),
                 new HttpServerKeepAliveHandler(),
                 new HttpObjectAggregator(maxRequestBytes),
-                new JsonGateway(methods, executor, pages));
+                new JsonGateway(methods, executor, endpoints));
     }
 
-    /** Under which paths below {@code /v3} a method is found, such as {@code lease/grant} for {@code LeaseGrant} of {@code Lease}. */
+    /**
+     * Returns a method's paths below {@code /v3}, such as {@code lease/grant} for {@code LeaseGrant} of {@code Lease}.
+     */
     static List<String> paths(MethodDescriptor<?, ?> method) {
         String service = String.valueOf(method.getServiceName()).replaceFirst(".*\\.", "");
         String name = String.valueOf(method.getBareMethodName())
                 .replaceFirst("^" + service + "(?=[A-Z])", "")
                 .replaceFirst("^(Member|User|Role)(?=[A-Z])", "$1/");
         String path = (service + "/" + name).toLowerCase(Locale.ROOT);
-        path = OWN_PATHS.getOrDefault(path, path);
-        return service.equals("Lease") ? List.of(path, "kv/" + path) : List.of(path); // Both are etcd's.
+        path = IRREGULAR_PATHS.getOrDefault(path, path);
+        return service.equals("Lease") ? List.of(path, "kv/" + path) : List.of(path); // etcd serves both.
     }
 
-    /** One after the other. */
+    /** Queues the request; a connection's requests are handled one at a time. */
     @Override
     protected void channelRead0(ChannelHandlerContext client, FullHttpRequest request) {
-        questions.add(new Question(
+        queue.add(new QueuedRequest(
                 request.method(),
                 new QueryStringDecoder(request.uri()).path(),
                 request.content().toString(UTF_8),
                 request.headers().contains(HttpHeaderNames.ORIGIN)));
-        client.channel().config().setAutoRead(questions.size() == 1); // Who reads on notices that a client has gone.
-        if (questions.size() == 1) {
-            answer(client, questions.element());
+        client.channel()
+                .config()
+                .setAutoRead(queue.size() == 1); // Reading must continue in order to detect a disconnect.
+        if (queue.size() == 1) {
+            respond(client, queue.element());
         }
     }
 
-    private void answered(ChannelHandlerContext client) {
+    private void onResponseWritten(ChannelHandlerContext client) {
         call = null;
-        questions.remove();
-        client.channel().config().setAutoRead(questions.size() < 2);
-        if (!questions.isEmpty()) {
-            answer(client, questions.element());
+        queue.remove();
+        client.channel().config().setAutoRead(queue.size() < 2);
+        if (!queue.isEmpty()) {
+            respond(client, queue.element());
         }
     }
 
@@ -139,42 +144,42 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
         client.fireChannelInactive();
     }
 
-    private void answer(ChannelHandlerContext client, Question question) {
-        Matcher path = METHOD.matcher(question.path());
+    private void respond(ChannelHandlerContext client, QueuedRequest queued) {
+        Matcher path = METHOD.matcher(queued.path());
         ServerMethodDefinition<?, ?> method = path.matches() ? methods.get(path.group(1)) : null;
         Optional<CompletionStage<HttpEndpoints.Page>> page =
-                question.method().equals(HttpMethod.GET) ? pages.at(question.path()) : Optional.empty();
-        if (question.isOfWebPage()) { // Only browsers say so, and no page has any business here.
-            answer(client, HttpResponseStatus.FORBIDDEN, "{\"error\":\"No web page may ask this server\"}");
+                queued.method().equals(HttpMethod.GET) ? endpoints.at(queued.path()) : Optional.empty();
+        if (queued.hasOrigin()) { // Only browsers send Origin, and web pages must not reach this server.
+            respond(client, HttpResponseStatus.FORBIDDEN, "{\"error\":\"No web page may ask this server\"}");
         } else if (page.isPresent()) {
-            page.get().thenAccept(made -> answer(client, response(made.status(), made.text(), made.type())));
+            page.get().thenAccept(made -> respond(client, response(made.status(), made.text(), made.type())));
         } else if (method == null) {
-            answer(client, HttpResponseStatus.NOT_FOUND, "{\"error\":\"Not Found\"}");
-        } else if (!question.method().equals(HttpMethod.POST)) {
-            answer(client, HttpResponseStatus.METHOD_NOT_ALLOWED, "{\"error\":\"Method Not Allowed\"}");
+            respond(client, HttpResponseStatus.NOT_FOUND, "{\"error\":\"Not Found\"}");
+        } else if (!queued.method().equals(HttpMethod.POST)) {
+            respond(client, HttpResponseStatus.METHOD_NOT_ALLOWED, "{\"error\":\"Method Not Allowed\"}");
         } else {
-            call(client, method, question.body());
+            call(client, method, queued.body());
         }
     }
 
-    private void answer(ChannelHandlerContext client, HttpResponseStatus status, String json) {
-        answer(client, response(status, json));
+    private void respond(ChannelHandlerContext client, HttpResponseStatus status, String json) {
+        respond(client, response(status, json));
     }
 
-    private void answer(ChannelHandlerContext client, FullHttpResponse response) {
-        client.writeAndFlush(response).addListener(written -> answered(client));
+    private void respond(ChannelHandlerContext client, FullHttpResponse response) {
+        client.writeAndFlush(response).addListener(written -> onResponseWritten(client));
     }
 
     private <Q, R> void call(ChannelHandlerContext client, ServerMethodDefinition<Q, R> method, String body) {
         try {
             List<Q> requests = parse(method.getMethodDescriptor(), body.isBlank() ? "{}" : body);
-            call = new JsonCall<>(method, requests, client, executor, () -> answered(client));
+            call = new JsonCall<>(method, requests, client, executor, () -> onResponseWritten(client));
         } catch (IOException e) {
-            answer(client, HttpResponseStatus.BAD_REQUEST, JsonFailures.text(JsonFailures.unreadable(e)));
+            respond(client, HttpResponseStatus.BAD_REQUEST, JsonFailures.text(JsonFailures.unreadable(e)));
         }
     }
 
-    /** A method that takes many requests may have them one after the other; of others the first counts. */
+    /** Parses the body: a sequence of JSON objects for a client-streaming method, otherwise only the first object. */
     private static <Q> List<Q> parse(MethodDescriptor<Q, ?> method, String body) throws IOException {
         if (method.getType().clientSendsOneMessage()) {
             return List.of(parseOne(method, body));
@@ -188,7 +193,7 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
         return requests;
     }
 
-    @SuppressWarnings("unchecked") // The prototype of a request is one.
+    @SuppressWarnings("unchecked") // The request prototype has type Q.
     private static <Q> Q parseOne(MethodDescriptor<Q, ?> method, String json) throws InvalidProtocolBufferException {
         var marshaller = (MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller();
         Message.Builder request = ((Message) marshaller.getMessagePrototype()).newBuilderForType();
@@ -200,7 +205,7 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
         try {
             return PRINTER.print((Message) message);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("A message of etcd's protocol can't be JSON", e);
+            throw new IllegalStateException("Cannot print an etcd message as JSON", e);
         }
     }
 

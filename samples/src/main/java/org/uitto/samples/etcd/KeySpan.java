@@ -5,11 +5,11 @@ import java.util.Comparator;
 import org.pcollections.TreePMap;
 
 /**
- * The keys that a request of etcd is about, as its fields {@code key} and {@code range_end} say: one key, those from one up to
- * another, or, if {@code range_end} is a zero byte, all from one on.
+ * The key range of a request, given by its {@code key} and {@code range_end} fields: one key, a half-open range, or all
+ * keys from {@code key} on if {@code range_end} is a zero byte.
  */
 record KeySpan(ByteString key, ByteString rangeEnd) {
-    /** The order of keys: byte by byte, unsigned. */
+    /** The key order: unsigned lexicographic. */
     static final Comparator<ByteString> ORDER = KeySpan::compare;
 
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
@@ -18,7 +18,7 @@ record KeySpan(ByteString key, ByteString rangeEnd) {
         return rangeEnd.isEmpty();
     }
 
-    /** Whether it has all keys from one on. */
+    /** Returns whether the range has no upper bound. */
     boolean isOpen() {
         return rangeEnd.equals(ZERO);
     }
@@ -30,12 +30,12 @@ record KeySpan(ByteString key, ByteString rangeEnd) {
         return compare(key, other) <= 0 && (isOpen() || compare(other, rangeEnd) < 0);
     }
 
-    /** Whether it can contain anything. */
+    /** Returns whether the range can contain a key. */
     boolean isPossible() {
         return isOneKey() || isOpen() || compare(key, rangeEnd) < 0;
     }
 
-    /** What {@code all} has under these keys; costs no copy. */
+    /** Returns the part of {@code all} in this range, without copying. */
     <V> TreePMap<ByteString, V> of(TreePMap<ByteString, V> all) {
         if (isOneKey()) {
             V value = all.get(key);

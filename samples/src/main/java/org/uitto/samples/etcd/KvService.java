@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
-/** etcd's service {@code KV}: reads from this node's replica, writes by the actor. */
+/** etcd's {@code KV} service. Reads use the local replica; writes go to the replicated actor. */
 final class KvService extends KVGrpc.KVImplBase {
     private final EtcdNode node;
     private final int maxRequestBytes;
@@ -30,7 +30,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> call) {
-        Answers.answer(call, () -> {
+        GrpcReplies.reply(call, () -> {
             RequestCheck.check(request);
             return state(request.getSerializable())
                     .thenApply(state -> Ranges.read(state, request).toBuilder()
@@ -40,15 +40,15 @@ final class KvService extends KVGrpc.KVImplBase {
     }
 
     private CompletionStage<Store> state(boolean maybeStale) {
-        return maybeStale ? node.recent() : node.fresh();
+        return maybeStale ? node.readSerializable() : node.readLinearizable();
     }
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> call) {
-        Answers.answer(call, () -> {
+        GrpcReplies.reply(call, () -> {
             RequestCheck.check(request);
             checkSize(request);
-            return node.tell(RevisionedStore.Stored.class, replyTo -> new RevisionedStore.Put(request, replyTo))
+            return node.execute(RevisionedStore.Stored.class, replyTo -> new RevisionedStore.Put(request, replyTo))
                     .thenApply(RevisionedStore.Stored::response)
                     .thenApply(response -> response.toBuilder()
                             .setHeader(node.header(response.getHeader().getRevision()))
@@ -58,7 +58,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> call) {
-        Answers.answer(call, () -> {
+        GrpcReplies.reply(call, () -> {
             RequestCheck.check(request);
             return write(RequestOp.newBuilder().setRequestDeleteRange(request))
                     .thenApply(response -> response.getResponses(0).getResponseDeleteRange().toBuilder()
@@ -73,7 +73,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> call) {
-        Answers.answer(call, () -> {
+        GrpcReplies.reply(call, () -> {
             RequestCheck.check(request);
             if (!all(request, RequestOp::hasRequestRange)) {
                 return write(request);
@@ -83,7 +83,7 @@ final class KvService extends KVGrpc.KVImplBase {
         });
     }
 
-    /** Whether {@code condition} holds for all operations, also those of nested transactions. */
+    /** Returns whether {@code condition} holds for all operations, including those of nested transactions. */
     private static boolean all(TxnRequest request, Predicate<RequestOp> condition) {
         return List.of(request.getSuccessList(), request.getFailureList()).stream()
                 .flatMap(List::stream)
@@ -98,7 +98,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
     private CompletionStage<TxnResponse> write(TxnRequest request) {
         checkSize(request);
-        return node.tell(RevisionedStore.Executed.class, replyTo -> new RevisionedStore.Write(request, replyTo))
+        return node.execute(RevisionedStore.Executed.class, replyTo -> new RevisionedStore.Write(request, replyTo))
                 .thenApply(executed -> withHeader(executed.response()));
     }
 
@@ -110,9 +110,9 @@ final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void compact(CompactionRequest request, StreamObserver<CompactionResponse> call) {
-        Answers.answer(
+        GrpcReplies.reply(
                 call,
-                () -> node.tell(
+                () -> node.execute(
                                 RevisionedStore.Done.class,
                                 replyTo -> new RevisionedStore.Compact(request.getRevision(), replyTo))
                         .thenApply(done -> CompactionResponse.newBuilder()

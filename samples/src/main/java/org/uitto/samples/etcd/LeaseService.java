@@ -31,7 +31,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> call) {
         long id = request.getID() == 0 ? newId() : request.getID();
-        Answers.answer(
+        GrpcReplies.reply(
                 call,
                 () -> grant(node, id, request.getTTL())
                         .thenApply(lives -> LeaseGrantResponse.newBuilder()
@@ -47,18 +47,18 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     }
 
     static CompletionStage<RevisionedStore.Lives> grant(EtcdNode node, long id, long ttlSeconds) {
-        return node.tell(RevisionedStore.Lives.class, replyTo -> new RevisionedStore.Grant(id, ttlSeconds, replyTo));
+        return node.execute(RevisionedStore.Lives.class, replyTo -> new RevisionedStore.Grant(id, ttlSeconds, replyTo));
     }
 
     static CompletionStage<RevisionedStore.Lives> keepAlive(EtcdNode node, long id) {
-        return node.tell(RevisionedStore.Lives.class, replyTo -> new RevisionedStore.KeepAlive(id, replyTo));
+        return node.execute(RevisionedStore.Lives.class, replyTo -> new RevisionedStore.KeepAlive(id, replyTo));
     }
 
     @Override
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> call) {
-        Answers.answer(
+        GrpcReplies.reply(
                 call,
-                () -> node.tell(
+                () -> node.execute(
                                 RevisionedStore.Done.class,
                                 replyTo -> new RevisionedStore.Revoke(request.getID(), replyTo))
                         .thenApply(done -> LeaseRevokeResponse.newBuilder()
@@ -97,7 +97,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
         private boolean fail(Throwable failure) {
             if (!failed.getAndSet(true)) {
-                call.onError(Answers.failure(failure));
+                call.onError(GrpcReplies.failure(failure));
             }
             return false;
         }
@@ -115,7 +115,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> call) {
-        Answers.read(call, node.fresh(), state -> timeToLive(state, request));
+        GrpcReplies.read(call, node.readLinearizable(), state -> timeToLive(state, request));
     }
 
     private LeaseTimeToLiveResponse timeToLive(Store state, LeaseTimeToLiveRequest request) {
@@ -128,14 +128,14 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         } else if (request.getKeys()) {
             response.addAllKeys(lease.keys());
         }
-        return response.setTTL(lease.leftSeconds(state.timeMillis()))
+        return response.setTTL(lease.remainingSeconds(state.timeMillis()))
                 .setGrantedTTL(lease.ttlSeconds())
                 .build();
     }
 
     @Override
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> call) {
-        Answers.read(call, node.fresh(), state -> {
+        GrpcReplies.read(call, node.readLinearizable(), state -> {
             LeaseLeasesResponse.Builder response =
                     LeaseLeasesResponse.newBuilder().setHeader(node.header(state));
             state.leases().stream()

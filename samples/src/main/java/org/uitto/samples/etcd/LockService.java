@@ -26,7 +26,7 @@ final class LockService extends LockGrpc.LockImplBase {
     public void lock(LockRequest request, StreamObserver<LockResponse> call) {
         WaiterQueue.Waiting waiting = line.new Waiting();
         ((ServerCallStreamObserver<LockResponse>) call).setOnCancelHandler(waiting::giveUp);
-        Answers.answerAsClient(
+        GrpcReplies.replyAsClient(
                 call,
                 () -> waiting.come(request.getName(), request.getLease(), ByteString.EMPTY)
                         .thenApply(place -> LockResponse.newBuilder()
@@ -37,7 +37,7 @@ final class LockService extends LockGrpc.LockImplBase {
 
     @Override
     public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> call) {
-        Answers.answerAsClient(call, () -> {
+        GrpcReplies.replyAsClient(call, () -> {
             DeleteRangeRequest.Builder delete = DeleteRangeRequest.newBuilder().setKey(request.getKey());
             return line.execute(TxnRequest.newBuilder()
                             .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(delete))

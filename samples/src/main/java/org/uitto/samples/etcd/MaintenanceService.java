@@ -42,9 +42,9 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> call) {
-        Answers.answer(
+        GrpcReplies.reply(
                 call,
-                () -> node.look().thenApply(replica -> {
+                () -> node.queryStatus().thenApply(replica -> {
                     Store state = node.local().latest();
                     GroupStatus group = replica.group();
                     StatusResponse.Builder response = StatusResponse.newBuilder()
@@ -58,7 +58,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                     group.leader()
                             .ifPresentOrElse(
                                     leader -> response.setLeader(EtcdMembers.idOf(leader.value())),
-                                    () -> response.addErrors(EtcdError.NO_LEADER.words()));
+                                    () -> response.addErrors(EtcdError.NO_LEADER.message()));
                     group.trouble().ifPresent(response::addErrors);
                     return response.build();
                 }));
@@ -68,8 +68,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     @Override
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> call) {
         SnapshotSending sending = new SnapshotSending((ServerCallStreamObserver<SnapshotResponse>) call);
-        node.recent().thenAccept(sending::start).exceptionally(failure -> {
-            call.onError(Answers.failure(failure));
+        node.readSerializable().thenAccept(sending::start).exceptionally(failure -> {
+            call.onError(GrpcReplies.failure(failure));
             return null;
         });
     }
@@ -81,20 +81,20 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             super.alarm(request, call);
             return;
         }
-        Answers.read(call, node.recent(), state -> AlarmResponse.getDefaultInstance());
+        GrpcReplies.read(call, node.readSerializable(), state -> AlarmResponse.getDefaultInstance());
     }
 
     /** There is nothing to do: compaction gives space back by itself. */
     @Override
     public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> call) {
-        Answers.read(call, node.recent(), state -> DefragmentResponse.getDefaultInstance());
+        GrpcReplies.read(call, node.readSerializable(), state -> DefragmentResponse.getDefaultInstance());
     }
 
     @Override
     public void hash(HashRequest request, StreamObserver<HashResponse> call) {
-        Answers.read(
+        GrpcReplies.read(
                 call,
-                node.recent(),
+                node.readSerializable(),
                 state -> HashResponse.newBuilder()
                         .setHeader(node.header(state))
                         .setHash(hash(state, 0))
@@ -110,7 +110,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
     @Override
     public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> call) {
-        Answers.read(call, node.fresh(), state -> {
+        GrpcReplies.read(call, node.readLinearizable(), state -> {
             long revision = request.getRevision();
             if (revision > 0 && revision <= state.compactedRevision()) { // Of the last one etcd has not all any more.
                 throw EtcdError.COMPACTED.refusal();
@@ -125,13 +125,13 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
     @Override
     public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> call) {
-        Answers.answer(call, () -> {
+        GrpcReplies.reply(call, () -> {
             Member target = node.members().all().stream()
                     .filter(member -> member.getID() == request.getTargetID())
                     .findFirst()
                     .orElseThrow(EtcdError.BAD_TRANSFEREE::refusal);
             NodeId successor = new NodeId(target.getName());
-            return node.look()
+            return node.queryStatus()
                     .thenCompose(replica -> replica.group().leader().equals(Optional.of(successor))
                             ? CompletableFuture.completedFuture(TransferOutcome.Result.TRANSFERRED)
                             : node.raft()

@@ -47,7 +47,7 @@ final class SnapshotSending {
         } catch (CancellationException e) {
             // Nobody reads it any more.
         } catch (RuntimeException e) {
-            call.onError(Answers.failure(e));
+            call.onError(GrpcReplies.failure(e));
         }
     }
 

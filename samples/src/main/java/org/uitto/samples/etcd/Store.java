@@ -96,7 +96,7 @@ final class Store implements KryoSerializable {
 
     /** The same after one more event. */
     Store next(Revision revision, TreePMap<Long, Lease> nextLeases) {
-        History nextHistory = revision.number() == latest().number() ? history : history.and(revision);
+        History nextHistory = revision.number() == latest().number() ? history : history.append(revision);
         return new Store(position + 1, timeMillis, compactedRevision, nextHistory, nextLeases);
     }
 

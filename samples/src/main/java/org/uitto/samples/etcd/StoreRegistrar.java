@@ -151,7 +151,7 @@ public final class StoreRegistrar implements KryoRegistrar {
             int later = limits.readCount(input, 1);
             for (int i = 0; i < later; i++) {
                 revision = revision.after(readAll(input));
-                history = history.and(revision);
+                history = history.append(revision);
             }
             return new Store(position, timeMillis, compactedRevision, history, leases(input, revision));
         }

@@ -153,9 +153,9 @@ final class WaiterQueue {
 
     CompletionStage<TxnResponse> execute(TxnRequest request) {
         RequestCheck.check(request); // It has keys that a client has given.
-        return node.tell(RevisionedStore.Executed.class, replyTo -> new RevisionedStore.Write(request, replyTo))
+        return node.execute(RevisionedStore.Executed.class, replyTo -> new RevisionedStore.Write(request, replyTo))
                 .thenApply(executed -> {
-                    node.noteAnswered(executed.response().getHeader().getRevision());
+                    node.recordReturned(executed.response().getHeader().getRevision());
                     return executed.response();
                 });
     }

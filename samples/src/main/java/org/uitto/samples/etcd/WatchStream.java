@@ -95,7 +95,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
      * waits until somebody can: the other watches of the stream go on.
      */
     private void create(WatchCreateRequest request) {
-        node.atLast(request.getStartRevision() > 0 ? node::recent : node::fresh, () -> isEnded)
+        node.retry(request.getStartRevision() > 0 ? node::readSerializable : node::readLinearizable, () -> isEnded)
                 .thenAccept(state -> turns.execute(() -> {
                     if (!isEnded) {
                         toDo.remove();
@@ -223,7 +223,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         if (!isEnded) {
             LOG.debug("A watch stream failed", failure);
             end();
-            call.onError(Answers.failure(failure));
+            call.onError(GrpcReplies.failure(failure));
         }
     }
 

@@ -9,29 +9,30 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.RoleChanged;
 import org.uitto.replicated.ReplicaStatus;
 
-/** The last minutes of one group on this node. What it keeps is bounded. Not thread-safe. */
-final class GroupRecord {
-    /** How the node stood at one moment. */
+/** A bounded history of the last few minutes of one group on this node. Not thread-safe. */
+final class GroupHistory {
+    /** The replica's status at one point in time. */
     record Sample(long atMillis, ReplicaStatus status) {}
 
     /**
-     * The node became something, or learned who leads, or voted.
+     * A role change, leader change or vote.
      *
-     * @param number counts what has happened in this group since the node was started
-     * @param role what the node became; empty if it voted
-     * @param candidate for whom it voted, if it did
+     * @param number the sequence number of the event in this group since the node started
+     * @param role the role change; empty for a vote
+     * @param candidate the candidate that the node voted for; empty for a role change
      */
-    record Happening(long number, long atMillis, long term, Optional<RoleChanged> role, Optional<String> candidate) {}
+    record ElectionEvent(
+            long number, long atMillis, long term, Optional<RoleChanged> role, Optional<String> candidate) {}
 
-    private static final int SAMPLES = 180;
-    private static final int HAPPENINGS = 120;
+    private static final int MAX_SAMPLES = 180;
+    private static final int MAX_EVENTS = 120;
 
     private final Deque<Sample> samples = new ArrayDeque<>();
-    private final Deque<Happening> happenings = new ArrayDeque<>();
+    private final Deque<ElectionEvent> events = new ArrayDeque<>();
     private @Nullable ReplicaStatus status;
-    private long happened;
+    private long eventCount;
 
-    void statusIs(ReplicaStatus now, long atMillis) {
+    void onStatus(ReplicaStatus now, long atMillis) {
         ReplicaStatus before = status;
         status = now;
         boolean sameTerm =
@@ -49,21 +50,21 @@ final class GroupRecord {
         }
     }
 
-    void roleIs(RoleChanged change, long atMillis) {
+    void onRoleChanged(RoleChanged change, long atMillis) {
         add(atMillis, change.term(), Optional.of(change), Optional.empty());
     }
 
     private void add(long atMillis, long term, Optional<RoleChanged> role, Optional<String> candidate) {
-        happenings.add(new Happening(++happened, atMillis, term, role, candidate));
-        if (happenings.size() > HAPPENINGS) {
-            happenings.remove();
+        events.add(new ElectionEvent(++eventCount, atMillis, term, role, candidate));
+        if (events.size() > MAX_EVENTS) {
+            events.remove();
         }
     }
 
     void sample(long atMillis) {
         if (status != null) {
             samples.add(new Sample(atMillis, status));
-            if (samples.size() > SAMPLES) {
+            if (samples.size() > MAX_SAMPLES) {
                 samples.remove();
             }
         }
@@ -77,9 +78,7 @@ final class GroupRecord {
         return samples.stream().filter(sample -> sample.atMillis() > millis).toList();
     }
 
-    List<Happening> happeningsAfter(long number) {
-        return happenings.stream()
-                .filter(happening -> happening.number() > number)
-                .toList();
+    List<ElectionEvent> eventsAfter(long number) {
+        return events.stream().filter(event -> event.number() > number).toList();
     }
 }

@@ -13,9 +13,9 @@ import org.uitto.Raft;
 import org.uitto.RoleChanged;
 import org.uitto.StatusChange;
 
-/** Keeps this node's record: what changes, as it changes, and a sample each second. */
-final class RecordKeeper extends AbstractBehavior<RecordKeeper.Input> {
-    /** What the keeper hears. */
+/** Records this node's status and role changes, and takes a sample every second. */
+final class HistoryRecorder extends AbstractBehavior<HistoryRecorder.Input> {
+    /** The messages of this actor. */
     sealed interface Input extends NoSerializationVerificationNeeded {}
 
     private record StatusSeen(StatusChange change) implements Input {}
@@ -26,25 +26,25 @@ final class RecordKeeper extends AbstractBehavior<RecordKeeper.Input> {
         INSTANCE
     }
 
-    private static final Duration EVERY = Duration.ofSeconds(1);
+    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
 
-    private final NodeRecord node;
+    private final NodeHistory node;
 
-    private RecordKeeper(ActorContext<Input> context, NodeRecord node) {
+    private HistoryRecorder(ActorContext<Input> context, NodeHistory node) {
         super(context);
         this.node = node;
         ActorRef<RoleChanged> roles = context.messageAdapter(RoleChanged.class, RoleSeen::new);
         context.getSystem().eventStream().tell(new EventStream.Subscribe<>(RoleChanged.class, roles));
         Raft.get(context.getSystem())
                 .operations()
-                .watch(EVERY, context.messageAdapter(StatusChange.class, StatusSeen::new));
+                .watch(SAMPLE_INTERVAL, context.messageAdapter(StatusChange.class, StatusSeen::new));
     }
 
-    /** The actor; one a node. */
-    static Behavior<Input> create(NodeRecord node) {
+    /** Creates the actor; one per node. */
+    static Behavior<Input> create(NodeHistory node) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            timers.startTimerAtFixedRate(Sample.INSTANCE, EVERY);
-            return new RecordKeeper(context, node);
+            timers.startTimerAtFixedRate(Sample.INSTANCE, SAMPLE_INTERVAL);
+            return new HistoryRecorder(context, node);
         }));
     }
 
@@ -59,15 +59,15 @@ final class RecordKeeper extends AbstractBehavior<RecordKeeper.Input> {
 
     private Behavior<Input> onStatus(StatusChange change) {
         if (change instanceof StatusChange.Changed changed) {
-            node.statusIs(changed.status(), System.currentTimeMillis());
+            node.onStatus(changed.status(), System.currentTimeMillis());
         } else {
-            node.ended(change.group());
+            node.remove(change.group());
         }
         return this;
     }
 
     private Behavior<Input> onRole(RoleSeen seen) {
-        node.roleIs(seen.change(), System.currentTimeMillis());
+        node.onRoleChanged(seen.change(), System.currentTimeMillis());
         return this;
     }
 

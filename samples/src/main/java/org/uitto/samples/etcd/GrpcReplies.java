@@ -14,45 +14,48 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers calls of gRPC with what comes later, or with why nothing does. */
-final class Answers {
-    private static final Logger LOG = LoggerFactory.getLogger(Answers.class);
+/** Completes gRPC calls with an asynchronous response or an error status. */
+final class GrpcReplies {
+    private static final Logger LOG = LoggerFactory.getLogger(GrpcReplies.class);
 
-    private Answers() {}
+    private GrpcReplies() {}
 
-    /** Answers one call with one message. */
-    static <R> void answer(StreamObserver<R> call, Supplier<CompletionStage<R>> response) {
-        answer(call, response, Answers::failure);
+    /** Completes a unary call. */
+    static <R> void reply(StreamObserver<R> call, Supplier<CompletionStage<R>> response) {
+        reply(call, response, GrpcReplies::failure);
     }
 
-    /** The same for services that are clients of etcd themselves: what it refuses they tell in its words, but not with its codes. */
-    static <R> void answerAsClient(StreamObserver<R> call, Supplier<CompletionStage<R>> response) {
-        answer(call, response, failure -> {
-            StatusRuntimeException told = failure(failure);
-            return switch (told.getStatus().getCode()) {
+    /**
+     * Completes a unary call of a service that etcd implements as a client of itself. Such services pass on etcd's
+     * error text but not its status code.
+     */
+    static <R> void replyAsClient(StreamObserver<R> call, Supplier<CompletionStage<R>> response) {
+        reply(call, response, failure -> {
+            StatusRuntimeException error = failure(failure);
+            return switch (error.getStatus().getCode()) {
                 case NOT_FOUND, INVALID_ARGUMENT, FAILED_PRECONDITION, RESOURCE_EXHAUSTED ->
                     Status.UNKNOWN
-                            .withDescription(told.getStatus().getDescription())
+                            .withDescription(error.getStatus().getDescription())
                             .asRuntimeException();
-                default -> told;
+                default -> error;
             };
         });
     }
 
-    private static <R> void answer(
+    private static <R> void reply(
             StreamObserver<R> call,
             Supplier<CompletionStage<R>> response,
-            Function<Throwable, StatusRuntimeException> tell) {
-        CompletionStage<R> coming;
+            Function<Throwable, StatusRuntimeException> toStatus) {
+        CompletionStage<R> pending;
         try {
-            coming = response.get();
+            pending = response.get();
         } catch (RuntimeException e) {
-            call.onError(tell.apply(e));
+            call.onError(toStatus.apply(e));
             return;
         }
-        coming.whenComplete((message, failure) -> {
+        pending.whenComplete((message, failure) -> {
             if (failure != null) {
-                call.onError(tell.apply(failure));
+                call.onError(toStatus.apply(failure));
             } else {
                 call.onNext(message);
                 call.onCompleted();
@@ -60,12 +63,12 @@ final class Answers {
         });
     }
 
-    /** Answers one call with what {@code state} has. */
+    /** Completes a unary call with a response computed from {@code state}. */
     static <R> void read(StreamObserver<R> call, CompletionStage<Store> state, Function<Store, R> response) {
-        answer(call, () -> state.thenApply(response));
+        reply(call, () -> state.thenApply(response));
     }
 
-    /** How gRPC tells {@code failure}. */
+    /** Converts {@code failure} to a gRPC status. */
     static StatusRuntimeException failure(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
@@ -73,19 +76,19 @@ final class Answers {
             return refusal.error().status().asRuntimeException();
         } else if (cause instanceof StatusRuntimeException status) {
             return status;
-        } else if (cause instanceof CancellationException) { // Nobody waits for the answer any more.
+        } else if (cause instanceof CancellationException) { // The caller has cancelled the request.
             return Status.CANCELLED.asRuntimeException();
         }
-        LOG.error("A request could not be answered", cause);
+        LOG.error("etcd request failed", cause);
         return Status.INTERNAL.withDescription(cause.toString()).asRuntimeException();
     }
 
-    /** The same message of etcd's protocol as another library has it. */
+    /** Converts an etcd message to the equivalent generated class of another library. */
     static <M> M convert(Parser<M> parser, MessageLite message) {
         try {
             return parser.parseFrom(message.toByteString());
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("Two libraries differ in what etcd's protocol is", e);
+            throw new IllegalStateException("Incompatible protobuf definitions of an etcd message", e);
         }
     }
 }

@@ -1,4 +1,4 @@
-/** The runnable jar: its command line. */
+/** The command line of the runnable jar. */
 @NullMarked
 package org.uitto.samples;
 

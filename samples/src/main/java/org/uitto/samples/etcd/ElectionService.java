@@ -39,11 +39,11 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> call) {
-        WaiterQueue.Waiting waiting = queue.new Waiting();
-        ((ServerCallStreamObserver<CampaignResponse>) call).setOnCancelHandler(waiting::giveUp);
+        WaiterQueue.Waiter waiting = queue.new Waiter();
+        ((ServerCallStreamObserver<CampaignResponse>) call).setOnCancelHandler(waiting::cancel);
         GrpcReplies.replyAsClient(
                 call,
-                () -> waiting.come(request.getName(), request.getLease(), request.getValue())
+                () -> waiting.join(request.getName(), request.getLease(), request.getValue())
                         .thenCompose(place -> proclaimed(place, request.getValue()))
                         .thenApply(place -> CampaignResponse.newBuilder()
                                 .setHeader(header(place.revision()))
@@ -56,7 +56,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     }
 
     /** Updates the value of a candidate that was already queued with a different one. */
-    private CompletionStage<WaiterQueue.Place> proclaimed(WaiterQueue.Place place, ByteString value) {
+    private CompletionStage<WaiterQueue.Holder> proclaimed(WaiterQueue.Holder place, ByteString value) {
         var key = place.key();
         return key.getValue().equals(value)
                 ? CompletableFuture.completedFuture(place)

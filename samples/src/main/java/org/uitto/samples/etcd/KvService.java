@@ -79,7 +79,7 @@ final class KvService extends KVGrpc.KVImplBase {
                 return write(request);
             }
             return state(all(request, op -> op.getRequestRange().getSerializable()))
-                    .thenApply(state -> withHeader(new Transactions(state).run(request)));
+                    .thenApply(state -> withHeader(new TxnExecution(state).run(request)));
         });
     }
 

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** etcd's service {@code Lease}. */
+/** etcd's {@code Lease} service. */
 final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final EtcdNode node;
 
@@ -34,14 +34,14 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         GrpcReplies.reply(
                 call,
                 () -> grant(node, id, request.getTTL())
-                        .thenApply(lives -> LeaseGrantResponse.newBuilder()
-                                .setHeader(node.header(lives.revision()))
+                        .thenApply(ttl -> LeaseGrantResponse.newBuilder()
+                                .setHeader(node.header(ttl.revision()))
                                 .setID(id)
-                                .setTTL(lives.ttlSeconds())
+                                .setTTL(ttl.ttlSeconds())
                                 .build()));
     }
 
-    /** An id for a lease to which its owner gives none. */
+    /** Generates a random id for a lease whose client specified none. */
     static long newId() {
         return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     }
@@ -71,7 +71,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         return new KeepAlives(call);
     }
 
-    /** One client's keep-alives: answered one after the other, in the order in which they came. */
+    /** One client's keep-alive stream. Responses are sent in request order. */
     private final class KeepAlives implements StreamObserver<LeaseKeepAliveRequest> {
         private final StreamObserver<LeaseKeepAliveResponse> call;
         private final AtomicBoolean failed = new AtomicBoolean();
@@ -84,11 +84,11 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
         @Override
         public void onNext(LeaseKeepAliveRequest request) {
-            before = before.thenCombine(keepAlive(node, request.getID()), (ignored, lives) -> {
+            before = before.thenCombine(keepAlive(node, request.getID()), (ignored, ttl) -> {
                 call.onNext(LeaseKeepAliveResponse.newBuilder()
-                        .setHeader(node.header(lives.revision()))
+                        .setHeader(node.header(ttl.revision()))
                         .setID(request.getID())
-                        .setTTL(lives.ttlSeconds())
+                        .setTTL(ttl.ttlSeconds())
                         .build());
                 return true;
             });
@@ -104,7 +104,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
         @Override
         public void onError(Throwable failure) {
-            // The client is gone. Its leases live on for as long as they do.
+            // The client has disconnected. Its leases remain until they expire.
         }
 
         @Override

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The committed state as this node's replica has it, for whoever reads from it or waits for it to change. Thread-safe. The
- * replica is not held up: whoever listens is called elsewhere.
+ * Publishes the committed state of the local replica to readers and listeners. Listeners run on a separate executor, so
+ * they never block the replica. Thread-safe.
  */
 final class LocalStore implements Consumer<Store> {
     private record Wait(Predicate<Store> condition, CompletableFuture<Store> met) {}
@@ -18,29 +18,29 @@ final class LocalStore implements Consumer<Store> {
     private final Executor executor;
     private final Set<Wait> waits = ConcurrentHashMap.newKeySet();
     private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean isToldSoon = new AtomicBoolean();
+    private final AtomicBoolean isNotificationScheduled = new AtomicBoolean();
     private volatile Store latest = Store.EMPTY;
 
-    /** @param executor runs those who listen */
+    /** @param executor runs the listeners */
     LocalStore(Executor executor) {
         this.executor = executor;
     }
 
-    /** The state has moved. A replica that starts again begins with an older one, which nobody is shown. */
+    /** Publishes a new state. Older states, which a restarted replica passes through, are ignored. */
     @Override
     public void accept(Store state) {
         if (state.position() >= latest.position()) {
             latest = state;
-            if (!(waits.isEmpty() && listeners.isEmpty()) && !isToldSoon.getAndSet(true)) {
-                executor.execute(this::tell);
+            if (!(waits.isEmpty() && listeners.isEmpty()) && !isNotificationScheduled.getAndSet(true)) {
+                executor.execute(this::notifyListeners);
             }
         }
     }
 
-    private void tell() {
-        isToldSoon.set(false);
+    private void notifyListeners() {
+        isNotificationScheduled.set(false);
         Store state = latest;
-        waits.removeIf(wait -> isOver(wait, state));
+        waits.removeIf(wait -> tryComplete(wait, state));
         listeners.forEach(Runnable::run);
     }
 
@@ -48,7 +48,10 @@ final class LocalStore implements Consumer<Store> {
         return latest;
     }
 
-    /** The first state from now on for which {@code condition} holds. Whoever cancels it, or lets it time out, waits no longer. */
+    /**
+     * Returns the first state, from now on, that satisfies {@code condition}. Cancelling the future or letting it time
+     * out ends the wait.
+     */
     CompletableFuture<Store> when(Predicate<Store> condition) {
         CompletableFuture<Store> met = new CompletableFuture<>();
         Store now = latest;
@@ -58,13 +61,13 @@ final class LocalStore implements Consumer<Store> {
         }
         Wait wait = new Wait(condition, met);
         waits.add(wait);
-        if (isOver(wait, latest)) { // It may have moved meanwhile.
+        if (tryComplete(wait, latest)) { // The state may have changed in the meantime.
             waits.remove(wait);
         }
         return met;
     }
 
-    private boolean isOver(Wait wait, Store state) {
+    private boolean tryComplete(Wait wait, Store state) {
         if (wait.met().isDone()) {
             return true;
         }
@@ -75,7 +78,7 @@ final class LocalStore implements Consumer<Store> {
         return holds;
     }
 
-    /** Has {@code listener}, which must be quick, run whenever the state has moved, until the result is run. */
+    /** Registers a listener for state changes, and returns an action that removes it. The listener must not block. */
     Runnable listen(Runnable listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);

@@ -12,23 +12,23 @@ import com.ibm.etcd.api.UnlockResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
-/** etcd's service {@code Lock}. */
+/** etcd's {@code Lock} service. */
 final class LockService extends LockGrpc.LockImplBase {
     private final EtcdNode node;
-    private final WaiterQueue line;
+    private final WaiterQueue queue;
 
-    LockService(EtcdNode node, WaiterQueue line) {
+    LockService(EtcdNode node, WaiterQueue queue) {
         this.node = node;
-        this.line = line;
+        this.queue = queue;
     }
 
     @Override
     public void lock(LockRequest request, StreamObserver<LockResponse> call) {
-        WaiterQueue.Waiting waiting = line.new Waiting();
-        ((ServerCallStreamObserver<LockResponse>) call).setOnCancelHandler(waiting::giveUp);
+        WaiterQueue.Waiter waiting = queue.new Waiter();
+        ((ServerCallStreamObserver<LockResponse>) call).setOnCancelHandler(waiting::cancel);
         GrpcReplies.replyAsClient(
                 call,
-                () -> waiting.come(request.getName(), request.getLease(), ByteString.EMPTY)
+                () -> waiting.join(request.getName(), request.getLease(), ByteString.EMPTY)
                         .thenApply(place -> LockResponse.newBuilder()
                                 .setHeader(node.header(place.revision()))
                                 .setKey(place.key().getKey())
@@ -39,7 +39,7 @@ final class LockService extends LockGrpc.LockImplBase {
     public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> call) {
         GrpcReplies.replyAsClient(call, () -> {
             DeleteRangeRequest.Builder delete = DeleteRangeRequest.newBuilder().setKey(request.getKey());
-            return line.execute(TxnRequest.newBuilder()
+            return queue.execute(TxnRequest.newBuilder()
                             .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(delete))
                             .build())
                     .thenApply(done -> UnlockResponse.newBuilder()

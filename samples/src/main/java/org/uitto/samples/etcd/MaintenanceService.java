@@ -27,12 +27,12 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.role.GroupStatus;
 
-/** Of etcd's service {@code Maintenance} what has a meaning here. */
+/** The parts of etcd's {@code Maintenance} service that apply to Uitto. */
 final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
-    /** Whose API this is: clients look at it to know what they may ask for. */
+    /** The etcd version that this server reports; clients use it to detect features. */
     static final String ETCD_VERSION = "3.4.23";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
 
     private final EtcdNode node;
 
@@ -64,17 +64,17 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                 }));
     }
 
-    /** Sends this node's state as etcd sends its database, though there is none here. */
+    /** Streams this node's state as a generated etcd database file. */
     @Override
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> call) {
-        SnapshotSending sending = new SnapshotSending((ServerCallStreamObserver<SnapshotResponse>) call);
-        node.readSerializable().thenAccept(sending::start).exceptionally(failure -> {
+        SnapshotSender sender = new SnapshotSender((ServerCallStreamObserver<SnapshotResponse>) call);
+        node.readSerializable().thenAccept(sender::start).exceptionally(failure -> {
             call.onError(GrpcReplies.failure(failure));
             return null;
         });
     }
 
-    /** There is nothing to raise an alarm about: what is full has room again once something is deleted. */
+    /** Alarms are never raised: a full store accepts writes again as soon as keys are deleted. */
     @Override
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> call) {
         if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
@@ -84,7 +84,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         GrpcReplies.read(call, node.readSerializable(), state -> AlarmResponse.getDefaultInstance());
     }
 
-    /** There is nothing to do: compaction gives space back by itself. */
+    /** A no-op, because compaction already frees the space. */
     @Override
     public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> call) {
         GrpcReplies.read(call, node.readSerializable(), state -> DefragmentResponse.getDefaultInstance());
@@ -112,7 +112,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> call) {
         GrpcReplies.read(call, node.readLinearizable(), state -> {
             long revision = request.getRevision();
-            if (revision > 0 && revision <= state.compactedRevision()) { // Of the last one etcd has not all any more.
+            if (revision > 0
+                    && revision <= state.compactedRevision()) { // etcd also rejects the compaction revision itself.
                 throw EtcdError.COMPACTED.refusal();
             }
             return HashKVResponse.newBuilder()
@@ -136,7 +137,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                             ? CompletableFuture.completedFuture(TransferOutcome.Result.TRANSFERRED)
                             : node.raft()
                                     .operations()
-                                    .transferLeadership(RevisionedStore.NAME, Optional.of(successor), PATIENCE)
+                                    .transferLeadership(RevisionedStore.NAME, Optional.of(successor), TRANSFER_TIMEOUT)
                                     .thenApply(TransferOutcome::result))
                     .thenApply(result -> switch (result) {
                         case TRANSFERRED -> MoveLeaderResponse.getDefaultInstance();

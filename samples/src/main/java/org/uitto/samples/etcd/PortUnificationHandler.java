@@ -22,7 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Lets clients of gRPC and of JSON over HTTP in at one port, as etcd does: each is known by the first that it says. */
+/**
+ * Serves gRPC and JSON over HTTP on one port, as etcd does, by detecting the protocol from a connection's first bytes.
+ */
 final class PortUnificationHandler implements InternalProtocolNegotiator.ProtocolNegotiator {
     private final InternalProtocolNegotiator.ProtocolNegotiator grpc = InternalProtocolNegotiators.serverPlaintext();
     private final ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
@@ -30,8 +32,8 @@ final class PortUnificationHandler implements InternalProtocolNegotiator.Protoco
     private final Consumer<ChannelPipeline> json;
 
     /**
-     * @param tls what all of them must speak, if anything
-     * @param json makes a connection one of JSON over HTTP
+     * @param tls the TLS context that all clients must use, if TLS is enabled
+     * @param json configures a connection for JSON over HTTP
      */
     PortUnificationHandler(Optional<SslContext> tls, Consumer<ChannelPipeline> json) {
         this.tls = tls;
@@ -45,7 +47,7 @@ final class PortUnificationHandler implements InternalProtocolNegotiator.Protoco
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler connection) {
-        return new Greeting(grpc.newHandler(connection));
+        return new ProtocolDetector(grpc.newHandler(connection));
     }
 
     @Override
@@ -64,11 +66,11 @@ final class PortUnificationHandler implements InternalProtocolNegotiator.Protoco
                 .toArray(CompletableFuture<?>[]::new));
     }
 
-    private final class Greeting extends ByteToMessageDecoder {
+    private final class ProtocolDetector extends ByteToMessageDecoder {
         private final ChannelHandler grpcConnection;
-        private Object beginning = "";
+        private Object negotiationEvent = "";
 
-        Greeting(ChannelHandler grpcConnection) {
+        ProtocolDetector(ChannelHandler grpcConnection) {
             this.grpcConnection = grpcConnection;
         }
 
@@ -82,8 +84,8 @@ final class PortUnificationHandler implements InternalProtocolNegotiator.Protoco
 
         @Override
         public void userEventTriggered(ChannelHandlerContext client, Object event) {
-            if (event instanceof ProtocolNegotiationEvent negotiated) { // Of use to gRPC only.
-                beginning = InternalProtocolNegotiationEvent.withAttributes(
+            if (event instanceof ProtocolNegotiationEvent negotiated) { // Only gRPC needs this event.
+                negotiationEvent = InternalProtocolNegotiationEvent.withAttributes(
                         negotiated,
                         InternalProtocolNegotiationEvent.getAttributes(negotiated).toBuilder()
                                 .set(Caller.THREAD, client.channel().eventLoop())
@@ -94,22 +96,23 @@ final class PortUnificationHandler implements InternalProtocolNegotiator.Protoco
         }
 
         @Override
-        protected void decode(ChannelHandlerContext client, ByteBuf said, List<Object> out) {
-            if (said.readableBytes() < 2) {
+        protected void decode(ChannelHandlerContext client, ByteBuf received, List<Object> out) {
+            if (received.readableBytes() < 2) {
                 return;
             }
             client.pipeline().remove(ReadTimeoutHandler.class);
-            // Of HTTP/2 these are always "PRI * HTTP/2.0"; no method of HTTP/1.1 begins so.
-            if (said.getByte(said.readerIndex()) == 'P' && said.getByte(said.readerIndex() + 1) == 'R') {
+            // HTTP/2 always starts with "PRI * HTTP/2.0"; no HTTP/1.1 method starts with "PR".
+            if (received.getByte(received.readerIndex()) == 'P'
+                    && received.getByte(received.readerIndex() + 1) == 'R') {
                 client.pipeline().addAfter(client.name(), null, grpcConnection);
-                client.fireUserEventTriggered(beginning);
+                client.fireUserEventTriggered(negotiationEvent);
             } else {
-                while (client.pipeline().last() != this) { // What gRPC has put there.
+                while (client.pipeline().last() != this) { // Remove gRPC's handlers.
                     client.pipeline().removeLast();
                 }
                 json.accept(client.pipeline());
             }
-            client.pipeline().remove(this); // Hands on what was said.
+            client.pipeline().remove(this); // Forwards the buffered bytes.
         }
     }
 }

@@ -12,42 +12,42 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
-/** Answers range requests from the keys at one revision. */
+/** Evaluates range requests against the keys at one revision. */
 final class Ranges {
     private Ranges() {}
 
     /**
-     * From a committed state.
+     * Reads from a committed state.
      *
-     * @throws EtcdError.Refusal if it does not have the revision
+     * @throws EtcdError.Refusal if the revision is compacted or in the future
      */
     static RangeResponse read(Store store, RangeRequest request) {
         return read(keysAt(store, request.getRevision()), request, store.revision());
     }
 
-    /** In the midst of a transaction, which sees what it has written. */
-    static RangeResponse read(Store store, RevisionBuilder writing, RangeRequest request) {
-        long revision = writing.revision();
-        return read(keysAt(store, request.getRevision(), writing.keys(), revision), request, revision);
+    /** Reads within a transaction, which sees its own writes. */
+    static RangeResponse read(Store store, RevisionBuilder builder, RangeRequest request) {
+        long revision = builder.revision();
+        return read(keysAt(store, request.getRevision(), builder.keys(), revision), request, revision);
     }
 
     /**
-     * The keys as they were at one revision; 0: as they are.
+     * Returns the keys at {@code revision}; 0 means the latest.
      *
-     * @throws EtcdError.Refusal if it is not there
+     * @throws EtcdError.Refusal if the revision is compacted or in the future
      */
     static TreePMap<ByteString, KeyValue> keysAt(Store store, long revision) {
         return keysAt(store, revision, store.latest().keys(), store.revision());
     }
 
     private static TreePMap<ByteString, KeyValue> keysAt(
-            Store store, long wanted, TreePMap<ByteString, KeyValue> latest, long latestRevision) {
-        if (wanted <= 0 || wanted == latestRevision) {
+            Store store, long requested, TreePMap<ByteString, KeyValue> latest, long latestRevision) {
+        if (requested <= 0 || requested == latestRevision) {
             return latest;
-        } else if (wanted > latestRevision) {
+        } else if (requested > latestRevision) {
             throw EtcdError.FUTURE_REVISION.refusal();
         }
-        Revision revision = store.at(wanted);
+        Revision revision = store.at(requested);
         if (revision == null) {
             throw EtcdError.COMPACTED.refusal();
         }
@@ -62,8 +62,9 @@ final class Ranges {
         if (request.getCountOnly()) {
             return response.build();
         }
-        Stream<KeyValue> found = sorted(keys.values().stream().filter(each -> isWanted(each, request)), request);
-        long limit = Math.min(request.getLimit(), Integer.MAX_VALUE); // Some mean all by the largest number.
+        Stream<KeyValue> found = sorted(keys.values().stream().filter(each -> matchesFilters(each, request)), request);
+        long limit = Math.min(
+                request.getLimit(), Integer.MAX_VALUE); // Some clients pass the maximum value to mean "no limit".
         List<KeyValue> some = (limit > 0 ? found.limit(limit + 1) : found).toList();
         boolean isMore = limit > 0 && some.size() > limit;
         for (KeyValue each : isMore ? some.subList(0, (int) limit) : some) {
@@ -73,12 +74,12 @@ final class Ranges {
         return response.setMore(isMore).build();
     }
 
-    private static boolean isWanted(KeyValue each, RangeRequest request) {
+    private static boolean matchesFilters(KeyValue each, RangeRequest request) {
         return isWithin(each.getModRevision(), request.getMinModRevision(), request.getMaxModRevision())
                 && isWithin(each.getCreateRevision(), request.getMinCreateRevision(), request.getMaxCreateRevision());
     }
 
-    /** A bound of 0 is none. */
+    /** A bound of 0 means unbounded. */
     private static boolean isWithin(long revision, long min, long max) {
         return (min == 0 || revision >= min) && (max == 0 || revision <= max);
     }
@@ -87,7 +88,7 @@ final class Ranges {
         SortOrder order = request.getSortOrder();
         SortTarget target = request.getSortTarget();
         if (target == SortTarget.KEY && order != SortOrder.DESCEND) {
-            return keys; // As they are.
+            return keys; // Already sorted by key.
         }
         Comparator<KeyValue> ascending = switch (target) {
             case VERSION -> Comparator.comparingLong(KeyValue::getVersion);

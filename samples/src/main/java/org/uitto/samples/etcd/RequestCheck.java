@@ -12,9 +12,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What etcd refuses whatever the state is. Every method throws {@link EtcdError.Refusal} if the request is one of those. */
+/**
+ * etcd's request validation that does not depend on the state. Every method throws {@link EtcdError.Refusal} for an
+ * invalid request.
+ */
 final class RequestCheck {
-    /** The most operations, and the most compares, of a transaction with those nested in it. */
+    /** The maximum number of operations, and of compares, in a transaction including nested ones. */
     private static final int MAX_OPS = 128;
 
     private RequestCheck() {}
@@ -38,28 +41,28 @@ final class RequestCheck {
 
     static void check(TxnRequest txn) {
         check(txn, MAX_OPS);
-        new Touched().addAll(txn.getSuccessList());
-        new Touched().addAll(txn.getFailureList());
+        new ModifiedKeys().addAll(txn.getSuccessList());
+        new ModifiedKeys().addAll(txn.getFailureList());
     }
 
-    private static void check(TxnRequest txn, int mostOps) {
+    private static void check(TxnRequest txn, int maxOps) {
         int ops = Math.max(txn.getCompareCount(), Math.max(txn.getSuccessCount(), txn.getFailureCount()));
-        if (ops > mostOps) {
+        if (ops > maxOps) {
             throw EtcdError.TOO_MANY_OPS.refusal();
         }
         for (Compare compare : txn.getCompareList()) {
             checkKey(compare.getKey());
         }
-        txn.getSuccessList().forEach(op -> check(op, mostOps - ops));
-        txn.getFailureList().forEach(op -> check(op, mostOps - ops));
+        txn.getSuccessList().forEach(op -> check(op, maxOps - ops));
+        txn.getFailureList().forEach(op -> check(op, maxOps - ops));
     }
 
-    private static void check(RequestOp op, int mostOps) {
+    private static void check(RequestOp op, int maxOps) {
         switch (op.getRequestCase()) {
             case REQUEST_RANGE -> check(op.getRequestRange());
             case REQUEST_PUT -> check(op.getRequestPut());
             case REQUEST_DELETE_RANGE -> check(op.getRequestDeleteRange());
-            case REQUEST_TXN -> check(op.getRequestTxn(), mostOps);
+            case REQUEST_TXN -> check(op.getRequestTxn(), maxOps);
             case REQUEST_NOT_SET -> throw EtcdError.KEY_NOT_FOUND.refusal();
         }
     }
@@ -70,8 +73,8 @@ final class RequestCheck {
         }
     }
 
-    /** The keys that operations would change: none may be changed twice at one revision. */
-    private static final class Touched {
+    /** The keys that operations would modify; no key may be modified twice in one revision. */
+    private static final class ModifiedKeys {
         private final Set<ByteString> puts = new HashSet<>();
         private final List<KeySpan> deletions = new ArrayList<>();
 
@@ -80,8 +83,8 @@ final class RequestCheck {
                 if (op.hasRequestDeleteRange()) {
                     DeleteRangeRequest delete = op.getRequestDeleteRange();
                     KeySpan span = new KeySpan(delete.getKey(), delete.getRangeEnd());
-                    if (!span
-                            .isOpen()) { // With all keys from one on etcd takes puts too, and does one after the other.
+                    if (!span.isOpen()) { // etcd allows puts that overlap an open-ended deletion, and applies them in
+                        // order.
                         deletions.add(span);
                     }
                 }
@@ -98,11 +101,11 @@ final class RequestCheck {
             }
         }
 
-        /** Both branches of one transaction may put the same key, since only one of them happens. */
+        /** Both branches of a transaction may put the same key, since only one of them runs. */
         private void addEither(TxnRequest txn) {
-            Touched then = new Touched();
+            ModifiedKeys then = new ModifiedKeys();
             then.addAll(txn.getSuccessList());
-            Touched otherwise = new Touched();
+            ModifiedKeys otherwise = new ModifiedKeys();
             otherwise.addAll(txn.getFailureList());
             Set<ByteString> either = new HashSet<>(then.puts);
             either.addAll(otherwise.puts);

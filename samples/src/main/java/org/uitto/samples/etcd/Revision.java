@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * All keys as they were at one revision. It shares most of its tree with the revision before, so that to keep it costs little, and
- * to read from it nothing.
+ * All keys at one revision. It shares most of its tree with the previous revision, so it is cheap to retain and can be
+ * read directly.
  *
  * @param number of the revision; the first is 1
- * @param keys each with its value, its revisions, version and lease
- * @param changes what this revision has changed, in order; a key that was deleted has version 0
- * @param storedBytes how much is in {@code keys}, see {@link #bytesOf}
- * @param writtenBytes how much was written up to this revision
+ * @param keys each with its value, revisions, version and lease
+ * @param changes the changes of this revision, in order; a deleted key has version 0
+ * @param storedBytes the size of {@code keys}, see {@link #bytesOf}
+ * @param writtenBytes the total bytes written up to this revision
  */
 record Revision(
         long number, TreePMap<ByteString, KeyValue> keys, List<KeyValue> changes, long storedBytes, long writtenBytes) {
@@ -23,14 +23,14 @@ record Revision(
 
     static final Revision FIRST = new Revision(1, TreePMap.empty(KeySpan.ORDER), List.of(), 0, 0);
 
-    /** The next one, that {@code changes} make. */
+    /** Returns the next revision, with {@code changes} applied. */
     Revision after(List<KeyValue> changes) {
         Next next = new Next(this);
         changes.forEach(change -> next.add(change, next.keys().get(change.getKey())));
-        return next.end();
+        return next.build();
     }
 
-    /** How much a key takes in memory, with its value and the objects around them. */
+    /** Estimates the memory used by a key, its value and their object overhead. */
     static long bytesOf(KeyValue stored) {
         return (long) stored.getSerializedSize() + OVERHEAD_BYTES;
     }
@@ -39,7 +39,7 @@ record Revision(
         return change.getVersion() == 0;
     }
 
-    /** One that is being made. Used by one thread. */
+    /** The next revision while it is being built. Not thread-safe. */
     static final class Next {
         private final Revision before;
         private final List<KeyValue> changes = new ArrayList<>();
@@ -59,7 +59,10 @@ record Revision(
             return changes.isEmpty();
         }
 
-        /** The keys with all changes so far. They are made here: who asks only what one put would do needs none of them. */
+        /**
+         * Returns the keys with all changes so far. They are computed lazily, because evaluating a single put does not
+         * need them.
+         */
         TreePMap<ByteString, KeyValue> keys() {
             while (changesInKeys < changes.size()) {
                 KeyValue change = changes.get(changesInKeys++);
@@ -68,7 +71,7 @@ record Revision(
             return keys;
         }
 
-        /** @param replaced what the key has now; null if it has nothing */
+        /** @param replaced the key's current value; null if it does not exist */
         void add(KeyValue change, @Nullable KeyValue replaced) {
             storedBytes += isDeletion(change) ? 0 : bytesOf(change);
             storedBytes -= replaced == null ? 0 : bytesOf(replaced);
@@ -76,7 +79,7 @@ record Revision(
             changes.add(change);
         }
 
-        Revision end() {
+        Revision build() {
             return new Revision(before.number + 1, keys(), List.copyOf(changes), storedBytes, writtenBytes);
         }
     }

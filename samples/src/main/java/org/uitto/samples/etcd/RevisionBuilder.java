@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * A revision that is being written, from one state to the next: later steps see what earlier ones have changed. Both who handles a
- * command, to know what to answer, and who applies its event write so. Used by one thread, once.
+ * Builds the next state from a series of writes; later writes see earlier ones. Used both by the command handler, to
+ * compute the reply, and by the event handler. Single-use and not thread-safe.
  */
 final class RevisionBuilder {
     private final Store before;
@@ -23,7 +23,7 @@ final class RevisionBuilder {
         this.leases = before.leasesById();
     }
 
-    /** The revision that a reader would see: the one before for as long as nothing has changed. */
+    /** Returns the revision that a reader would see: the previous one until something has changed. */
     long revision() {
         return next.isEmpty() ? number - 1 : number;
     }
@@ -32,15 +32,15 @@ final class RevisionBuilder {
         return next.keys();
     }
 
-    /** Puts a value under a key and attaches it to a lease, or to none if that is 0. */
+    /** Puts a value under a key and attaches it to a lease; 0 means no lease. */
     void put(ByteString key, ByteString value, long lease) {
         put(key, keys().get(key), value, lease);
     }
 
-    /** Does the same where {@code previous} is what the key has now. */
+    /** Puts a value under a key whose current entry is {@code previous}. */
     void put(ByteString key, @Nullable KeyValue previous, ByteString value, long lease) {
         KeyValue change = KeyValue.newBuilder()
-                .setKey(previous == null ? key : previous.getKey()) // So all revisions share one.
+                .setKey(previous == null ? key : previous.getKey()) // All revisions share one key instance.
                 .setValue(value)
                 .setLease(lease)
                 .setCreateRevision(previous == null ? number : previous.getCreateRevision())
@@ -57,7 +57,7 @@ final class RevisionBuilder {
         next.add(change, previous);
     }
 
-    /** Deletes keys and gives what they were. */
+    /** Deletes the keys in {@code span} and returns their previous entries. */
     Collection<KeyValue> delete(KeySpan span) {
         Collection<KeyValue> deleted = span.of(keys()).values();
         for (KeyValue each : deleted) {
@@ -82,11 +82,11 @@ final class RevisionBuilder {
         }
     }
 
-    /** Ends a lease, with its keys. */
+    /** Removes a lease and deletes its keys. */
     void revoke(long lease) {
-        Lease ended = leases.get(lease);
-        if (ended != null) {
-            for (ByteString key : ended.keys()) {
+        Lease revoked = leases.get(lease);
+        if (revoked != null) {
+            for (ByteString key : revoked.keys()) {
                 KeyValue attached = keys().get(key);
                 if (attached != null) {
                     delete(attached);
@@ -96,8 +96,8 @@ final class RevisionBuilder {
         }
     }
 
-    /** The state in which all of it has happened, as one event. */
-    Store end() {
-        return before.next(next.isEmpty() ? before.latest() : next.end(), leases);
+    /** Returns the state with all writes applied as one event. */
+    Store build() {
+        return before.next(next.isEmpty() ? before.latest() : next.build(), leases);
     }
 }

@@ -28,11 +28,11 @@ import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
 
 /**
- * Keys with etcd's data model, as a replicated actor: each change makes a revision, of which older ones can still be read; keys
- * may be attached to leases.
+ * A replicated actor with etcd's data model: each write creates a revision, older revisions remain readable, and keys
+ * can be attached to leases.
  *
- * <p>It changes what it is told to, and answers in a few words. Who wants to read does so from the state itself, which is an immutable
- * value that each node's replica hands on as it moves: see {@link LocalStore}. What time passes comes in as an event, see {@link Tick}.
+ * <p>The actor handles writes. Reads use the immutable state that each replica publishes, see {@link LocalStore}. The
+ * passage of time is replicated as events, see {@link Tick}.
  */
 final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, RevisionedStore.Event, Store>
         implements LineageAware {
@@ -41,19 +41,19 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     /** The name of the actor on every node. */
     static final String NAME = "etcd";
 
-    /** The shortest time a lease may live: whoever keeps it alive must have time to find another leader. */
+    /** The minimum lease TTL, which leaves a client time to find a new leader for its keep-alive. */
     static final long MIN_TTL_SECONDS = 2;
 
-    /** The longest, as etcd has it. */
+    /** The maximum lease TTL, as in etcd. */
     static final long MAX_TTL_SECONDS = 9_000_000_000L;
 
-    /** How exact the ends of leases are. */
+    /** The resolution of lease expiry. */
     static final Duration TICK = Duration.ofMillis(500);
 
-    /** How many leases end at once; the others do at the next tick. */
-    private static final int ENDED_AT_A_TIME = 1000;
+    /** The maximum number of leases that expire in one tick; the rest expire in the next. */
+    private static final int MAX_EXPIRED_PER_TICK = 1000;
 
-    /** What the store is told. */
+    /** The commands of the store. */
     sealed interface Command extends KryoSerializable {
         /** Returns the recipient of the reply; null for the command of a timer. */
         default @Nullable ActorRef<Answer> replyTo() {
@@ -61,89 +61,89 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
         }
     }
 
-    /** Does all of one branch of {@code request}, or nothing. */
+    /** Executes one branch of {@code request} atomically. */
     record Write(TxnRequest request, ActorRef<Answer> replyTo) implements Command {}
 
-    /** Does what a {@link Write} of this alone does. Most are so, and say it in fewer words. */
+    /** A compact form of a {@link Write} with a single put, the most common case. */
     record Put(PutRequest request, ActorRef<Answer> replyTo) implements Command {}
 
-    /** Forgets all revisions before {@code revision}. */
+    /** Discards all revisions before {@code revision}. */
     record Compact(long revision, ActorRef<Answer> replyTo) implements Command {}
 
-    /** Makes a lease. */
+    /** Creates a lease. */
     record Grant(long lease, long ttlSeconds, ActorRef<Answer> replyTo) implements Command {}
 
-    /** Lets a lease live for its whole time again. */
+    /** Renews a lease for its full TTL. */
     record KeepAlive(long lease, ActorRef<Answer> replyTo) implements Command {}
 
-    /** Ends a lease and deletes its keys. */
+    /** Revokes a lease and deletes its keys. */
     record Revoke(long lease, ActorRef<Answer> replyTo) implements Command {}
 
-    /** Asks how far the store is. */
+    /** Requests the store's position. */
     record Locate(ActorRef<Answer> replyTo) implements Command {}
 
     /**
-     * {@link #TICK} has passed. Comes by itself while there are leases, and no other clock is looked at: so time stands still while no
-     * node leads, and a clock that jumps ends no lease.
+     * Advances the replicated time by {@link #TICK}. A timer sends it while there are leases. No other clock is used,
+     * so time stops while there is no leader, and a clock jump cannot expire a lease.
      */
     record Tick() implements Command {}
 
-    /** What is replicated. */
+    /** The events of the store. */
     sealed interface Event extends KryoSerializable {}
 
-    /** Puts and deletions made one revision, in this order. */
+    /** These puts and deletions, in order, created one revision. */
     @Immutable
     record Written(List<RequestOp> changes) implements Event {}
 
-    /** Revisions before {@code revision} are forgotten. */
+    /** Revisions before {@code revision} were discarded. */
     record Compacted(long revision) implements Event {}
 
-    /** There is a new lease. */
+    /** A lease was created. */
     record Granted(long lease, long ttlSeconds) implements Event {}
 
-    /** The lease lives for its whole time again. */
+    /** A lease was renewed. */
     record KeptAlive(long lease) implements Event {}
 
-    /** The lease is gone, with its keys. */
+    /** A lease was revoked or expired, and its keys were deleted. */
     record Revoked(long lease) implements Event {}
 
-    /** Time has passed. */
+    /** The replicated time advanced. */
     record TimePassed(long millis) implements Event {}
 
     /** The store continues at {@code revision}, and all earlier revisions are compacted. See {@link RevisionFloor}. */
     record Bumped(long revision) implements Event {}
 
-    /** What the store answers. */
+    /** The replies of the store. */
     sealed interface Answer extends KryoSerializable {}
 
-    /** What came of a {@link Write}. */
+    /** The result of a {@link Write}. */
     record Executed(TxnResponse response) implements Answer {}
 
-    /** What came of a {@link Put}. */
+    /** The result of a {@link Put}. */
     record Stored(PutResponse response) implements Answer {}
 
-    /** Nothing was done, for this reason. */
+    /** The command was rejected and had no effect. */
     record Refused(EtcdError error) implements Answer {}
 
-    /** The lease lives for so long from now; 0: there is no such lease. */
+    /** The TTL of a lease from now; 0 if the lease does not exist. */
     record Lives(long revision, long ttlSeconds) implements Answer {}
 
-    /** It is done, and the store at this revision. */
+    /** The command succeeded, and the store is at {@code revision}. */
     record Done(long revision) implements Answer {}
 
-    /** How far the store is, see {@link Store#position}. */
+    /** The store's position, see {@link Store#position}. */
     record Located(long position) implements Answer {}
 
     private final Limits limits;
-    private final Consumer<Store> follower;
+    private final Consumer<Store> listener;
 
     /** The lowest revision that may be served. Used by the command handler and the timers only. */
     private long floor;
 
-    /** @param follower is given the committed state of this node's replica whenever it has moved */
-    RevisionedStore(Limits limits, Consumer<Store> follower) {
+    /** @param listener called with the local replica's committed state after each change */
+    RevisionedStore(Limits limits, Consumer<Store> listener) {
         this.limits = limits;
-        this.follower = follower;
+        this.listener = listener;
         this.floor = limits.minRevision();
     }
 
@@ -160,7 +160,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     @Override
     protected SignalHandler<Store> signalHandler() {
         return newSignalHandlerBuilder()
-                .onSignal(ReplicaSignal.Applied.class, (state, applied) -> follower.accept(state))
+                .onSignal(ReplicaSignal.Applied.class, (state, applied) -> listener.accept(state))
                 .build();
     }
 
@@ -185,7 +185,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
                 .onCommand(
                         Locate.class,
                         (state, locate) -> Effect().reply(locate.replyTo(), new Located(state.position())))
-                .onCommand(Tick.class, (state, tick) -> Effect().persist(passTime(state)))
+                .onCommand(Tick.class, (state, tick) -> Effect().persist(advanceTime(state)))
                 .build();
         return (state, command) -> state.revision() < floor ? bump(state, command) : usual.apply(state, command);
     }
@@ -216,27 +216,27 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
         return change(state, put.replyTo(), transaction -> new Stored(transaction.run(put.request())));
     }
 
-    private Effect<Event, Store> change(Store state, ActorRef<Answer> replyTo, Function<Transactions, Answer> run) {
-        Transactions transaction = new Transactions(state);
-        Answer answer;
+    private Effect<Event, Store> change(Store state, ActorRef<Answer> replyTo, Function<TxnExecution, Answer> run) {
+        TxnExecution transaction = new TxnExecution(state);
+        Answer reply;
         try {
-            answer = run.apply(transaction);
+            reply = run.apply(transaction);
         } catch (EtcdError.Refusal refusal) {
             return refuse(replyTo, refusal.error());
         }
-        List<RequestOp> facts = transaction.facts();
-        if (facts.isEmpty()) {
-            return Effect().reply(replyTo, answer);
-        } else if (limits.isFull(state) && facts.stream().anyMatch(RequestOp::hasRequestPut)) {
+        List<RequestOp> changes = transaction.changes();
+        if (changes.isEmpty()) {
+            return Effect().reply(replyTo, reply);
+        } else if (limits.isFull(state) && changes.stream().anyMatch(RequestOp::hasRequestPut)) {
             return refuse(replyTo, EtcdError.NO_SPACE);
         }
         List<Event> events = new ArrayList<>();
-        events.add(new Written(List.copyOf(facts)));
+        events.add(new Written(List.copyOf(changes)));
         long compaction = limits.compactionOf(state);
         if (compaction > 0) {
             events.add(new Compacted(compaction));
         }
-        return Effect().persist(events).thenReply(replyTo, after -> answer);
+        return Effect().persist(events).thenReply(replyTo, after -> reply);
     }
 
     private Effect<Event, Store> compact(Store state, Compact compact) {
@@ -276,13 +276,13 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
                 : done(new Revoked(revoke.lease()), revoke.replyTo());
     }
 
-    private static List<Event> passTime(Store state) {
+    private static List<Event> advanceTime(Store state) {
         long now = state.timeMillis() + TICK.toMillis();
         List<Event> events = new ArrayList<>();
         events.add(new TimePassed(TICK.toMillis()));
         state.leases().stream()
                 .filter(lease -> lease.endsAtMillis() <= now)
-                .limit(ENDED_AT_A_TIME)
+                .limit(MAX_EXPIRED_PER_TICK)
                 .forEach(lease -> events.add(new Revoked(lease.id())));
         return events;
     }
@@ -299,7 +299,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     protected EventHandler<Store, Event> eventHandler() {
         return newEventHandlerBuilder()
                 .forAnyState()
-                .onEvent(Written.class, (state, written) -> Transactions.replay(state, written.changes()))
+                .onEvent(Written.class, (state, written) -> TxnExecution.replay(state, written.changes()))
                 .onEvent(Compacted.class, (state, compacted) -> state.compacted(compacted.revision()))
                 .onEvent(
                         Granted.class,
@@ -307,17 +307,17 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
                                 state.with(Lease.granted(granted.lease(), granted.ttlSeconds(), state.timeMillis())))
                 .onEvent(KeptAlive.class, (state, kept) -> keptAlive(state, kept.lease()))
                 .onEvent(Revoked.class, (state, revoked) -> {
-                    RevisionBuilder writing = new RevisionBuilder(state);
-                    writing.revoke(revoked.lease());
-                    return writing.end();
+                    RevisionBuilder builder = new RevisionBuilder(state);
+                    builder.revoke(revoked.lease());
+                    return builder.build();
                 })
                 .onEvent(Bumped.class, (state, bumped) -> state.bumped(bumped.revision()))
-                .onEvent(TimePassed.class, (state, passed) -> state.later(passed.millis()))
+                .onEvent(TimePassed.class, (state, passed) -> state.advanceTime(passed.millis()))
                 .build();
     }
 
     private static Store keptAlive(Store state, long id) {
         Lease lease = state.lease(id);
-        return lease == null ? state.later(0) : state.with(lease.keptAlive(state.timeMillis()));
+        return lease == null ? state.advanceTime(0) : state.with(lease.keptAlive(state.timeMillis()));
     }
 }

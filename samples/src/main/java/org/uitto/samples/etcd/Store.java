@@ -11,8 +11,8 @@ import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.Immutable;
 
 /**
- * The state of {@link RevisionedStore}: every revision that was not compacted, and the leases. An immutable value, so whoever has
- * one, such as a slow watcher, reads from it for as long as it likes.
+ * The state of {@link RevisionedStore}: all uncompacted revisions, and the leases. It is immutable, so a reader such as
+ * a slow watcher can keep using one instance indefinitely.
  */
 @Immutable
 final class Store implements KryoSerializable {
@@ -32,20 +32,20 @@ final class Store implements KryoSerializable {
         this.leases = leases;
     }
 
-    /** A number that grows with each event: of two replicas' states, the one with the larger number is the later. */
+    /** Returns a number that increases with each event, and so orders the states of different replicas. */
     long position() {
         return position;
     }
 
     /**
-     * The time by which leases end. It is replicated, and passes only while a node leads: so no lease ends because a leader was
-     * lost, or because clocks differ.
+     * Returns the replicated time that governs lease expiry. It advances only while there is a leader, so neither a
+     * failover nor clock skew expires a lease.
      */
     long timeMillis() {
         return timeMillis;
     }
 
-    /** The revision behind which all is forgotten; -1 if none was compacted. */
+    /** Returns the revision before which history is discarded; -1 if nothing was compacted. */
     long compactedRevision() {
         return compactedRevision;
     }
@@ -59,18 +59,18 @@ final class Store implements KryoSerializable {
         return latest().number();
     }
 
-    /** The revision {@code number}, or null if it was compacted or is yet to come. */
+    /** Returns the revision {@code number}, or null if it is compacted or in the future. */
     @Nullable
     Revision at(long number) {
         return history.at(number);
     }
 
-    /** The revisions from {@code number} on that are still there, in order. */
+    /** Returns the retained revisions from {@code number} on, in order. */
     Collection<Revision> from(long number) {
         return history.from(number);
     }
 
-    /** The oldest one that is there. */
+    /** Returns the oldest retained revision. */
     Revision oldest() {
         return history.oldest();
     }
@@ -84,17 +84,17 @@ final class Store implements KryoSerializable {
         return leases.values();
     }
 
-    /** How much it holds, in about the bytes of a snapshot. */
+    /** Returns the approximate size of a snapshot of this state. */
     long bytes() {
         return oldest().storedBytes() + historyBytes();
     }
 
-    /** How much of that is there for reads at older revisions only. */
+    /** Returns the part of {@link #bytes} that is needed only for reads at older revisions. */
     long historyBytes() {
         return latest().writtenBytes() - oldest().writtenBytes();
     }
 
-    /** The same after one more event. */
+    /** Returns the state after one more event. */
     Store next(Revision revision, TreePMap<Long, Lease> nextLeases) {
         History nextHistory = revision.number() == latest().number() ? history : history.append(revision);
         return new Store(position + 1, timeMillis, compactedRevision, nextHistory, nextLeases);
@@ -104,12 +104,12 @@ final class Store implements KryoSerializable {
         return next(latest(), leases.plus(lease.id(), lease));
     }
 
-    /** The leases by their ids, for those who make the next state. */
+    /** Returns the leases by id, for building the next state. */
     TreePMap<Long, Lease> leasesById() {
         return leases;
     }
 
-    Store later(long millis) {
+    Store advanceTime(long millis) {
         return new Store(position + 1, timeMillis + millis, compactedRevision, history, leases);
     }
 
@@ -127,14 +127,16 @@ final class Store implements KryoSerializable {
         return new Store(Math.max(position + 1, revision), timeMillis, revision, History.of(only), leases);
     }
 
-    /** The change of {@code key} before that of revision {@code number}; null if there was none, or it was compacted. */
+    /** Returns the entry of {@code key} before revision {@code number}; null if there was none, or it was compacted. */
     @Nullable
     KeyValue before(long number, ByteString key) {
         Revision previous = at(number - 1);
         return previous == null ? null : previous.keys().get(key);
     }
 
-    /** Equal stores have the same oldest keys, the same changes since, and so the same keys at each revision. */
+    /**
+     * Two stores are equal if their oldest keys and all later changes are, which implies equal keys at every revision.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         if (this == other) {

@@ -24,7 +24,10 @@ import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 
-/** Gives the state of the store and the messages of etcd's protocol in it their ids and layouts; named in {@code application.conf}. */
+/**
+ * Registers the Kryo ids and serializers of the store's state and of etcd's protobuf messages. Named in
+ * {@code application.conf}.
+ */
 public final class StoreRegistrar implements KryoRegistrar {
     private static final int STORE = 1100;
     private static final int TXN_REQUEST = 1101;
@@ -39,20 +42,20 @@ public final class StoreRegistrar implements KryoRegistrar {
     @Override
     public void register(KryoRegistrations registrations) {
         KryoLimits limits = registrations.limits();
-        registrations.register(Store.class, STORE, new StoreLayout(limits));
-        registrations.register(TxnRequest.class, TXN_REQUEST, new MessageLayout<>(limits, TxnRequest.parser()));
-        registrations.register(TxnResponse.class, TXN_RESPONSE, new MessageLayout<>(limits, TxnResponse.parser()));
-        registrations.register(RequestOp.class, REQUEST_OP, new MessageLayout<>(limits, RequestOp.parser()));
-        registrations.register(PutRequest.class, PUT_REQUEST, new MessageLayout<>(limits, PutRequest.parser()));
-        registrations.register(PutResponse.class, PUT_RESPONSE, new MessageLayout<>(limits, PutResponse.parser()));
+        registrations.register(Store.class, STORE, new StoreSerializer(limits));
+        registrations.register(TxnRequest.class, TXN_REQUEST, new MessageSerializer<>(limits, TxnRequest.parser()));
+        registrations.register(TxnResponse.class, TXN_RESPONSE, new MessageSerializer<>(limits, TxnResponse.parser()));
+        registrations.register(RequestOp.class, REQUEST_OP, new MessageSerializer<>(limits, RequestOp.parser()));
+        registrations.register(PutRequest.class, PUT_REQUEST, new MessageSerializer<>(limits, PutRequest.parser()));
+        registrations.register(PutResponse.class, PUT_RESPONSE, new MessageSerializer<>(limits, PutResponse.parser()));
     }
 
-    /** A message of etcd's protocol, as that writes it, behind its length. */
-    private static final class MessageLayout<M extends MessageLite> extends ImmutableSerializer<M> {
+    /** Writes a length-prefixed protobuf message. */
+    private static final class MessageSerializer<M extends MessageLite> extends ImmutableSerializer<M> {
         private final KryoLimits limits;
         private final Parser<M> parser;
 
-        MessageLayout(KryoLimits limits, Parser<M> parser) {
+        MessageSerializer(KryoLimits limits, Parser<M> parser) {
             this.limits = limits;
             this.parser = parser;
         }
@@ -65,12 +68,12 @@ public final class StoreRegistrar implements KryoRegistrar {
         M read(Input input) {
             int length = limits.readLength(input);
             if (length > limits.maxMessageBytes()) {
-                throw new KryoException("A message of " + length + " bytes can't be here.");
+                throw new KryoException("An etcd message of " + length + " bytes exceeds the size limit.");
             }
             try {
                 return parser.parseFrom(input.readBytes(length));
             } catch (InvalidProtocolBufferException e) {
-                throw new KryoException("This is no message of etcd's protocol", e);
+                throw new KryoException("Invalid etcd protobuf message", e);
             }
         }
 
@@ -86,16 +89,16 @@ public final class StoreRegistrar implements KryoRegistrar {
     }
 
     /**
-     * How a snapshot holds a store: the keys at its oldest revision, then what each later one has changed, and the leases, whose keys are
-     * known from the latest.
+     * Writes a store as the keys at its oldest revision, the changes of each later revision, and the leases. A lease's
+     * keys are derived from the latest revision.
      */
-    private static final class StoreLayout extends ImmutableSerializer<Store> {
+    private static final class StoreSerializer extends ImmutableSerializer<Store> {
         private final KryoLimits limits;
-        private final MessageLayout<KeyValue> keyValues;
+        private final MessageSerializer<KeyValue> keyValues;
 
-        StoreLayout(KryoLimits limits) {
+        StoreSerializer(KryoLimits limits) {
             this.limits = limits;
-            this.keyValues = new MessageLayout<>(limits, KeyValue.parser());
+            this.keyValues = new MessageSerializer<>(limits, KeyValue.parser());
         }
 
         @Override

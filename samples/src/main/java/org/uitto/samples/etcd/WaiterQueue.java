@@ -21,12 +21,12 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.Cancellable;
 
 /**
- * Those who want a lock or an election, in the order in which they came: a key for each, under one name, of which the oldest has it.
- * The same keys as etcd's and its clients' own, so that all of them can take part.
+ * The FIFO queue of a lock or an election: one key per waiter under a common prefix, and the oldest key is the holder.
+ * The keys are the same as those of etcd and its client libraries, so they can all compete for one lock.
  */
 final class WaiterQueue {
-    /** How long a lease lives that was made for somebody who brought none. */
-    private static final long OWN_TTL_SECONDS = 60;
+    /** The TTL of the lease that is created for a client that passes none. */
+    private static final long DEFAULT_TTL_SECONDS = 60;
 
     private static final Comparator<KeyValue> BY_AGE = Comparator.comparingLong(KeyValue::getCreateRevision);
 
@@ -36,43 +36,43 @@ final class WaiterQueue {
         this.node = node;
     }
 
-    /** A place in the line, and the revision at which its turn has come. */
-    record Place(KeyValue key, long revision) {}
+    /** A waiter's key, and the revision at which it became the holder. */
+    record Holder(KeyValue key, long revision) {}
 
-    /** Somebody who waits. Whoever gives up is taken out of the line. */
-    final class Waiting {
-        private final AtomicBoolean gaveUp = new AtomicBoolean();
+    /** One waiting client. Cancelling removes it from the queue. */
+    final class Waiter {
+        private final AtomicBoolean cancelled = new AtomicBoolean();
         private volatile Optional<KeyValue> own = Optional.empty();
         private volatile CompletableFuture<Store> turn = new CompletableFuture<>();
 
-        void giveUp() {
-            gaveUp.set(true);
+        void cancel() {
+            cancelled.set(true);
             turn.cancel(false);
-            own.ifPresent(this::leaveLine);
+            own.ifPresent(this::leaveQueue);
         }
 
-        private void leaveLine(KeyValue key) {
+        private void leaveQueue(KeyValue key) {
             leave(key.getKey(), key.getCreateRevision());
         }
 
         /**
-         * Done when it is its turn.
+         * Joins the queue, and completes when this waiter is the holder.
          *
-         * @param lease 0: one is made, which nobody keeps alive once it is its turn
+         * @param lease 0 to create a lease, which is kept alive only while waiting
          */
-        CompletionStage<Place> come(ByteString name, long lease, ByteString value) {
+        CompletionStage<Holder> join(ByteString name, long lease, ByteString value) {
             if (lease != 0) {
-                return come(prefix(name), keyOf(name, lease), lease, value);
+                return join(prefix(name), keyOf(name, lease), lease, value);
             }
-            long made = LeaseService.newId();
-            Cancellable keptAlive =
-                    node.every(Duration.ofSeconds(OWN_TTL_SECONDS / 3), () -> LeaseService.keepAlive(node, made));
-            return LeaseService.grant(node, made, OWN_TTL_SECONDS)
-                    .thenCompose(granted -> come(prefix(name), keyOf(name, made), made, value))
+            long newLease = LeaseService.newId();
+            Cancellable keptAlive = node.every(
+                    Duration.ofSeconds(DEFAULT_TTL_SECONDS / 3), () -> LeaseService.keepAlive(node, newLease));
+            return LeaseService.grant(node, newLease, DEFAULT_TTL_SECONDS)
+                    .thenCompose(granted -> join(prefix(name), keyOf(name, newLease), newLease, value))
                     .whenComplete((place, failure) -> keptAlive.cancel());
         }
 
-        private CompletionStage<Place> come(ByteString prefix, ByteString key, long lease, ByteString value) {
+        private CompletionStage<Holder> join(ByteString prefix, ByteString key, long lease, ByteString value) {
             return execute(TxnRequest.newBuilder()
                             .addCompare(createdAt(key, 0))
                             .addSuccess(RequestOp.newBuilder().setRequestPut(put(key, lease, value)))
@@ -97,32 +97,35 @@ final class WaiterQueue {
                     .thenApply(state -> place(state, key));
         }
 
-        /** Looks at the one before it only, as etcd does: else all who wait would look at all others after each change. */
+        /**
+         * Waits only for the immediate predecessor, as etcd does; otherwise every change would make each waiter scan
+         * all others.
+         */
         private CompletionStage<Store> awaitTurn(Store state, ByteString prefix, long created) {
             return all(state.latest(), prefix)
                     .filter(each -> each.getCreateRevision() < created)
                     .max(BY_AGE)
-                    .map(before -> await(later -> !isThere(later, before))
+                    .map(before -> await(later -> !exists(later, before))
                             .thenCompose(later -> awaitTurn(later, prefix, created)))
                     .orElseGet(() -> CompletableFuture.completedStage(state));
         }
 
         private CompletionStage<Store> await(Predicate<Store> condition) {
             turn = node.local().when(condition);
-            if (gaveUp.get()) {
-                giveUp();
+            if (cancelled.get()) {
+                cancel();
             }
             return turn;
         }
 
-        private Place place(Store state, ByteString key) {
+        private Holder place(Store state, ByteString key) {
             KeyValue held = state.latest().keys().get(key);
             if (held == null) {
                 throw Status.UNKNOWN
                         .withDescription("mutex: session is expired")
                         .asRuntimeException();
             }
-            return new Place(held, state.revision());
+            return new Holder(held, state.revision());
         }
     }
 
@@ -152,7 +155,7 @@ final class WaiterQueue {
     }
 
     CompletionStage<TxnResponse> execute(TxnRequest request) {
-        RequestCheck.check(request); // It has keys that a client has given.
+        RequestCheck.check(request); // The keys come from a client.
         return node.execute(RevisionedStore.Executed.class, replyTo -> new RevisionedStore.Write(request, replyTo))
                 .thenApply(executed -> {
                     node.recordReturned(executed.response().getHeader().getRevision());
@@ -160,7 +163,7 @@ final class WaiterQueue {
                 });
     }
 
-    /** Whose turn it was under {@code name} at {@code revision}. */
+    /** Returns the holder of {@code name} at {@code revision}. */
     static Optional<KeyValue> holder(Revision revision, ByteString name) {
         return first(revision, prefix(name));
     }
@@ -169,21 +172,21 @@ final class WaiterQueue {
         return all(revision, prefix).min(BY_AGE);
     }
 
-    private static boolean isThere(Store state, KeyValue key) {
+    private static boolean exists(Store state, KeyValue key) {
         KeyValue found = state.latest().keys().get(key.getKey());
         return found != null && found.getCreateRevision() == key.getCreateRevision();
     }
 
     private static Stream<KeyValue> all(Revision revision, ByteString prefix) {
         byte[] end = prefix.toByteArray();
-        end[end.length - 1]++; // Behind the slash.
+        end[end.length - 1]++; // The first key after the prefix.
         return new KeySpan(prefix, ByteString.copyFrom(end)).of(revision.keys()).values().stream();
     }
 
     /**
-     * Leaves the line, unless the key is no longer the same.
+     * Leaves the queue, unless the key has been recreated since.
      *
-     * @param created the revision that made the key
+     * @param created the key's create revision
      */
     CompletionStage<TxnResponse> leave(ByteString key, long created) {
         return execute(TxnRequest.newBuilder()

@@ -7,12 +7,12 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 
-/** etcd's service {@code Watch}. */
+/** etcd's {@code Watch} service. */
 final class WatchService extends WatchGrpc.WatchImplBase {
     private final EtcdNode node;
     private final Duration progressInterval;
 
-    /** @param progressInterval after which a watch that wants to know is told how far it is */
+    /** @param progressInterval the interval of progress notifications for watches that request them */
     WatchService(EtcdNode node, Duration progressInterval) {
         this.node = node;
         this.progressInterval = progressInterval;

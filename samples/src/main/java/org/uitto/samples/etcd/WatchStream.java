@@ -20,87 +20,89 @@ import org.slf4j.LoggerFactory;
 import org.uitto.role.GroupStatus;
 
 /**
- * The watches that a client has on one stream. All that happens to it goes through {@link #turns}, one after the other. A client that
- * does not read is not written to: its watches go on from where they were when it does.
+ * The watches of one client stream. All its work is serialized by {@link #serial}. Flow control applies: while the
+ * client is not reading, nothing is sent, and its watches later resume where they were.
  */
 final class WatchStream implements StreamObserver<WatchRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(WatchStream.class);
 
-    /** The id under which etcd answers a question for progress, which is about no watch in particular. */
+    /** The watch id that etcd uses in a response that refers to no particular watch, such as a progress response. */
     private static final long NO_WATCH = -1;
 
     private final EtcdNode node;
     private final ServerCallStreamObserver<WatchResponse> call;
-    private final SynchronizationContext turns = new SynchronizationContext((thread, failure) -> fail(failure));
-    private final AtomicBoolean isTurnDue = new AtomicBoolean();
+    private final SynchronizationContext serial = new SynchronizationContext((thread, failure) -> fail(failure));
+    private final AtomicBoolean isSendScheduled = new AtomicBoolean();
     private final Runnable stopListening;
     private final List<Cancellable> timers = new ArrayList<>();
 
-    // Used in turns only.
+    // Accessed only in the synchronization context.
     private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
-    private final Queue<WatchRequest> toDo = new ArrayDeque<>();
+    private final Queue<WatchRequest> pending = new ArrayDeque<>();
     private long nextId;
-    private boolean isProgressWanted;
+    private boolean isProgressRequested;
     private boolean isHalfClosed;
-    private int looksWithoutLeader;
-    private volatile boolean isEnded; // Written in turns.
+    private int checksWithoutLeader;
+    private volatile boolean isClosed; // Written only in the synchronization context.
 
     WatchStream(EtcdNode node, Duration progressInterval, ServerCallStreamObserver<WatchResponse> call) {
         this.node = node;
         this.call = call;
-        call.setOnReadyHandler(this::turn);
-        call.setOnCancelHandler(() -> turns.execute(this::end));
-        this.stopListening = node.local().listen(this::turn);
-        every(progressInterval, this::tellProgress);
+        call.setOnReadyHandler(this::scheduleSend);
+        call.setOnCancelHandler(() -> serial.execute(this::close));
+        this.stopListening = node.local().listen(this::scheduleSend);
+        every(progressInterval, this::sendProgress);
         if (Caller.current().needsLeader()) {
-            every(Duration.ofSeconds(1), this::lookForLeader);
+            every(Duration.ofSeconds(1), this::checkLeader);
         }
     }
 
     private void every(Duration interval, Runnable action) {
-        timers.add(node.every(interval, () -> turns.execute(action)));
+        timers.add(node.every(interval, () -> serial.execute(action)));
     }
 
     @Override
     public void onNext(WatchRequest request) {
-        turns.execute(() -> {
+        serial.execute(() -> {
             switch (request.getRequestUnionCase()) {
                 case CREATE_REQUEST, CANCEL_REQUEST -> add(request);
-                case PROGRESS_REQUEST -> isProgressWanted = true;
-                case REQUESTUNION_NOT_SET -> {} // Of a later version: etcd passes over it too.
+                case PROGRESS_REQUEST -> isProgressRequested = true;
+                case REQUESTUNION_NOT_SET -> {} // From a newer protocol version; etcd ignores it too.
             }
-            turn();
+            scheduleSend();
         });
     }
 
-    /** One after the other: clients tell the answers apart by their order, and may cancel what is not yet there. */
+    /**
+     * Handles requests one at a time: clients match responses by order, and may cancel a watch that is not yet created.
+     */
     private void add(WatchRequest request) {
-        toDo.add(request);
-        if (toDo.size() == 1) {
-            doNext();
+        pending.add(request);
+        if (pending.size() == 1) {
+            processNext();
         }
     }
 
-    private void doNext() {
-        while (!toDo.isEmpty() && toDo.element().hasCancelRequest()) {
-            cancel(toDo.remove().getCancelRequest().getWatchId());
+    private void processNext() {
+        while (!pending.isEmpty() && pending.element().hasCancelRequest()) {
+            cancel(pending.remove().getCancelRequest().getWatchId());
         }
-        if (!toDo.isEmpty()) {
-            create(toDo.element().getCreateRequest());
+        if (!pending.isEmpty()) {
+            create(pending.element().getCreateRequest());
         }
     }
 
     /**
-     * A watch without a revision begins behind all that was acknowledged before it was asked for. If nobody can say where that is, it
-     * waits until somebody can: the other watches of the stream go on.
+     * A watch without a revision starts after every write that was acknowledged before the request. If no linearizable
+     * read is possible, creation waits, while the stream's other watches continue.
      */
     private void create(WatchCreateRequest request) {
-        node.retry(request.getStartRevision() > 0 ? node::readSerializable : node::readLinearizable, () -> isEnded)
-                .thenAccept(state -> turns.execute(() -> {
-                    if (!isEnded) {
-                        toDo.remove();
+        node.retry(request.getStartRevision() > 0 ? node::readSerializable : node::readLinearizable, () -> isClosed)
+                .thenAccept(state -> serial.execute(() -> {
+                    if (!isClosed) {
+                        pending.remove();
                         created(request, state);
-                        doNext();
+                        processNext();
                     }
                 }));
     }
@@ -124,7 +126,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
             watchers.put(id, watcher);
             send(response);
         }
-        turn();
+        scheduleSend();
     }
 
     private void refuse(WatchResponse.Builder response, String reason) {
@@ -137,34 +139,36 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         }
     }
 
-    /** The state has moved, or the client reads on. */
-    private void turn() {
-        if (!isTurnDue.getAndSet(true)) {
+    /** Schedules sending, because the state has changed or the client is ready again. */
+    private void scheduleSend() {
+        if (!isSendScheduled.getAndSet(true)) {
             node.executor().execute(() -> {
-                isTurnDue.set(false);
-                turns.execute(this::tellChanges);
+                isSendScheduled.set(false);
+                serial.execute(this::sendChanges);
             });
         }
     }
 
-    private void tellChanges() {
+    private void sendChanges() {
         Store state = node.local().latest();
         for (Watcher watcher : List.copyOf(watchers.values())) {
-            tellChanges(watcher, state);
+            sendChanges(watcher, state);
         }
-        if (isProgressWanted && toDo.isEmpty() && watchers.values().stream().allMatch(each -> each.isUpToDate(state))) {
-            isProgressWanted = false;
+        if (isProgressRequested
+                && pending.isEmpty()
+                && watchers.values().stream().allMatch(each -> each.isUpToDate(state))) {
+            isProgressRequested = false;
             send(response(NO_WATCH, state.revision()));
         }
-        if (isHalfClosed && toDo.isEmpty() && watchers.isEmpty() && !isEnded) {
-            end();
+        if (isHalfClosed && pending.isEmpty() && watchers.isEmpty() && !isClosed) {
+            close();
             call.onCompleted();
         }
     }
 
-    private void tellChanges(Watcher watcher, Store state) {
-        while (!isEnded && call.isReady() && !watcher.isUpToDate(state)) {
-            if (watcher.isTooLate(state)) {
+    private void sendChanges(Watcher watcher, Store state) {
+        while (!isClosed && call.isReady() && !watcher.isUpToDate(state)) {
+            if (watcher.isCompacted(state)) {
                 watchers.remove(watcher.id());
                 send(response(watcher.id(), 0) // As little as etcd says.
                         .setCanceled(true)
@@ -178,7 +182,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         }
     }
 
-    private void tellProgress() {
+    private void sendProgress() {
         Store state = node.local().latest();
         for (Watcher watcher : watchers.values()) {
             if (watcher.wantsProgress() && watcher.isUpToDate(state) && call.isReady()) {
@@ -187,10 +191,10 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         }
     }
 
-    /** An election may take a moment, of which nobody need hear. */
-    private void lookForLeader() {
-        looksWithoutLeader = node.group().flatMap(GroupStatus::leader).isPresent() ? 0 : looksWithoutLeader + 1;
-        if (looksWithoutLeader == 3) {
+    /** Tolerates a short election without failing the stream. */
+    private void checkLeader() {
+        checksWithoutLeader = node.group().flatMap(GroupStatus::leader).isPresent() ? 0 : checksWithoutLeader + 1;
+        if (checksWithoutLeader == 3) {
             fail(EtcdError.NO_LEADER.refusal());
         }
     }
@@ -200,35 +204,35 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     }
 
     private void send(WatchResponse.Builder response) {
-        if (!isEnded) {
+        if (!isClosed) {
             call.onNext(response.build());
         }
     }
 
     @Override
     public void onError(Throwable failure) {
-        turns.execute(this::end);
+        serial.execute(this::close);
     }
 
-    /** The client has nothing more to ask for, but its watches go on. */
+    /** The client has half-closed the stream; its watches continue. */
     @Override
     public void onCompleted() {
-        turns.execute(() -> {
+        serial.execute(() -> {
             isHalfClosed = true;
-            turn();
+            scheduleSend();
         });
     }
 
     private void fail(Throwable failure) {
-        if (!isEnded) {
+        if (!isClosed) {
             LOG.debug("A watch stream failed", failure);
-            end();
+            close();
             call.onError(GrpcReplies.failure(failure));
         }
     }
 
-    private void end() {
-        isEnded = true;
+    private void close() {
+        isClosed = true;
         watchers.clear();
         stopListening.run();
         timers.forEach(Cancellable::cancel);

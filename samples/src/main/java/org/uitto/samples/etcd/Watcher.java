@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One watch of a client, and how far it is. It reads the changes from the state itself, so it misses none, however slow its client is,
- * and needs nothing of others. Used by one thread at a time.
+ * One watch and its position. It reads changes directly from the state, so it is independent of other watches and
+ * misses nothing, however slow its client is. Used by one thread at a time.
  */
 final class Watcher {
-    /** How much is gathered for one message. A revision is never divided. */
+    /** The target size of one response. A revision is never split. */
     private static final int BATCH_BYTES = 1024 * 1024;
 
     private final long id;
@@ -21,17 +21,17 @@ final class Watcher {
     private final WatchCreateRequest request;
     private long nextRevision;
 
-    /** @param nextRevision the first one whose changes are wanted */
+    /** @param nextRevision the first revision to report */
     Watcher(long id, WatchCreateRequest request, long nextRevision) {
         this.id = id;
-        // Nothing at all is the smallest key, for a watch.
+        // For a watch, an empty key means the smallest key.
         ByteString first = request.getKey().isEmpty() ? ByteString.copyFrom(new byte[1]) : request.getKey();
         this.span = new KeySpan(first, request.getRangeEnd());
         this.request = request;
         this.nextRevision = nextRevision;
     }
 
-    /** Changes of one or more revisions, and the last revision that was looked at. */
+    /** The events of one or more revisions, and the last revision scanned. */
     record Batch(List<Event> events, long revision) {}
 
     long id() {
@@ -46,17 +46,17 @@ final class Watcher {
         return request.getProgressNotify();
     }
 
-    /** Whether there is nothing in {@code state} that it has not looked at. */
+    /** Returns whether all revisions of {@code state} have been scanned. */
     boolean isUpToDate(Store state) {
         return nextRevision > state.revision();
     }
 
-    /** Whether changes that it wants were compacted. */
-    boolean isTooLate(Store state) {
+    /** Returns whether the next revision to report has been compacted. */
+    boolean isCompacted(Store state) {
         return nextRevision < state.compactedRevision();
     }
 
-    /** The next changes, none if the rest of {@code state} has none for it. */
+    /** Returns the next events; empty if the rest of {@code state} has no matching changes. */
     Batch next(Store state) {
         List<Event> events = new ArrayList<>();
         int bytes = 0;

@@ -5,9 +5,9 @@ import org.uitto.kryo.KryoRegistrations;
 import org.uitto.laboratory.workload.LargeStoreRegistrar;
 
 /**
- * For settings that name it.
+ * An alias for existing configuration files.
  *
- * @deprecated it is {@link LargeStoreRegistrar}
+ * @deprecated use {@link LargeStoreRegistrar}
  */
 @Deprecated
 public final class HoardRegistrar implements KryoRegistrar {

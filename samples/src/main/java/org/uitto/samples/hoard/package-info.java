@@ -1,4 +1,4 @@
-/** The former name of a part of {@link org.uitto.laboratory.workload}, for settings that hold it. */
+/** Deprecated aliases of classes in {@link org.uitto.laboratory.workload}, for existing configuration files. */
 @NullMarked
 package org.uitto.samples.hoard;
 

@@ -12,14 +12,14 @@ import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.KryoSerializable;
 
 /**
- * The state of the keyed store: an immutable sorted map. A changed one shares all but a few nodes of its tree with the one
- * before, so that a change costs the same however much is stored, and the states of all commands under way fit side by side.
+ * The state of the keyed store: a persistent sorted map. Each version shares all but a few tree nodes with the previous
+ * one, so an update is cheap at any size, and the states of all in-flight commands fit in memory together.
  */
 public final class Entries implements KryoSerializable {
     static final Entries NONE = new Entries(TreePMap.empty(), 0);
 
     private final TreePMap<String, String> values;
-    /** The characters of all keys and values together. */
+    /** The total length of all keys and values. */
     private final long characterCount;
 
     private Entries(TreePMap<String, String> values, long characterCount) {
@@ -40,7 +40,7 @@ public final class Entries implements KryoSerializable {
                 .orElse(this);
     }
 
-    /** By how many characters this grows if {@code value} is stored under {@code key}; negative if it shrinks. */
+    /** Returns the change in total length if {@code value} is stored under {@code key}; may be negative. */
     long growth(String key, String value) {
         return get(key).map(before -> (long) value.length() - before.length())
                 .orElse((long) key.length() + value.length());
@@ -54,7 +54,7 @@ public final class Entries implements KryoSerializable {
         return characterCount;
     }
 
-    /** The first keys in order behind {@code after}, at most {@code limit}. */
+    /** Returns up to {@code limit} keys after {@code after}, in order. */
     List<String> keysAfter(String after, int limit) {
         return values.tailMap(after, false).keySet().stream().limit(limit).toList();
     }
@@ -75,15 +75,15 @@ public final class Entries implements KryoSerializable {
     }
 
     /**
-     * How a snapshot holds the entries: their count, then each key with its value, in the order of the keys. Equal entries
-     * make equal bytes, whatever was stored and deleted before, so replicas can be compared by a checksum.
+     * Writes the entry count, then each key and value in key order. Equal states give equal bytes regardless of their
+     * history, so replicas can be compared by checksum.
      */
-    static final class Layout extends ImmutableSerializer<Entries> {
-        private static final int FEWEST_BYTES_EACH = 2;
+    static final class EntriesSerializer extends ImmutableSerializer<Entries> {
+        private static final int MIN_ENTRY_BYTES = 2;
 
         private final KryoLimits limits;
 
-        Layout(KryoLimits limits) {
+        EntriesSerializer(KryoLimits limits) {
             this.limits = limits;
         }
 
@@ -98,7 +98,7 @@ public final class Entries implements KryoSerializable {
 
         @Override
         public Entries read(Kryo kryo, Input input, Class<? extends Entries> type) {
-            int count = limits.readCount(input, FEWEST_BYTES_EACH);
+            int count = limits.readCount(input, MIN_ENTRY_BYTES);
             Entries entries = NONE;
             for (int i = 0; i < count; i++) {
                 entries = entries.with(input.readString(), input.readString());

@@ -10,71 +10,71 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /**
- * Texts under keys, kept by all nodes of a cluster: a replicated actor whose state is a large immutable map.
+ * A replicated key-value store of strings: an example of a replicated actor whose state is a large immutable map.
  *
- * <p>Every answer, also to a command that changes nothing, holds all that was acknowledged before the question. What is too
- * large is rejected when it is asked for, so that no event, answer or snapshot ever is.
+ * <p>All commands, including reads, are linearizable. Size limits are enforced in the command handler, so no event,
+ * reply or snapshot can become too large.
  */
 public final class KeyedStore extends ReplicatedBehavior<KeyedStore.Command, KeyedStore.Event, Entries> {
     /** The name of the actor on every node. */
     public static final String NAME = "kv";
 
-    /** The most characters of a key. */
+    /** The maximum length of a key. */
     public static final int MAX_KEY_CHARACTERS = 256;
 
-    /** The most characters of a value: in three bytes each they fit into an event and an answer. */
+    /** The maximum length of a value. At three bytes per character it fits in an event and a reply. */
     public static final int MAX_VALUE_CHARACTERS = 32 * 1024;
 
-    /** The most characters of all keys and values together: in three bytes each they fit into a snapshot. */
+    /** The maximum total length of all keys and values. At three bytes per character it fits in a snapshot. */
     public static final long MAX_STORE_CHARACTERS = 64L * 1024 * 1024;
 
-    /** How many keys an answer to {@link ListKeys} has at most. */
-    static final int KEYS_AT_A_TIME = 100;
+    /** The maximum number of keys in a reply to {@link ListKeys}. */
+    static final int PAGE_SIZE = 100;
 
-    /** What the store is told. */
+    /** The commands of the store. */
     public sealed interface Command extends KryoSerializable {}
 
     /** Asks for the value of {@code key}. */
     public record Get(String key, ActorRef<Found> replyTo) implements Command {}
 
-    /** Makes {@code value} the value of {@code key}. */
+    /** Sets {@code key} to {@code value}. */
     public record Put(String key, String value, ActorRef<Changed> replyTo) implements Command {}
 
-    /** Adds {@code suffix} at the end of the value of {@code key}; of a key without a value it becomes the value. */
+    /** Appends {@code suffix} to the value of {@code key}, creating the key if it does not exist. */
     public record Append(String key, String suffix, ActorRef<Changed> replyTo) implements Command {}
 
-    /** Makes {@code value} the value of {@code key} if that is {@code expected} now. */
+    /** Sets {@code key} to {@code value} if its current value is {@code expected}. */
     public record CompareAndSet(String key, String expected, String value, ActorRef<Swapped> replyTo)
             implements Command {}
 
-    /** Takes {@code key} out, with its value. */
+    /** Deletes {@code key}. */
     public record Delete(String key, ActorRef<Changed> replyTo) implements Command {}
 
-    /** Asks for the first keys in order behind {@code after}; behind "" are all. */
+    /** Requests the next page of keys after {@code after}; an empty string starts at the first key. */
     public record ListKeys(String after, ActorRef<Keys> replyTo) implements Command {}
 
-    /** What is replicated. */
+    /** The events of the store. */
     public sealed interface Event extends KryoSerializable {}
 
-    /** The value of {@code key} became {@code value}. */
+    /** {@code key} was set to {@code value}. */
     public record Stored(String key, String value) implements Event {}
 
-    /** The value of {@code key} grew by {@code suffix}. */
+    /** {@code suffix} was appended to the value of {@code key}. */
     public record Appended(String key, String suffix) implements Event {}
 
-    /** {@code key} has no value any more. */
+    /** {@code key} was deleted. */
     public record Deleted(String key) implements Event {}
 
     /** The value of a key; empty if it has none. */
     public record Found(Optional<String> value) implements KryoSerializable {}
 
-    /** It is done. {@code existed}: the key had a value before. */
+    /** The reply to a write; {@code existed} is whether the key existed before. */
     public record Changed(boolean existed) implements KryoSerializable {}
 
-    /** The answer to {@link CompareAndSet}: whether the value was the expected one, and is now the new one. */
+    /** The reply to {@link CompareAndSet}: whether the value matched and was replaced. */
     public record Swapped(boolean swapped) implements KryoSerializable {}
 
-    /** Some keys, in order. {@code more}: there are others behind them. */
+    /** A page of keys, in order; {@code more} is whether further keys follow. */
     public record Keys(List<String> keys, boolean more) implements KryoSerializable {}
 
     @Override
@@ -121,15 +121,15 @@ public final class KeyedStore extends ReplicatedBehavior<KeyedStore.Command, Key
     }
 
     private static Keys keys(Entries state, String after) {
-        List<String> keys = state.keysAfter(after, KEYS_AT_A_TIME + 1);
-        boolean more = keys.size() > KEYS_AT_A_TIME;
-        return new Keys(List.copyOf(more ? keys.subList(0, KEYS_AT_A_TIME) : keys), more);
+        List<String> keys = state.keysAfter(after, PAGE_SIZE + 1);
+        boolean more = keys.size() > PAGE_SIZE;
+        return new Keys(List.copyOf(more ? keys.subList(0, PAGE_SIZE) : keys), more);
     }
 
     /**
-     * Says whether a key and a value, or what is added to one, are of a size that can be stored at all.
+     * Checks the size of a key and of a value or suffix.
      *
-     * @throws IllegalArgumentException in words for whoever wants to store it, if not
+     * @throws IllegalArgumentException with a message for the user, if either is out of range
      */
     public static void checkSizes(String key, String value) {
         if (key.isEmpty() || key.length() > MAX_KEY_CHARACTERS) {
@@ -141,7 +141,7 @@ public final class KeyedStore extends ReplicatedBehavior<KeyedStore.Command, Key
         }
     }
 
-    /** Rejects the command, in words for whoever sent it, if the store can't hold {@code value} under {@code key}. */
+    /** Rejects the command if storing {@code value} under {@code key} would exceed a limit. */
     private static void checkFits(Entries state, String key, String value) {
         checkSizes(key, value);
         if (state.characterCount() + state.growth(key, value) > MAX_STORE_CHARACTERS) {

@@ -3,7 +3,7 @@ package org.uitto.samples.kv;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 
-/** Gives the state of the keyed store its id and its layout; named in {@code application.conf}. */
+/** Registers the Kryo id and serializer of the keyed store's state. Named in {@code application.conf}. */
 public final class KeyedStoreRegistrar implements KryoRegistrar {
     private static final int ENTRIES = 1020;
 
@@ -12,6 +12,6 @@ public final class KeyedStoreRegistrar implements KryoRegistrar {
 
     @Override
     public void register(KryoRegistrations registrations) {
-        registrations.register(Entries.class, ENTRIES, new Entries.Layout(registrations.limits()));
+        registrations.register(Entries.class, ENTRIES, new Entries.EntriesSerializer(registrations.limits()));
     }
 }

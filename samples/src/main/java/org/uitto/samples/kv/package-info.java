@@ -1,4 +1,4 @@
-/** A keyed store: texts under keys, as a replicated actor. */
+/** A key-value store of strings, as a replicated actor. */
 @NullMarked
 package org.uitto.samples.kv;
 

@@ -1,9 +1,9 @@
 package org.uitto.samples.mishap;
 
 /**
- * For settings that name it.
+ * An alias for existing configuration files.
  *
- * @deprecated it is {@link org.uitto.laboratory.faults.SlowJournal}
+ * @deprecated use {@link org.uitto.laboratory.faults.SlowJournal}
  */
 @Deprecated
 public final class SlowJournal extends org.uitto.laboratory.faults.SlowJournal {}

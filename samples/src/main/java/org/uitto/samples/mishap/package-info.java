@@ -1,4 +1,4 @@
-/** The former name of {@link org.uitto.laboratory.faults}, for settings that hold it. */
+/** Deprecated aliases of classes in {@link org.uitto.laboratory.faults}, for existing configuration files. */
 @NullMarked
 package org.uitto.samples.mishap;
 

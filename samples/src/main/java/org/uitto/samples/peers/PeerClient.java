@@ -15,73 +15,73 @@ import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.role.GroupStatus;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** A client of a measured cluster, on an actor system of its own. Each command is one ordinary ask. Thread-safe. */
+/** A client of a benchmarked cluster, with its own actor system. Each command is one ordinary ask. Thread-safe. */
 public final class PeerClient implements AutoCloseable {
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(30);
-    private static final Duration STATUS_WITHIN = Duration.ofMillis(500);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
 
     private final PeerCluster cluster;
     private final ActorSystem<Void> system;
     private final ActorRef<AppendLog.Command> ledger;
 
-    /** A client of {@code cluster}. */
+    /** Starts a client of {@code cluster}. */
     public PeerClient(PeerCluster cluster) {
         this.cluster = cluster;
         this.system = ActorSystems.startClient(cluster.clientSettings());
         this.ledger = Raft.get(system).ref(AppendLog.Command.class, AppendLog.NAME);
     }
 
-    /** Replicates {@code bytes}. Completes with how many commands there were so far, this one among them. */
+    /** Replicates {@code bytes}. Completes with the number of commands so far, including this one. */
     public CompletableFuture<Long> submit(byte[] bytes) {
         return ask(replyTo -> new AppendLog.Append(bytes, replyTo));
     }
 
-    /** Reads how many commands there were, linearizably. */
+    /** Reads the number of commands, linearizably. */
     public CompletableFuture<Long> read() {
         return ask(AppendLog.Count::new);
     }
 
     private CompletableFuture<Long> ask(Function<ActorRef<AppendLog.Total>, AppendLog.Command> command) {
-        CompletableFuture<Long> answer = new CompletableFuture<>();
-        AskPattern.ask(ledger, command, ANSWER_WITHIN, system.scheduler())
+        CompletableFuture<Long> reply = new CompletableFuture<>();
+        AskPattern.ask(ledger, command, REPLY_TIMEOUT, system.scheduler())
                 .whenCompleteAsync(
                         (total, failure) -> {
                             if (failure == null) {
-                                answer.complete(total.appends());
+                                reply.complete(total.appends());
                             } else {
-                                answer.completeExceptionally(failure);
+                                reply.completeExceptionally(failure);
                             }
                         },
                         system.executionContext());
-        return answer;
+        return reply;
     }
 
     /**
-     * The number of the node that leads.
+     * Returns the number of the leader.
      *
-     * @throws IllegalStateException if none says that it does
+     * @throws IllegalStateException if no node reports that it is the leader
      */
     public int leader() throws InterruptedException {
         for (int node = 0; node < cluster.contacts().size(); node++) {
-            if (leads(cluster.contacts().get(node))) {
+            if (isLeader(cluster.contacts().get(node))) {
                 return node;
             }
         }
-        throw new IllegalStateException("none of " + cluster.contacts() + " leads");
+        throw new IllegalStateException("no leader among " + cluster.contacts());
     }
 
-    private boolean leads(String contact) throws InterruptedException {
+    private boolean isLeader(String address) throws InterruptedException {
         try {
             return Raft.get(system)
                             .operations()
-                            .status(SampleActor.LEDGER.id(), contact, STATUS_WITHIN)
+                            .status(SampleActor.LEDGER.id(), address, STATUS_TIMEOUT)
                             .toCompletableFuture()
-                            .get(STATUS_WITHIN.toMillis() * 2, TimeUnit.MILLISECONDS)
+                            .get(STATUS_TIMEOUT.toMillis() * 2, TimeUnit.MILLISECONDS)
                             .group()
                             .role()
                     == GroupStatus.Role.LEADER;
         } catch (ExecutionException | TimeoutException e) {
-            return false; // It is down, or about to start.
+            return false; // The node is down or still starting.
         }
     }
 

@@ -124,7 +124,7 @@ class KeyedStoreTest {
 
     @Test
     void listsKeysInOrderPageByPage() {
-        List<String> names = IntStream.range(0, 2 * KeyedStore.KEYS_AT_A_TIME + 1)
+        List<String> names = IntStream.range(0, 2 * KeyedStore.PAGE_SIZE + 1)
                 .mapToObj("%03d"::formatted)
                 .toList();
         names.forEach(name -> put(name, "x"));

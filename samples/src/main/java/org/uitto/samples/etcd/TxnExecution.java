@@ -18,59 +18,59 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Runs one transaction: decides all of its compares, those of nested ones too, by the state before it, refuses what can't be done,
- * and only then writes. Used once.
+ * Executes one transaction: evaluates all compares, including nested ones, against the initial state, validates the
+ * chosen operations, and only then writes. Single-use.
  */
-final class Transactions {
+final class TxnExecution {
     private final Store store;
-    private final RevisionBuilder writing;
-    private final List<RequestOp> facts = new ArrayList<>();
+    private final RevisionBuilder builder;
+    private final List<RequestOp> changes = new ArrayList<>();
 
-    Transactions(Store store) {
+    TxnExecution(Store store) {
         this.store = store;
-        this.writing = new RevisionBuilder(store);
+        this.builder = new RevisionBuilder(store);
     }
 
     /**
-     * Says what comes of {@code request}.
+     * Executes {@code request} and returns its response.
      *
-     * @throws EtcdError.Refusal if it can't be done; then nothing of it is
+     * @throws EtcdError.Refusal if it is rejected, in which case it has no effect
      */
     TxnResponse run(TxnRequest request) {
         Choice choice = choose(request);
-        forEach(choice, this::checkPut); // All of them before any range, as etcd does.
+        forEach(choice, this::checkPut); // As in etcd, all puts are checked before any range.
         forEach(choice, this::checkRange);
         return execute(choice).setHeader(header()).build();
     }
 
-    /** Does the same for one put. */
+    /** Executes a single put. */
     PutResponse run(PutRequest request) {
-        checkLease(request); // First, other than in a transaction.
+        checkLease(request); // Checked first here, unlike in a transaction.
         checkPrevious(request);
         return put(request);
     }
 
-    /** The puts and deletions that were done, in order, without any condition: what the event tells. */
-    List<RequestOp> facts() {
-        return facts;
+    /** Returns the executed puts and deletions, in order and without conditions, for the event. */
+    List<RequestOp> changes() {
+        return changes;
     }
 
-    /** Does what {@link #facts} tell. */
-    static Store replay(Store store, List<RequestOp> facts) {
-        RevisionBuilder writing = new RevisionBuilder(store);
-        for (RequestOp fact : facts) {
-            if (fact.hasRequestPut()) {
-                PutRequest put = fact.getRequestPut();
-                writing.put(put.getKey(), put.getValue(), put.getLease());
+    /** Applies the result of {@link #changes} to {@code store}. */
+    static Store replay(Store store, List<RequestOp> changes) {
+        RevisionBuilder builder = new RevisionBuilder(store);
+        for (RequestOp change : changes) {
+            if (change.hasRequestPut()) {
+                PutRequest put = change.getRequestPut();
+                builder.put(put.getKey(), put.getValue(), put.getLease());
             } else {
-                DeleteRangeRequest delete = fact.getRequestDeleteRange();
-                writing.delete(new KeySpan(delete.getKey(), delete.getRangeEnd()));
+                DeleteRangeRequest delete = change.getRequestDeleteRange();
+                builder.delete(new KeySpan(delete.getKey(), delete.getRangeEnd()));
             }
         }
-        return writing.end();
+        return builder.build();
     }
 
-    /** Which way a transaction goes, with the ways of those in it, one for each of its operations that is one. */
+    /** The branch that a transaction takes, with one nested choice for each nested transaction. */
     private record Choice(boolean succeeded, List<RequestOp> ops, List<Choice> nested) {}
 
     private Choice choose(TxnRequest request) {
@@ -89,7 +89,7 @@ final class Transactions {
         Collection<KeyValue> found = new KeySpan(compare.getKey(), compare.getRangeEnd())
                 .of(store.latest().keys())
                 .values();
-        if (found.isEmpty()) { // A key that is not there has no value, not even an empty one; all else of it is 0.
+        if (found.isEmpty()) { // A missing key has no value, not even an empty one; its other fields are 0.
             return compare.getTarget() != Compare.CompareTarget.VALUE && holds(compare, KeyValue.getDefaultInstance());
         }
         return found.stream().allMatch(each -> holds(compare, each));
@@ -113,7 +113,7 @@ final class Transactions {
         };
     }
 
-    /** Shows {@code check} all operations that will be done. */
+    /** Passes every operation of the chosen branches to {@code check}. */
     private static void forEach(Choice choice, Consumer<RequestOp> check) {
         int next = 0;
         for (RequestOp op : choice.ops()) {
@@ -134,7 +134,7 @@ final class Transactions {
 
     private void checkRange(RequestOp op) {
         if (op.hasRequestRange()) {
-            Ranges.keysAt(store, op.getRequestRange().getRevision()); // Refuses what is not there.
+            Ranges.keysAt(store, op.getRequestRange().getRevision()); // Throws if the revision is unavailable.
         }
     }
 
@@ -153,34 +153,35 @@ final class Transactions {
 
     private TxnResponse.Builder execute(Choice choice) {
         TxnResponse.Builder response = TxnResponse.newBuilder()
-                .setHeader(ResponseHeader.getDefaultInstance()) // As little as etcd says of a nested one.
+                .setHeader(
+                        ResponseHeader.getDefaultInstance()) // etcd returns an empty header for a nested transaction.
                 .setSucceeded(choice.succeeded());
         int next = 0;
         for (RequestOp op : choice.ops()) {
-            ResponseOp.Builder answer = response.addResponsesBuilder();
+            ResponseOp.Builder result = response.addResponsesBuilder();
             switch (op.getRequestCase()) {
-                case REQUEST_RANGE -> answer.setResponseRange(Ranges.read(store, writing, op.getRequestRange()));
-                case REQUEST_PUT -> answer.setResponsePut(put(op.getRequestPut()));
-                case REQUEST_DELETE_RANGE -> answer.setResponseDeleteRange(delete(op.getRequestDeleteRange()));
+                case REQUEST_RANGE -> result.setResponseRange(Ranges.read(store, builder, op.getRequestRange()));
+                case REQUEST_PUT -> result.setResponsePut(put(op.getRequestPut()));
+                case REQUEST_DELETE_RANGE -> result.setResponseDeleteRange(delete(op.getRequestDeleteRange()));
                 case REQUEST_TXN ->
-                    answer.setResponseTxn(execute(choice.nested().get(next++)));
-                case REQUEST_NOT_SET -> {} // etcd answers as little.
+                    result.setResponseTxn(execute(choice.nested().get(next++)));
+                case REQUEST_NOT_SET -> {} // etcd also returns an empty response.
             }
         }
         return response;
     }
 
     private ResponseHeader header() {
-        return ResponseHeader.newBuilder().setRevision(writing.revision()).build();
+        return ResponseHeader.newBuilder().setRevision(builder.revision()).build();
     }
 
     private PutResponse put(PutRequest put) {
         ByteString key = put.getKey();
-        KeyValue current = writing.keys().get(key);
+        KeyValue current = builder.keys().get(key);
         ByteString value = put.getIgnoreValue() && current != null ? current.getValue() : put.getValue();
         long lease = put.getIgnoreLease() && current != null ? current.getLease() : put.getLease();
-        writing.put(key, current, value, lease);
-        facts.add(RequestOp.newBuilder()
+        builder.put(key, current, value, lease);
+        changes.add(RequestOp.newBuilder()
                 .setRequestPut(
                         PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease))
                 .build());
@@ -192,9 +193,9 @@ final class Transactions {
     }
 
     private DeleteRangeResponse delete(DeleteRangeRequest delete) {
-        Collection<KeyValue> deleted = writing.delete(new KeySpan(delete.getKey(), delete.getRangeEnd()));
+        Collection<KeyValue> deleted = builder.delete(new KeySpan(delete.getKey(), delete.getRangeEnd()));
         if (!deleted.isEmpty()) {
-            facts.add(RequestOp.newBuilder()
+            changes.add(RequestOp.newBuilder()
                     .setRequestDeleteRange(DeleteRangeRequest.newBuilder()
                             .setKey(delete.getKey())
                             .setRangeEnd(delete.getRangeEnd()))

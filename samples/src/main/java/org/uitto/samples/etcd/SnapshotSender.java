@@ -7,19 +7,22 @@ import com.ibm.etcd.api.SnapshotResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.concurrent.CancellationException;
 
-/** Sends a client the file that etcd would send it: a database, and behind it the hash by which tools know that it is whole. */
-final class SnapshotSending {
+/**
+ * Streams a snapshot to a client in etcd's format: a database file followed by its SHA-256 hash, which tools use to
+ * verify it.
+ */
+final class SnapshotSender {
     private static final int MESSAGE_BYTES = 64 * 1024;
-    private static final long LOOK_AGAIN_MILLIS = 100;
+    private static final long POLL_MILLIS = 100;
 
     private final ServerCallStreamObserver<SnapshotResponse> call;
     private final Hasher hash = Hashing.sha256().newHasher();
 
-    // Used by the one thread that sends.
-    private ByteString.Output piece = ByteString.newOutput();
+    // Used only by the sending thread.
+    private ByteString.Output chunk = ByteString.newOutput();
     private long unsentBytes;
 
-    SnapshotSending(ServerCallStreamObserver<SnapshotResponse> call) {
+    SnapshotSender(ServerCallStreamObserver<SnapshotResponse> call) {
         this.call = call;
         call.setOnReadyHandler(this::wake);
         call.setOnCancelHandler(this::wake);
@@ -29,7 +32,7 @@ final class SnapshotSending {
         notifyAll();
     }
 
-    /** Sends it on a thread of its own, which waits while the client does not read. */
+    /** Sends {@code state} on a dedicated thread, which blocks while the client is not reading. */
     void start(Store state) {
         Thread thread = new Thread(() -> send(state), "etcd-snapshot");
         thread.setDaemon(true);
@@ -41,11 +44,11 @@ final class SnapshotSending {
             DatabaseFile file = DatabaseContent.of(state);
             unsentBytes = file.bytes();
             file.writeTo(this::add);
-            sendPiece();
+            sendChunk();
             send(ByteString.copyFrom(hash.hash().asBytes()));
             call.onCompleted();
         } catch (CancellationException e) {
-            // Nobody reads it any more.
+            // The client has cancelled the call.
         } catch (RuntimeException e) {
             call.onError(GrpcReplies.failure(e));
         }
@@ -53,16 +56,16 @@ final class SnapshotSending {
 
     private void add(byte[] pages) {
         hash.putBytes(pages);
-        piece.write(pages, 0, pages.length);
-        if (piece.size() >= MESSAGE_BYTES) {
-            sendPiece();
+        chunk.write(pages, 0, pages.length);
+        if (chunk.size() >= MESSAGE_BYTES) {
+            sendChunk();
         }
     }
 
-    private void sendPiece() {
-        unsentBytes -= piece.size();
-        send(piece.toByteString());
-        piece = ByteString.newOutput();
+    private void sendChunk() {
+        unsentBytes -= chunk.size();
+        send(chunk.toByteString());
+        chunk = ByteString.newOutput();
     }
 
     private void send(ByteString bytes) {
@@ -76,13 +79,13 @@ final class SnapshotSending {
     private synchronized void awaitReader() {
         try {
             while (!call.isReady() && !call.isCancelled()) {
-                wait(LOOK_AGAIN_MILLIS); // A client of JSON may be ready without a word.
+                wait(POLL_MILLIS); // A JSON client may become ready without a notification.
             }
         } catch (InterruptedException e) {
-            throw new CancellationException("Nobody interrupts this thread");
+            throw new CancellationException("Snapshot sender interrupted unexpectedly");
         }
         if (call.isCancelled()) {
-            throw new CancellationException("The client has gone");
+            throw new CancellationException("The client has disconnected");
         }
     }
 }

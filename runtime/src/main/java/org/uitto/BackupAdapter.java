@@ -125,7 +125,7 @@ final class BackupAdapter implements BackupCluster, Recovery.Access {
     public <T> CompletionStage<T> ask(String contact, Function<ActorRef<T>, KeeperMessage> question, Duration timeout) {
         return RepeatedAsk.ask(
                 system,
-                BackupSource.PATIENCE,
+                BackupSource.REQUEST_TIMEOUT,
                 () -> inquiry.logins()
                         .ask(
                                 path(contact, BackupSource.NAME),

@@ -20,43 +20,48 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What the bytes of each connection pass: it closes those that are too many, and those that don't say a whole message of Pekko remoting
- * soon. A node or client connects when it has something to say, and says it at once; a connection that has spoken may be silent.
+ * A stream stage in front of each inbound remoting connection. It closes connections beyond the limit, and those that
+ * do not send a complete first message in time. Nodes and clients connect only when they have a message to send; after
+ * that, a connection may be idle.
  */
 final class ConnectionLimiter extends GraphStage<FlowShape<ByteString, ByteString>> {
-    /** Four bytes that say what follows, one that says for which stream, and the length of the first message, in four. */
-    private static final int HEAD_BYTES = 9;
+    /** Four magic bytes, one byte for the stream id, and four for the length of the first message. */
+    private static final int HEADER_BYTES = 9;
 
     private static final int MAGIC_BYTES = 4;
     private static final Set<String> MAGIC = Set.of("AKKA", "PEKK");
 
-    private static final long COMPLAIN_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Inlet<ByteString> in = Inlet.create("Door.in");
     private final Outlet<ByteString> out = Outlet.create("Door.out");
     private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
-    private final Duration firstMessageWithin;
+    private final Duration firstMessageTimeout;
     private final int maxConnections;
     private final long maxMessageBytes;
     private final LoggingAdapter log;
     private final AtomicInteger open = new AtomicInteger();
-    private final AtomicLong complainedNanos = new AtomicLong(System.nanoTime() - COMPLAIN_EVERY_NANOS);
+    private final AtomicLong lastWarningNanos = new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NANOS);
 
-    /** @param maxMessageBytes the largest message that anybody sends */
-    ConnectionLimiter(Duration firstMessageWithin, int maxConnections, long maxMessageBytes, LoggingAdapter log) {
-        this.firstMessageWithin = firstMessageWithin;
+    /**
+     * Creates a limiter.
+     *
+     * @param maxMessageBytes the maximum frame size
+     */
+    ConnectionLimiter(Duration firstMessageTimeout, int maxConnections, long maxMessageBytes, LoggingAdapter log) {
+        this.firstMessageTimeout = firstMessageTimeout;
         this.maxConnections = maxConnections;
         this.maxMessageBytes = maxMessageBytes;
         this.log = log;
     }
 
-    /** How many connections there are. */
+    /** Returns the number of open connections. */
     int openCount() {
         return open.get();
     }
 
-    /** {@code inside}, behind this door. */
-    Flow<ByteString, ByteString, NotUsed> before(Flow<ByteString, ByteString, NotUsed> inside) {
+    /** Returns {@code inside} with this stage in front of it. */
+    Flow<ByteString, ByteString, NotUsed> inFrontOf(Flow<ByteString, ByteString, NotUsed> inside) {
         return org.apache.pekko.stream.javadsl.Flow.fromGraph(this).via(inside).asScala();
     }
 
@@ -67,34 +72,33 @@ final class ConnectionLimiter extends GraphStage<FlowShape<ByteString, ByteStrin
 
     @Override
     public GraphStageLogic createLogic(Attributes attributes) {
-        return new Passage();
+        return new Logic();
     }
 
-    private void complain() {
-        long last = complainedNanos.get();
+    private void warnAboutLimit() {
+        long last = lastWarningNanos.get();
         long now = System.nanoTime();
-        if (now - last >= COMPLAIN_EVERY_NANOS && complainedNanos.compareAndSet(last, now)) {
+        if (now - last >= WARNING_INTERVAL_NANOS && lastWarningNanos.compareAndSet(last, now)) {
             log.warning(
-                    "There are {} connections to the port of remoting, as many as uitto.remoting.max-connections allows: further"
-                            + " ones are closed. Who connects there? If these are all nodes and clients, set it higher.",
+                    "Connection limit reached: the remoting port has {} connections (uitto.remoting.max-connections), and further ones are closed. Check where they come from; if all are nodes and clients, raise the limit.",
                     maxConnections);
         }
     }
 
-    private final class Passage extends TimerGraphStageLogic {
-        private ByteString heard = ByteString.emptyByteString();
-        private boolean hasSpoken;
+    private final class Logic extends TimerGraphStageLogic {
+        private ByteString buffered = ByteString.emptyByteString();
+        private boolean hasFirstMessage;
 
-        Passage() {
+        Logic() {
             super(shape);
             setHandler(in, new AbstractInHandler() {
                 @Override
                 public void onPush() {
                     ByteString bytes = grab(in);
-                    if (hasSpoken) {
+                    if (hasFirstMessage) {
                         push(out, bytes);
                     } else {
-                        hear(bytes);
+                        bufferFirstMessage(bytes);
                     }
                 }
             });
@@ -109,15 +113,15 @@ final class ConnectionLimiter extends GraphStage<FlowShape<ByteString, ByteStrin
         @Override
         public void preStart() {
             if (open.incrementAndGet() > maxConnections) {
-                complain();
+                warnAboutLimit();
                 completeStage();
             } else {
-                scheduleOnce(this, firstMessageWithin);
+                scheduleOnce(this, firstMessageTimeout);
             }
         }
 
         @Override
-        public void onTimer(Object silent) {
+        public void onTimer(Object timerKey) {
             completeStage();
         }
 
@@ -126,29 +130,30 @@ final class ConnectionLimiter extends GraphStage<FlowShape<ByteString, ByteStrin
             open.decrementAndGet();
         }
 
-        /** Keeps what comes until it is a whole message: of anything less Pekko would complain in the log. */
-        private void hear(ByteString bytes) {
-            heard = heard.concat(bytes);
-            boolean isForeign = heard.length() >= MAGIC_BYTES
-                    && !MAGIC.contains(heard.take(MAGIC_BYTES).utf8String()); // Pekko knows what to do with that.
-            long length = heard.length() < HEAD_BYTES ? 0 : messageBytes();
+        /** Buffers the input until the first message is complete, because Pekko logs an error for a partial one. */
+        private void bufferFirstMessage(ByteString bytes) {
+            buffered = buffered.concat(bytes);
+            boolean isForeign = buffered.length() >= MAGIC_BYTES
+                    && !MAGIC.contains(
+                            buffered.take(MAGIC_BYTES).utf8String()); // Pekko rejects such a connection itself.
+            long length = buffered.length() < HEADER_BYTES ? 0 : messageBytes();
             if (!isForeign && length > maxMessageBytes) {
                 completeStage();
-            } else if (isForeign || (heard.length() > HEAD_BYTES && heard.length() >= HEAD_BYTES + length)) {
-                hasSpoken = true;
+            } else if (isForeign || (buffered.length() > HEADER_BYTES && buffered.length() >= HEADER_BYTES + length)) {
+                hasFirstMessage = true;
                 cancelTimer(this);
-                push(out, heard);
-                heard = ByteString.emptyByteString();
+                push(out, buffered);
+                buffered = ByteString.emptyByteString();
             } else {
                 pull(in);
             }
         }
 
-        /** The length stands at the end of the head, with its least significant byte first. */
+        /** Reads the length from the end of the header, little endian. */
         private long messageBytes() {
             long length = 0;
-            for (int at = HEAD_BYTES - 1; at >= HEAD_BYTES - Integer.BYTES; at--) {
-                length = length << 8 | (heard.apply(at) & 0xff);
+            for (int at = HEADER_BYTES - 1; at >= HEADER_BYTES - Integer.BYTES; at--) {
+                length = length << 8 | (buffered.apply(at) & 0xff);
             }
             return length;
         }

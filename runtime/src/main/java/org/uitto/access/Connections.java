@@ -5,24 +5,25 @@ import java.util.Locale;
 import org.uitto.access.internal.SecurityConfigCheck;
 
 /**
- * How an actor system talks to others, and whom it believes.
+ * The transport security of an actor system's remoting.
  *
- * @param encrypted whether it speaks TLS
- * @param authenticated whether whoever connects must show a certificate
- * @param text for people
+ * @param encrypted whether it uses TLS
+ * @param authenticated whether peers must present a certificate
+ * @param text a human-readable description
  */
 public record Connections(boolean encrypted, boolean authenticated, String text) {
-    private static final String EVERYBODY = ": whoever reaches the port is believed";
+    private static final String UNAUTHENTICATED = ": connections are unauthenticated";
 
-    /** The connections of an actor system with {@code settings}. */
+    /** Returns the transport security of an actor system with {@code settings}. */
     public static Connections of(Config settings) {
         String transport = settings.getString(SecurityConfigCheck.TRANSPORT).toLowerCase(Locale.ROOT);
         if (!transport.equals("tls-tcp")) {
-            return new Connections(false, false, "plain " + (transport.equals("tcp") ? "TCP" : "UDP") + EVERYBODY);
+            return new Connections(
+                    false, false, "plain " + (transport.equals("tcp") ? "TCP" : "UDP") + UNAUTHENTICATED);
         }
-        boolean authenticated = settings.getBoolean(SecurityConfigCheck.ASKS_FOR_CERTIFICATES);
+        boolean authenticated = settings.getBoolean(SecurityConfigCheck.MUTUAL_AUTHENTICATION);
         return new Connections(
-                true, authenticated, authenticated ? "TLS" : "TLS without certificates of clients" + EVERYBODY);
+                true, authenticated, authenticated ? "TLS" : "TLS without client certificates" + UNAUTHENTICATED);
     }
 
     @Override

@@ -16,19 +16,20 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.Future;
 
 /**
- * Bounds who may keep connections to the port of remoting: {@code uitto.remoting}. Loaded with each actor system.
+ * Applies the limits of {@code uitto.remoting} to inbound remoting connections. Loaded with each actor system.
  *
- * <p>Pekko lets every connection in and waits for ever for what it says. What it does with the bytes of a connection is a value that it
- * keeps in a field; here a {@link ConnectionLimiter} is put before it. Where that field has changed, all goes on without limits, and the log says so.
+ * <p>Pekko accepts every connection and waits indefinitely for its first message. It keeps the flow that handles a
+ * connection in a private field; this extension puts a {@link ConnectionLimiter} in front of that flow. If a Pekko
+ * version lacks the field, the system runs without limits and logs a warning.
  */
 final class InboundLimits extends AbstractExtensionId<InboundConnections> implements ExtensionIdProvider {
-    /** The only one that counts: Pekko makes others, and asks them for this. */
+    /** The canonical instance. Pekko creates others and calls {@link #lookup} on them. */
     static final InboundLimits ID = new InboundLimits();
 
     private static final String FIELD = "inboundConnectionFlow";
 
-    /** Pekko makes the value anew after a failure of all that comes in, which is rare. */
-    private static final Duration LOOK_AGAIN_AFTER = Duration.ofSeconds(10);
+    /** Pekko recreates the flow when the whole inbound stream fails, which is rare. */
+    private static final Duration REINSTALL_INTERVAL = Duration.ofSeconds(10);
 
     @Override
     public InboundLimits lookup() {
@@ -41,22 +42,22 @@ final class InboundLimits extends AbstractExtensionId<InboundConnections> implem
         if (system.provider() instanceof RemoteActorRefProvider remote
                 && remote.transport() instanceof ArteryTcpTransport transport) {
             Config config = system.settings().config();
-            ConnectionLimiter door = new ConnectionLimiter(
+            ConnectionLimiter limiter = new ConnectionLimiter(
                     config.getDuration("uitto.remoting.first-message-within"),
                     config.getInt("uitto.remoting.max-connections"),
                     Math.max(
                             config.getBytes("pekko.remote.artery.advanced.maximum-frame-size"),
                             config.getBytes("pekko.remote.artery.advanced.maximum-large-frame-size")),
                     system.log());
-            connections = new InboundConnections(door::openCount);
+            connections = new InboundConnections(limiter::openCount);
             try {
                 Field field = ArteryTcpTransport.class.getDeclaredField(FIELD);
                 field.setAccessible(true);
-                Entrance entrance = new Entrance(transport, field, door, system.dispatcher());
-                entrance.guard();
+                LimiterInstaller installer = new LimiterInstaller(transport, field, limiter, system.dispatcher());
+                installer.install();
                 system.scheduler()
                         .scheduleWithFixedDelay(
-                                LOOK_AGAIN_AFTER, LOOK_AGAIN_AFTER, entrance::guard, system.dispatcher());
+                                REINSTALL_INTERVAL, REINSTALL_INTERVAL, installer::install, system.dispatcher());
             } catch (ReflectiveOperationException | RuntimeException e) {
                 system.log()
                         .warning(
@@ -67,29 +68,30 @@ final class InboundLimits extends AbstractExtensionId<InboundConnections> implem
         return connections;
     }
 
-    private static final class Entrance {
+    private static final class LimiterInstaller {
         private final ArteryTcpTransport transport;
         private final Field field;
-        private final ConnectionLimiter door;
+        private final ConnectionLimiter limiter;
         private final ExecutionContext context;
-        private @Nullable Object guarded;
+        private @Nullable Object limitedFlow;
 
-        Entrance(ArteryTcpTransport transport, Field field, ConnectionLimiter door, ExecutionContext context) {
+        LimiterInstaller(
+                ArteryTcpTransport transport, Field field, ConnectionLimiter limiter, ExecutionContext context) {
             this.transport = transport;
             this.field = field;
-            this.door = door;
+            this.limiter = limiter;
             this.context = context;
         }
 
         @SuppressWarnings("unchecked")
-        void guard() {
+        void install() {
             try {
                 Object inside = field.get(transport);
-                if (inside != guarded) {
+                if (inside != limitedFlow) {
                     Future<Flow<ByteString, ByteString, NotUsed>> flow =
                             (Future<Flow<ByteString, ByteString, NotUsed>>) inside;
-                    guarded = flow.map(door::before, context);
-                    field.set(transport, guarded);
+                    limitedFlow = flow.map(limiter::inFrontOf, context);
+                    field.set(transport, limitedFlow);
                 }
             } catch (IllegalAccessException e) {
                 throw new IllegalStateException(e);

@@ -1,4 +1,4 @@
-/** Who can reach an actor system, and what it lets them do, as its settings say. See {@code docs/operate/security.md}. */
+/** Transport security and connection limits of an actor system. See {@code docs/operate/security.md}. */
 @NullMarked
 package org.uitto.access;
 

@@ -1,4 +1,7 @@
-/** Backups of replicated actors: how they are made from a running cluster, what is in their files, and how another cluster begins with one. */
+/**
+ * Backup and restore of replicated actors: creating a backup of a running cluster, the file format, and bootstrapping a
+ * new cluster from a backup.
+ */
 @NullMarked
 package org.uitto.backup;
 

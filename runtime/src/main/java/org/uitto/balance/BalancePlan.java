@@ -10,12 +10,12 @@ import java.util.TreeSet;
 import org.uitto.log.NodeId;
 
 /**
- * What has to move for a cluster to be in balance. Nothing has changed yet.
+ * The moves that would balance a cluster. Creating a plan changes nothing.
  *
- * @param obstacle why there is no plan, in words for the operator; empty if there is one
- * @param moves each concerns one group, and can be carried out whatever becomes of the others; none if all is in balance
- * @param remarks what stays out of balance and why, in words for the operator
- * @param shares what each node has now, and will have
+ * @param obstacle the reason why no plan is possible, as text for the operator; empty if there is a plan
+ * @param moves the moves, one per group and independent of each other; empty if the cluster is balanced
+ * @param remarks warnings about what stays unbalanced and why, as text for the operator
+ * @param shares the load of each node before and after the moves
  */
 public record BalancePlan(
         Optional<String> obstacle, List<Move> moves, List<String> remarks, SortedMap<NodeId, Share> shares) {
@@ -26,13 +26,13 @@ public record BalancePlan(
     }
 
     /**
-     * What changes for one group.
+     * The change to one group.
      *
      * @param group the name of the replicated actor
-     * @param voters the nodes that decide in it as this is planned; if others do by then, nothing changes
-     * @param coming the nodes that get a replica, and where they are reached
-     * @param leaving the nodes that give theirs up, once those that come have the log
-     * @param leader who is to lead then; empty if the present leader goes on
+     * @param voters the group's voters at planning time; the move is refused if they have changed
+     * @param coming the nodes that get a replica, with their addresses
+     * @param leaving the nodes whose replicas are removed once the new ones have caught up
+     * @param leader the new leader; empty to keep the current one
      */
     public record Move(
             String group,
@@ -48,12 +48,12 @@ public record BalancePlan(
     }
 
     /**
-     * What a node has of the groups.
+     * The load of one node.
      *
-     * @param replicas how many replicas now
-     * @param leads how many groups it leads now
-     * @param replicasAfter how many replicas when all is done
-     * @param leadsAfter how many groups it leads then
+     * @param replicas the number of replicas it has now
+     * @param leads the number of groups it leads now
+     * @param replicasAfter the number of replicas after all moves
+     * @param leadsAfter the number of groups it leads after all moves
      */
     public record Share(int replicas, int leads, int replicasAfter, int leadsAfter) {}
 

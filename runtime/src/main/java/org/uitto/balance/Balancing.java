@@ -20,31 +20,34 @@ import org.uitto.replicated.TransferOutcome;
 import org.uitto.role.GroupStatus;
 
 /**
- * Shares the replicas and leaders of a cluster out over its nodes, while all goes on. For an operator, or for a program that is told when nodes come and
- * go. Thread-safe.
+ * Distributes the replicas and leaders of a cluster evenly over its nodes, without downtime. For operators, and for
+ * programs that react to nodes joining and leaving. Thread-safe.
  */
 public final class Balancing {
     private final ActorSystem<?> system;
     private final Access access;
-    private final Executor threads;
+    private final Executor executor;
 
-    /** What balancing needs of the cluster. */
+    /** The cluster operations that balancing depends on. */
     public interface Access {
         /**
-         * What a node says of itself.
+         * A node's reply to a status request.
          *
-         * @param replicas how those stand that have answered
-         * @param silent the groups of which it has a replica that did not answer in time
+         * @param replicas the status of each replica that replied
+         * @param silent the groups whose replica on this node did not reply in time
          */
         record NodeAnswer(List<GroupStatus> replicas, List<GroupId> silent) {}
 
-        /** Where nodes may be, as far as this system knows. */
+        /** Returns the node addresses known to this system. */
         List<String> contacts();
 
-        /** How the replicas of the node at {@code contact} stand. */
+        /** Returns the status of the replicas on the node at {@code contact}. */
         CompletionStage<NodeAnswer> replicas(String contact, Duration timeout);
 
-        /** See {@link org.uitto.Operations#changeMembers}; refused unless the group's voters are {@code voters}, or on their way by this change. */
+        /**
+         * See {@link org.uitto.Operations#changeMembers}. Refused unless the group's voters are {@code voters}, or this
+         * change is already in progress.
+         */
         CompletionStage<MembershipOutcome> changeMembers(
                 String group, Set<NodeId> voters, MembershipChange change, Duration timeout);
 
@@ -52,41 +55,42 @@ public final class Balancing {
         CompletionStage<TransferOutcome> transferLeadership(String group, Optional<NodeId> target, Duration timeout);
     }
 
-    /** For Uitto alone: see {@link org.uitto.Operations#balancing()}. */
+    /** Internal API: use {@link org.uitto.Operations#balancing()}. */
     @InternalApi
     public Balancing(ActorSystem<?> system, Access access) {
         this.system = system;
         this.access = access;
-        this.threads = system.dispatchers().lookup(DispatcherSelector.blocking());
+        this.executor = system.dispatchers().lookup(DispatcherSelector.blocking());
     }
 
     /**
-     * Finds out what has to move. Changes nothing.
+     * Computes the moves that reach {@code goal}. Changes nothing.
      *
-     * @param timeout how long to wait for each node
+     * @param timeout the timeout for each node's reply
      */
     public CompletionStage<BalancePlan> plan(BalanceGoal goal, Duration timeout) {
-        return CompletableFuture.supplyAsync(() -> plannedFor(goal, timeout), threads);
+        return CompletableFuture.supplyAsync(() -> computePlan(goal, timeout), executor);
     }
 
-    private BalancePlan plannedFor(BalanceGoal goal, Duration timeout) {
-        ClusterQuery survey = new ClusterQuery(access, goal, timeout);
-        return new PlanWriter(goal, survey.look(), survey.silent()).plan();
+    private BalancePlan computePlan(BalanceGoal goal, Duration timeout) {
+        ClusterQuery query = new ClusterQuery(access, goal, timeout);
+        return new PlanWriter(goal, query.run(), query.unresponsiveGroups()).plan();
     }
 
     /**
-     * Carries one move out, best one after the other with a new plan before each: it has a log or a snapshot sent to those who come, which may take long, and is refused if
-     * somebody else has changed the group's voters since it was planned.
+     * Executes one move. This may take long, because the new members receive the log or a snapshot. The move is refused
+     * if the group's voters have changed since it was planned, so execute moves one at a time and plan again before
+     * each.
      *
-     * @param timeout how long to wait until it is done; what has begun by then the group brings to its end by itself
+     * @param timeout how long to wait for completion; the group completes a change that has started by then on its own
      */
     public CompletionStage<MoveOutcome> carryOut(BalancePlan.Move move, Duration timeout) {
         CompletableFuture<MoveOutcome> outcome = CompletableFuture.supplyAsync(
-                        () -> new MoveOperation(system, access, move, timeout).run(), threads)
+                        () -> new MoveOperation(system, access, move, timeout).run(), executor)
                 .thenCompose(Function.identity());
         Stages.direct(system.getWhenTerminated())
                 .thenRun(() -> outcome.completeExceptionally(
-                        new IllegalStateException("The actor system has ended before the move was over")));
+                        new IllegalStateException("The actor system terminated before the move completed")));
         return outcome;
     }
 }

@@ -21,14 +21,17 @@ import org.uitto.log.GroupId;
 import org.uitto.node.ReplicaAddress;
 import org.uitto.role.GroupStatus;
 
-/** Asks all nodes what they have: those that are known here, those that are to come, and the members that these name. Blocks its thread. */
+/**
+ * Collects the replica status of all nodes: the known ones, the ones to be added, and all members that these report.
+ * Blocks its thread.
+ */
 final class ClusterQuery {
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
     private final Access access;
     private final BalanceGoal goal;
     private final Duration timeout;
-    private final Set<GroupId> silent = new TreeSet<>();
+    private final Set<GroupId> unresponsiveGroups = new TreeSet<>();
 
     ClusterQuery(Access access, BalanceGoal goal, Duration timeout) {
         this.access = access;
@@ -36,33 +39,36 @@ final class ClusterQuery {
         this.timeout = timeout;
     }
 
-    /** What each node has, by its contact; those that don't answer are not there. A node that has only just started is given time to find its groups. */
-    SortedMap<String, List<GroupStatus>> look() {
-        long untilNanos = System.nanoTime() + timeout.toNanos();
-        SortedMap<String, List<GroupStatus>> answers = answers();
-        while (isStarting(answers) && System.nanoTime() - untilNanos < 0) {
-            LockSupport.parkNanos(PAUSE.toNanos());
-            answers = answers();
+    /**
+     * Returns the replicas of each responding node, by address. Waits for a node that has just started to start its
+     * groups.
+     */
+    SortedMap<String, List<GroupStatus>> run() {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        SortedMap<String, List<GroupStatus>> replies = queryAll();
+        while (isStarting(replies) && System.nanoTime() - deadlineNanos < 0) {
+            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+            replies = queryAll();
         }
-        return answers;
+        return replies;
     }
 
-    /** The groups of which any replica did not answer in time when it was last looked, though its node did. */
-    Set<GroupId> silent() {
-        return silent;
+    /** Returns the groups that had an unresponsive replica on a responding node in the last query. */
+    Set<GroupId> unresponsiveGroups() {
+        return unresponsiveGroups;
     }
 
-    private SortedMap<String, List<GroupStatus>> answers() {
-        silent.clear();
-        SortedMap<String, List<GroupStatus>> answers = new TreeMap<>();
+    private SortedMap<String, List<GroupStatus>> queryAll() {
+        unresponsiveGroups.clear();
+        SortedMap<String, List<GroupStatus>> replies = new TreeMap<>();
         Set<String> asked = new HashSet<>();
         Set<String> next = new TreeSet<>(access.contacts());
         next.addAll(goal.coming().values());
         while (!next.isEmpty()) {
-            answers.putAll(ask(next));
+            replies.putAll(ask(next));
             asked.addAll(next);
             next.clear();
-            answers.values().stream()
+            replies.values().stream()
                     .flatMap(List::stream)
                     .flatMap(status -> status.configuration().members().values().stream())
                     .flatMap(member -> member.contact().stream())
@@ -70,30 +76,30 @@ final class ClusterQuery {
                     .filter(contact -> !asked.contains(contact))
                     .forEach(next::add);
         }
-        return answers;
+        return replies;
     }
 
     private Map<String, List<GroupStatus>> ask(Collection<String> contacts) {
-        Map<String, CompletableFuture<Optional<NodeAnswer>>> questions = new LinkedHashMap<>();
-        contacts.forEach(contact -> questions.put(
+        Map<String, CompletableFuture<Optional<NodeAnswer>>> requests = new LinkedHashMap<>();
+        contacts.forEach(contact -> requests.put(
                 contact,
                 access.replicas(contact, timeout)
                         .handle((node, failure) -> Optional.ofNullable(node))
                         .toCompletableFuture()));
-        Map<String, List<GroupStatus>> answers = new LinkedHashMap<>();
-        questions.forEach((contact, question) -> question.join().ifPresent(node -> {
-            answers.put(contact, node.replicas());
-            silent.addAll(node.silent());
+        Map<String, List<GroupStatus>> replies = new LinkedHashMap<>();
+        requests.forEach((contact, request) -> request.join().ifPresent(node -> {
+            replies.put(contact, node.replicas());
+            unresponsiveGroups.addAll(node.silent());
         }));
-        return answers;
+        return replies;
     }
 
-    private boolean isStarting(Map<String, List<GroupStatus>> answers) {
+    private boolean isStarting(Map<String, List<GroupStatus>> replies) {
         Set<GroupId> all =
-                answers.values().stream().flatMap(ClusterQuery::groups).collect(Collectors.toSet());
+                replies.values().stream().flatMap(ClusterQuery::groups).collect(Collectors.toSet());
         return goal.coming().values().stream()
-                .filter(answers::containsKey)
-                .anyMatch(contact -> groups(answers.getOrDefault(contact, List.of()))
+                .filter(replies::containsKey)
+                .anyMatch(contact -> groups(replies.getOrDefault(contact, List.of()))
                                 .distinct()
                                 .count()
                         < all.size());

@@ -12,36 +12,45 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus;
 
-/** What speaks against a goal as it was said, in words for the operator: mostly a name or an address that was mistyped. */
+/**
+ * Validates a goal against the cluster and describes the problem for the operator, typically a mistyped name or
+ * address.
+ */
 final class GoalValidator {
     private final BalanceGoal goal;
-    private final SortedMap<String, List<GroupStatus>> answers;
+    private final SortedMap<String, List<GroupStatus>> replies;
     private final Set<GroupId> groups;
 
-    /** @param answers what each node has, by its contact */
-    GoalValidator(BalanceGoal goal, SortedMap<String, List<GroupStatus>> answers, Set<GroupId> groups) {
+    /**
+     * Creates a validator.
+     *
+     * @param replies the replicas of each node, by address
+     */
+    GoalValidator(BalanceGoal goal, SortedMap<String, List<GroupStatus>> replies, Set<GroupId> groups) {
         this.goal = goal;
-        this.answers = answers;
+        this.replies = replies;
         this.groups = groups;
     }
 
     /**
-     * The first that there is.
+     * Returns the first problem, if any.
      *
      * @param members the nodes on which any group has a replica
-     * @param answering the nodes that answer, members or not
-     * @param staying the nodes over which the groups would be shared out
+     * @param responding the nodes that replied, whether members or not
+     * @param staying the nodes over which the groups would be distributed
      */
-    Optional<String> first(Set<NodeId> members, Set<NodeId> answering, Set<NodeId> staying) {
-        return nobody().or(this::unknownGroup)
+    Optional<String> firstProblem(Set<NodeId> members, Set<NodeId> responding, Set<NodeId> staying) {
+        return noGroups()
+                .or(this::unknownGroup)
                 .or(this::misplacedNode)
-                .or(() -> unknownNode(members, answering))
-                .or(() -> tooFew(staying));
+                .or(() -> unknownNode(members, responding))
+                .or(() -> tooFewNodes(staying));
     }
 
-    private Optional<String> nobody() {
+    private Optional<String> noGroups() {
         return groups.isEmpty()
-                ? Optional.of("No node with a group answers. Are they up, and are the contact points their addresses?")
+                ? Optional.of(
+                        "No node that hosts a group replied. Check that the nodes are running and that the contact points are their addresses.")
                 : Optional.empty();
     }
 
@@ -50,51 +59,52 @@ final class GoalValidator {
         return goal.groups().stream()
                 .filter(name -> !known.contains(name))
                 .findFirst()
-                .map(name -> "No replica of " + name + " answers. The groups are " + known + ".");
+                .map(name -> "No replica of " + name + " replied. The groups are " + known + ".");
     }
 
     private Optional<String> misplacedNode() {
-        Map<String, NodeId> places = new HashMap<>();
+        Map<String, NodeId> nodesByAddress = new HashMap<>();
         for (Map.Entry<NodeId, String> entry : goal.coming().entrySet()) {
             NodeId node = entry.getKey();
-            String contact = entry.getValue();
-            NodeId other = places.put(contact, node);
+            String address = entry.getValue();
+            NodeId other = nodesByAddress.put(address, node);
             if (other != null) {
                 return Optional.of(
-                        other + " and " + node + " can't both be at " + contact + ". Give each its own address.");
+                        other + " and " + node + " can't both be at " + address + ". Give each its own address.");
             } else if (goal.leaving().contains(node)) {
-                return Optional.of(node + " can't come and leave at once.");
+                return Optional.of(node + " cannot be both added and removed.");
             }
-            List<GroupStatus> there = answers.get(contact);
-            if (there == null) {
-                return Optional.of("Node " + node + " does not answer at " + contact
+            List<GroupStatus> replicas = replies.get(address);
+            if (replicas == null) {
+                return Optional.of("Node " + node + " does not respond at " + address
                         + ". Start it first, with contact points and no members.");
-            } else if (there.isEmpty()) {
-                return Optional.of("The node at " + contact
-                        + " runs no replicated actor yet. Have it start the same as the others.");
+            } else if (replicas.isEmpty()) {
+                return Optional.of("The node at " + address
+                        + " runs no replicated actor yet. It must start the same actors as the other nodes.");
             }
-            NodeId found = there.get(0).node();
+            NodeId found = replicas.get(0).node();
             if (!found.equals(node)) {
-                return Optional.of("The node at " + contact + " is " + found + ", not " + node
+                return Optional.of("The node at " + address + " is " + found + ", not " + node
                         + ". Give the address of " + node + ", or name " + found + " if that is meant.");
             }
         }
         return Optional.empty();
     }
 
-    /** Whoever has left already may be asked to leave again. */
-    private Optional<String> unknownNode(Set<NodeId> members, Set<NodeId> answering) {
+    /** Removing a node that has already been drained is allowed. */
+    private Optional<String> unknownNode(Set<NodeId> members, Set<NodeId> responding) {
         return goal.leaving().stream()
-                .filter(node -> !members.contains(node) && !answering.contains(node))
+                .filter(node -> !members.contains(node) && !responding.contains(node))
                 .findFirst()
-                .map(node -> "No group has a replica on " + node + ", and no such node answers. The nodes are "
+                .map(node -> "No group has a replica on " + node + ", and no node of that name replied. The nodes are "
                         + members + ".");
     }
 
-    private Optional<String> tooFew(Set<NodeId> staying) {
+    private Optional<String> tooFewNodes(Set<NodeId> staying) {
         return staying.size() < goal.replicas()
-                ? Optional.of("Each group is to have " + goal.replicas() + " replicas, and the nodes for them would be "
-                        + staying + ". Add others, or ask for fewer replicas.")
+                ? Optional.of(
+                        "Each group needs " + goal.replicas() + " replicas, but the only remaining nodes would be "
+                                + staying + ". Add nodes, or request fewer replicas.")
                 : Optional.empty();
     }
 }

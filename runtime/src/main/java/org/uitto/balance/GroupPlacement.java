@@ -8,11 +8,11 @@ import java.util.TreeSet;
 import org.uitto.log.NodeId;
 
 /**
- * Where a group is.
+ * The placement of one group.
  *
- * @param voters the nodes with a replica that decides
- * @param leader empty if nobody known leads: then the group is left as it is
- * @param hosts the nodes that answer and run the group's actor, members or not: only these can get a replica, or lead
+ * @param voters the nodes with a voting replica
+ * @param leader the leader; empty if none is known, in which case the group is not moved
+ * @param hosts the responding nodes that run the group's actor, members or not; only these can get a replica or lead
  */
 record GroupPlacement(SortedSet<NodeId> voters, Optional<NodeId> leader, Set<NodeId> hosts) {
     GroupPlacement {

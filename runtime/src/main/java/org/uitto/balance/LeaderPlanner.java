@@ -15,58 +15,67 @@ import java.util.TreeMap;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 
-/** Says who should lead each group, so that each node leads its share and as few leaders as possible change. For one plan. */
+/**
+ * Assigns a leader to each group so that all nodes lead about equally many, with as few leadership transfers as
+ * possible. Single use.
+ */
 final class LeaderPlanner {
-    private final SortedMap<GroupId, GroupPlacement> places;
+    private final SortedMap<GroupId, GroupPlacement> placements;
     private final Set<NodeId> staying;
     private final Map<GroupId, NodeId> leaders = new TreeMap<>();
     private final Map<NodeId, Integer> counts = new TreeMap<>();
 
-    /** A step on a way of leaderships: {@code from} gives up {@code group}. */
+    /** One step in a chain of transfers: {@code from} gives up the leadership of {@code group}. */
     private record Step(NodeId from, GroupId group) {}
 
-    /** @param places where the replicas are to be, and who leads now */
-    LeaderPlanner(SortedMap<GroupId, GroupPlacement> places, Set<NodeId> staying) {
-        this.places = places;
+    /**
+     * Creates a planner.
+     *
+     * @param placements the planned replicas of each group, with its current leader
+     */
+    LeaderPlanner(SortedMap<GroupId, GroupPlacement> placements, Set<NodeId> staying) {
+        this.placements = placements;
         this.staying = staying;
     }
 
-    /** The same places with those that should lead. */
+    /** Returns the placements with their planned leaders. */
     SortedMap<GroupId, GroupPlacement> plan() {
         staying.forEach(node -> counts.put(node, 0));
         List<GroupId> orphans = new ArrayList<>();
-        places.forEach((group, place) -> place.leader().ifPresent(leader -> {
-            if (able(group).contains(leader)) {
-                lead(group, leader);
+        placements.forEach((group, placement) -> placement.leader().ifPresent(leader -> {
+            if (eligibleLeaders(group).contains(leader)) {
+                assignLeader(group, leader);
             } else {
                 orphans.add(group);
             }
         }));
         for (GroupId group : orphans) {
-            able(group).stream()
+            eligibleLeaders(group).stream()
                     .min(Comparator.comparing(this::count).thenComparing(Comparator.naturalOrder()))
-                    .ifPresent(node -> lead(group, node));
+                    .ifPresent(node -> assignLeader(group, node));
         }
-        while (hasEvened()) {
-            // Each time the nodes are closer to each other.
+        while (tryBalanceStep()) {
+            // Each step reduces the imbalance.
         }
         SortedMap<GroupId, GroupPlacement> planned = new TreeMap<>();
-        places.forEach((group, place) -> planned.put(
+        placements.forEach((group, placement) -> planned.put(
                 group,
                 new GroupPlacement(
-                        place.voters(), Optional.ofNullable(leaders.get(group)).or(place::leader), place.hosts())));
+                        placement.voters(),
+                        Optional.ofNullable(leaders.get(group)).or(placement::leader),
+                        placement.hosts())));
         return planned;
     }
 
-    private GroupPlacement placeOf(GroupId group) {
-        return Objects.requireNonNull(places.get(group));
+    private GroupPlacement placementOf(GroupId group) {
+        return Objects.requireNonNull(placements.get(group));
     }
 
     private int count(NodeId node) {
         return counts.getOrDefault(node, 0);
     }
 
-    private void lead(GroupId group, NodeId node) {
+    private void assignLeader(GroupId group, NodeId node) {
         NodeId before = leaders.put(group, node);
         if (before != null) {
             counts.merge(before, -1, Integer::sum);
@@ -74,37 +83,38 @@ final class LeaderPlanner {
         counts.merge(node, 1, Integer::sum);
     }
 
-    /** Who can lead {@code group}, in the order of their names. */
-    private List<NodeId> able(GroupId group) {
-        GroupPlacement place = placeOf(group);
-        return place.voters().stream()
-                .filter(node -> staying.contains(node) && place.hosts().contains(node))
+    /** Returns the nodes that can lead {@code group}, in name order. */
+    private List<NodeId> eligibleLeaders(GroupId group) {
+        GroupPlacement placement = placementOf(group);
+        return placement.voters().stream()
+                .filter(node -> staying.contains(node) && placement.hosts().contains(node))
                 .toList();
     }
 
-    private boolean hasEvened() {
+    private boolean tryBalanceStep() {
         return counts.keySet().stream()
                 .sorted(Comparator.<NodeId, Integer>comparing(node -> -count(node))
                         .thenComparing(Comparator.naturalOrder()))
                 .toList()
                 .stream()
-                .anyMatch(this::hasRelieved);
+                .anyMatch(this::tryRelieve);
     }
 
     /**
-     * Has {@code burdened} lead one group less, and a node that leads at least two fewer one more. If they have no group in common, those
-     * between them pass a leadership on; the shortest way is taken.
+     * Moves one leadership from {@code overloaded} to a node that leads at least two groups fewer, and returns whether
+     * that was possible. If the two share no group, the nodes along the shortest chain between them each pass one
+     * leadership on.
      */
-    private boolean hasRelieved(NodeId burdened) {
-        Map<NodeId, Step> ways = new HashMap<>();
-        Deque<NodeId> next = new ArrayDeque<>(List.of(burdened));
+    private boolean tryRelieve(NodeId overloaded) {
+        Map<NodeId, Step> paths = new HashMap<>();
+        Deque<NodeId> next = new ArrayDeque<>(List.of(overloaded));
         while (!next.isEmpty()) {
             NodeId from = next.remove();
             for (GroupId group : ledBy(from)) {
-                for (NodeId to : able(group)) {
-                    if (!to.equals(burdened) && ways.putIfAbsent(to, new Step(from, group)) == null) {
-                        if (count(burdened) - count(to) >= 2) {
-                            passOn(ways, burdened, to);
+                for (NodeId to : eligibleLeaders(group)) {
+                    if (!to.equals(overloaded) && paths.putIfAbsent(to, new Step(from, group)) == null) {
+                        if (count(overloaded) - count(to) >= 2) {
+                            transferAlong(paths, overloaded, to);
                             return true;
                         }
                         next.add(to);
@@ -122,10 +132,10 @@ final class LeaderPlanner {
                 .toList();
     }
 
-    private void passOn(Map<NodeId, Step> ways, NodeId burdened, NodeId relieving) {
-        for (NodeId to = relieving; !to.equals(burdened); ) {
-            Step step = Objects.requireNonNull(ways.get(to));
-            lead(step.group(), to);
+    private void transferAlong(Map<NodeId, Step> paths, NodeId overloaded, NodeId receiver) {
+        for (NodeId to = receiver; !to.equals(overloaded); ) {
+            Step step = Objects.requireNonNull(paths.get(to));
+            assignLeader(step.group(), to);
             to = step.from();
         }
     }

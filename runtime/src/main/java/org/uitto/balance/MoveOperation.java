@@ -14,11 +14,14 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.TransferOutcome;
 
-/** Has the members of a group change, all in one, and then its leader. Waits by the system's scheduler alone, so that it can be simulated. */
+/**
+ * Executes one move: a single membership change, then a leadership transfer. Waits only through the system's scheduler,
+ * so that it can be simulated.
+ */
 final class MoveOperation {
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(5);
-    private static final Duration LEADS_WITHIN = Duration.ofSeconds(10);
-    private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
     private final ActorSystem<?> system;
     private final Access access;
@@ -41,52 +44,53 @@ final class MoveOperation {
             change = change.removing(leaving);
         }
         return change.equals(MembershipChange.NONE)
-                ? ledAsPlanned()
+                ? transferIfPlanned()
                 : access.changeMembers(move.group(), move.voters(), change, timeout)
-                        .thenCompose(this::ledOnceChanged);
+                        .thenCompose(this::afterMembershipChange);
     }
 
-    private CompletionStage<MoveOutcome> ledOnceChanged(MembershipOutcome changed) {
+    private CompletionStage<MoveOutcome> afterMembershipChange(MembershipOutcome changed) {
         if (changed.result() == MembershipOutcome.Result.DONE) {
-            return ledAsPlanned();
+            return transferIfPlanned();
         }
-        boolean isBegun = changed.result() == MembershipOutcome.Result.UNDER_WAY;
-        return ended(isBegun ? Result.UNDER_WAY : Result.REFUSED, changed.reason());
+        boolean isInProgress = changed.result() == MembershipOutcome.Result.UNDER_WAY;
+        return completed(isInProgress ? Result.UNDER_WAY : Result.REFUSED, changed.reason());
     }
 
-    private CompletionStage<MoveOutcome> ledAsPlanned() {
+    private CompletionStage<MoveOutcome> transferIfPlanned() {
         return move.leader()
-                .map(leader -> ledBy(leader, in(LEADS_WITHIN.minus(PAUSE))))
-                .orElseGet(() -> ended(Result.DONE, ""));
+                .map(leader -> transferWithRetry(leader, after(TRANSFER_TIMEOUT.minus(RETRY_INTERVAL))))
+                .orElseGet(() -> completed(Result.DONE, ""));
     }
 
-    /** Who has only just become a member may need a moment until it can lead. */
-    private CompletionStage<MoveOutcome> ledBy(NodeId leader, CompletableFuture<Boolean> timeIsUp) {
+    /** Retries the transfer until the deadline, because a new member may need a moment before it can lead. */
+    private CompletionStage<MoveOutcome> transferWithRetry(NodeId leader, CompletableFuture<Boolean> deadline) {
         return transfer(leader).thenCompose(outcome -> {
             if (outcome.flatMap(TransferOutcome::leader).filter(leader::equals).isPresent()) {
-                return ended(Result.DONE, "");
+                return completed(Result.DONE, "");
             }
-            return timeIsUp.isDone()
-                    ? ended(
+            return deadline.isDone()
+                    ? completed(
                             Result.LED_ELSEWHERE,
-                            outcome.map(TransferOutcome::reason).orElse("The leader has not said what came of it."))
-                    : in(PAUSE).thenCompose(now -> ledBy(leader, timeIsUp));
+                            outcome.map(TransferOutcome::reason)
+                                    .orElse("The leader did not report the outcome of the transfer."))
+                    : after(RETRY_INTERVAL).thenCompose(now -> transferWithRetry(leader, deadline));
         });
     }
 
     private CompletionStage<Optional<TransferOutcome>> transfer(NodeId leader) {
-        return access.transferLeadership(move.group(), Optional.of(leader), ANSWER_WITHIN)
+        return access.transferLeadership(move.group(), Optional.of(leader), REPLY_TIMEOUT)
                 .handle((outcome, failure) -> Optional.ofNullable(outcome));
     }
 
-    private static CompletionStage<MoveOutcome> ended(Result result, String reason) {
+    private static CompletionStage<MoveOutcome> completed(Result result, String reason) {
         return CompletableFuture.completedFuture(new MoveOutcome(result, reason));
     }
 
-    /** Is done once {@code pause} is over. */
-    private CompletableFuture<Boolean> in(Duration pause) {
-        CompletableFuture<Boolean> over = new CompletableFuture<>();
-        system.scheduler().scheduleOnce(pause, () -> over.complete(true), system.executionContext());
-        return over;
+    /** Returns a future that completes after {@code delay}. */
+    private CompletableFuture<Boolean> after(Duration delay) {
+        CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
+        system.scheduler().scheduleOnce(delay, () -> elapsed.complete(true), system.executionContext());
+        return elapsed;
     }
 }

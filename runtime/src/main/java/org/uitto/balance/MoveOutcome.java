@@ -1,21 +1,21 @@
 package org.uitto.balance;
 
 /**
- * What came of a {@link BalancePlan.Move}.
+ * The outcome of a {@link BalancePlan.Move}.
  *
- * @param result in a word
- * @param reason why it is not done, and what to do, in words for the operator; empty if it is
+ * @param result the kind of outcome
+ * @param reason why the move is not done and what to do, as text for the operator; empty if it is done
  */
 public record MoveOutcome(Result result, String reason) {
-    /** How it ended. */
+    /** The kind of outcome. */
     public enum Result {
-        /** The replicas and the leader are where they were to be. Nodes that left the group are not needed for it any more. */
+        /** The replicas and the leader are placed as planned. The group no longer needs the nodes that left it. */
         DONE,
-        /** The replicas are where they were to be, and another node leads. */
+        /** The replicas are placed as planned, but the leader is another node. */
         LED_ELSEWHERE,
-        /** It was begun and is not done yet. The group goes on with it by itself, whoever leads. */
+        /** The move is in progress. The group completes it on its own, even if the leader changes. */
         UNDER_WAY,
-        /** Nothing has changed. */
+        /** The move was refused, and nothing has changed. */
         REFUSED
     }
 }

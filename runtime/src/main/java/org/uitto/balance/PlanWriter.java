@@ -21,46 +21,50 @@ import org.uitto.node.ReplicaAddress;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 
-/** Makes a plan of what the nodes have said, or says why there can be none. */
+/** Builds a {@link BalancePlan} from the nodes' status replies, or explains why no plan is possible. */
 final class PlanWriter {
-    /** Of fewer none may be lost. */
-    private static final int FEWEST_REPLICAS = 3;
+    /** A smaller group tolerates no failure. */
+    private static final int MIN_REPLICAS = 3;
 
     private final BalanceGoal goal;
-    private final SortedMap<String, List<GroupStatus>> answers;
-    private final Set<GroupId> silent;
+    private final SortedMap<String, List<GroupStatus>> replies;
+    private final Set<GroupId> unresponsive;
 
-    /** Where the nodes that answer are, as seen from here. */
-    private final SortedMap<NodeId, String> contacts = new TreeMap<>();
-
-    /** Where members are, as leaders say: others may have left long ago. */
-    private final SortedMap<NodeId, String> knownContacts = new TreeMap<>();
-
-    /** The replicas that answer. */
-    private final SortedMap<GroupId, List<GroupStatus>> replicas = new TreeMap<>();
-
-    /** The nodes on which any group has a replica that decides, or is to. */
-    private final SortedSet<NodeId> members = new TreeSet<>();
-
-    /** Who gets the log of a group and has no say. */
-    private final SortedMap<GroupId, Set<NodeId>> learners = new TreeMap<>();
-
-    /** On how many nodes each the groups are, as far as that is to be kept. */
-    private final SortedSet<Integer> sizes = new TreeSet<>();
-
-    private final boolean isSizeSaid;
-
-    private final List<String> remarks = new ArrayList<>();
+    /** The addresses at which this system reached the responding nodes. */
+    private final SortedMap<NodeId, String> addresses = new TreeMap<>();
 
     /**
-     * @param answers what each node has, by its contact
-     * @param silent the groups of which a replica did not answer, though its node did
+     * The member addresses according to the leaders. Other replicas may have been removed long ago and be out of date.
      */
-    PlanWriter(BalanceGoal goal, SortedMap<String, List<GroupStatus>> answers, Set<GroupId> silent) {
-        this.answers = answers;
-        this.silent = silent;
-        answers.forEach((contact, all) -> all.forEach(status -> {
-            if (contacts.putIfAbsent(status.node(), contact) == null || contact.equals(contacts.get(status.node()))) {
+    private final SortedMap<NodeId, String> memberAddresses = new TreeMap<>();
+
+    /** The status of the responding replicas. */
+    private final SortedMap<GroupId, List<GroupStatus>> replicas = new TreeMap<>();
+
+    /** The nodes on which any group has, or is about to have, a voting replica. */
+    private final SortedSet<NodeId> members = new TreeSet<>();
+
+    /** The learners of each group. */
+    private final SortedMap<GroupId, Set<NodeId>> learners = new TreeMap<>();
+
+    /** The distinct replication factors that keeping the current ones would give. */
+    private final SortedSet<Integer> sizes = new TreeSet<>();
+
+    private final boolean isSizeExplicit;
+
+    private final List<String> warnings = new ArrayList<>();
+
+    /**
+     * Creates a writer for one plan.
+     *
+     * @param replies the replicas of each node, by address
+     * @param unresponsive the groups that have an unresponsive replica on a responding node
+     */
+    PlanWriter(BalanceGoal goal, SortedMap<String, List<GroupStatus>> replies, Set<GroupId> unresponsive) {
+        this.replies = replies;
+        this.unresponsive = unresponsive;
+        replies.forEach((address, all) -> all.forEach(status -> {
+            if (addresses.putIfAbsent(status.node(), address) == null || address.equals(addresses.get(status.node()))) {
                 replicas.computeIfAbsent(status.group(), added -> new ArrayList<>())
                         .add(status);
             }
@@ -70,25 +74,25 @@ final class PlanWriter {
             leader.configuration()
                     .members()
                     .forEach((node, member) -> member.contact()
-                            .ifPresent(known -> knownContacts.put(node, ReplicaAddress.withoutStart(known))));
-            Set<NodeId> listening = new TreeSet<>(leader.configuration().learners());
-            listening.removeAll(voters(leader));
-            learners.put(group, listening);
-            if (isMeantBy(goal, group)) {
+                            .ifPresent(known -> memberAddresses.put(node, ReplicaAddress.withoutStart(known))));
+            Set<NodeId> nonVoters = new TreeSet<>(leader.configuration().learners());
+            nonVoters.removeAll(voters(leader));
+            learners.put(group, nonVoters);
+            if (isSelectedBy(goal, group)) {
                 sizes.add(sizeKept(voters(leader).size()));
             }
         }));
-        this.goal = goal.replicas() > 0 ? goal : goal.onNodes(sizes.isEmpty() ? FEWEST_REPLICAS : sizes.last());
-        this.isSizeSaid = goal.replicas() > 0;
+        this.goal = goal.replicas() > 0 ? goal : goal.onNodes(sizes.isEmpty() ? MIN_REPLICAS : sizes.last());
+        this.isSizeExplicit = goal.replicas() > 0;
     }
 
-    private static boolean isMeantBy(BalanceGoal goal, GroupId group) {
+    private static boolean isSelectedBy(BalanceGoal goal, GroupId group) {
         return goal.groups().isEmpty() || goal.groups().contains(group.value());
     }
 
-    /** An even number survives no more than the odd one below it. */
+    /** Rounds down to an odd number, because an even number of voters tolerates no more failures. */
     private static int sizeKept(int voters) {
-        return Math.max(FEWEST_REPLICAS, voters - (voters + 1) % 2);
+        return Math.max(MIN_REPLICAS, voters - (voters + 1) % 2);
     }
 
     private static Optional<GroupStatus> leader(Collection<GroupStatus> replicas) {
@@ -97,10 +101,10 @@ final class PlanWriter {
                 .max(Comparator.comparingLong(GroupStatus::term));
     }
 
-    /** Those that a change which is under way leads to. */
+    /** Returns the voters that the group will have once a membership change in progress completes. */
     private static SortedSet<NodeId> voters(GroupStatus leader) {
-        Configuration present = leader.configuration();
-        return present.target().isEmpty() ? present.voters() : present.target();
+        Configuration current = leader.configuration();
+        return current.target().isEmpty() ? current.voters() : current.target();
     }
 
     BalancePlan plan() {
@@ -109,53 +113,53 @@ final class PlanWriter {
         staying.removeAll(goal.leaving());
         Set<NodeId> known = new TreeSet<>(members);
         learners.values().forEach(known::addAll);
-        Optional<String> obstacle =
-                new GoalValidator(goal, answers, replicas.keySet()).first(known, contacts.keySet(), staying);
-        if (obstacle.isPresent()) {
-            return BalancePlan.refused(obstacle.get());
-        } else if (!isSizeSaid && sizes.size() > 1) {
+        Optional<String> problem =
+                new GoalValidator(goal, replies, replicas.keySet()).firstProblem(known, addresses.keySet(), staying);
+        if (problem.isPresent()) {
+            return BalancePlan.refused(problem.get());
+        } else if (!isSizeExplicit && sizes.size() > 1) {
             return BalancePlan.refused("Some groups are on " + sizes.first() + " nodes and others on " + sizes.last()
-                    + ". Say on how many each is to be, such as --replicas " + sizes.last() + ".");
+                    + ". Specify the replication factor, for example --replicas " + sizes.last() + ".");
         }
-        SortedMap<GroupId, GroupPlacement> present = new TreeMap<>();
+        SortedMap<GroupId, GroupPlacement> current = new TreeMap<>();
         replicas.forEach((group, all) -> {
-            if (isMeantBy(goal, group)) {
-                present.put(group, place(group, all));
+            if (isSelectedBy(goal, group)) {
+                current.put(group, placement(group, all));
             }
         });
-        SortedMap<GroupId, GroupPlacement> planned = new Planner(present, staying, goal.replicas()).plan();
+        SortedMap<GroupId, GroupPlacement> planned = new Planner(current, staying, goal.replicas()).plan();
         List<Move> moves = new ArrayList<>();
-        present.forEach((group, place) -> {
+        current.forEach((group, placement) -> {
             GroupPlacement after = Objects.requireNonNull(planned.get(group));
-            move(group, place, after).ifPresent(moves::add);
-            remark(group, after, staying);
+            move(group, placement, after).ifPresent(moves::add);
+            addWarnings(group, after, staying);
         });
-        remark(staying);
-        remarkSilent();
-        remark(planned, staying);
+        addWarnings(staying);
+        warnAboutUnresponsiveGroups();
+        addWarnings(planned, staying);
         SortedMap<NodeId, Share> shares = new TreeMap<>();
         SortedSet<NodeId> all = new TreeSet<>(members);
         all.addAll(staying);
         all.forEach(node -> shares.put(
                 node,
                 new Share(
-                        replicasOf(node, present),
-                        ledBy(node, present),
+                        replicasOf(node, current),
+                        ledBy(node, current),
                         replicasOf(node, planned),
                         ledBy(node, planned))));
-        return new BalancePlan(Optional.empty(), moves, remarks, shares);
+        return new BalancePlan(Optional.empty(), moves, warnings, shares);
     }
 
-    private GroupPlacement place(GroupId group, List<GroupStatus> all) {
+    private GroupPlacement placement(GroupId group, List<GroupStatus> all) {
         Optional<GroupStatus> leader = leader(all);
         if (leader.isEmpty()) {
-            remarks.add("Nobody that answers leads " + group + ": it is left as it is.");
+            warnings.add("No responding node leads " + group + ": it is left as it is.");
             return new GroupPlacement(new TreeSet<>(), Optional.empty(), Set.of());
         }
         Configuration configuration = leader.get().configuration();
         if (configuration.isJoint() || !configuration.target().isEmpty()) {
-            remarks.add("The members of " + group + " are changing already: " + configuration
-                    + ". If that does not end, look at \"members list " + group + "\".");
+            warnings.add("A membership change of " + group + " is already in progress: " + configuration
+                    + ". If it does not complete, check \"members list " + group + "\".");
         }
         Set<NodeId> hosts = all.stream()
                 .filter(status ->
@@ -166,97 +170,98 @@ final class PlanWriter {
         return new GroupPlacement(voters(leader.get()), Optional.of(leader.get().node()), hosts);
     }
 
-    /** Whether somebody wants it to have the log, and no say. */
+    /** Returns whether the node is meant to stay a learner, as opposed to being promoted. */
     private static boolean isLearner(Configuration configuration, NodeId node) {
         return configuration.learners().contains(node)
                 && !configuration.target().contains(node);
     }
 
-    private Optional<Move> move(GroupId group, GroupPlacement present, GroupPlacement after) {
+    private Optional<Move> move(GroupId group, GroupPlacement current, GroupPlacement after) {
         SortedMap<NodeId, String> coming = new TreeMap<>();
         for (NodeId node : after.voters()) {
-            if (!present.voters().contains(node)) {
-                coming.put(node, contactOf(node));
+            if (!current.voters().contains(node)) {
+                coming.put(node, addressOf(node));
             }
         }
-        SortedSet<NodeId> leaving = new TreeSet<>(present.voters());
+        SortedSet<NodeId> leaving = new TreeSet<>(current.voters());
         leaving.removeAll(after.voters());
-        Set<NodeId> listening = new TreeSet<>(learners.getOrDefault(group, Set.of()));
-        listening.retainAll(goal.leaving());
-        leaving.addAll(listening);
-        Optional<NodeId> leader = after.leader().filter(node -> !present.isLedBy(node));
+        Set<NodeId> nonVoters = new TreeSet<>(learners.getOrDefault(group, Set.of()));
+        nonVoters.retainAll(goal.leaving());
+        leaving.addAll(nonVoters);
+        Optional<NodeId> leader = after.leader().filter(node -> !current.isLedBy(node));
         return coming.isEmpty() && leaving.isEmpty() && leader.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Move(group.value(), present.voters(), coming, leaving, leader));
+                : Optional.of(new Move(group.value(), current.voters(), coming, leaving, leader));
     }
 
-    /** The other nodes need not reach it by the name by which it is reached from here. */
-    private String contactOf(NodeId node) {
-        String contact = goal.coming().get(node);
-        return contact != null ? contact : knownContacts.getOrDefault(node, Objects.requireNonNull(contacts.get(node)));
+    /** Prefers the address that the members use, which may differ from the one that this system uses. */
+    private String addressOf(NodeId node) {
+        String address = goal.coming().get(node);
+        return address != null
+                ? address
+                : memberAddresses.getOrDefault(node, Objects.requireNonNull(addresses.get(node)));
     }
 
-    private void remark(GroupId group, GroupPlacement after, Set<NodeId> staying) {
+    private void addWarnings(GroupId group, GroupPlacement after, Set<NodeId> staying) {
         if (after.leader().isEmpty()) {
-            return; // This was said.
+            return; // Already reported.
         }
         Set<NodeId> kept = new TreeSet<>(after.voters());
         kept.removeAll(staying);
         if (!kept.isEmpty()) {
-            remarks.add(group + " keeps its replicas on " + kept
-                    + ": too few other nodes answer and run it. Start it there first.");
+            warnings.add(group + " keeps its replicas on " + kept
+                    + ": too few other responding nodes run it. Start it there first.");
         } else if (after.voters().size() < goal.replicas()) {
-            remarks.add(group + " is on " + after.voters() + " only: no other node that answers runs it.");
+            warnings.add(group + " is on " + after.voters() + " only: no other responding node runs it.");
         }
     }
 
-    private void remark(Set<NodeId> staying) {
-        Set<NodeId> silent = new TreeSet<>(staying);
-        silent.removeAll(contacts.keySet());
-        if (!silent.isEmpty()) {
-            remarks.add(
-                    silent
-                            + " do not answer: they get nothing, and others may take over what they have. Start them, or have them leave.");
+    private void addWarnings(Set<NodeId> staying) {
+        Set<NodeId> unresponsive = new TreeSet<>(staying);
+        unresponsive.removeAll(addresses.keySet());
+        if (!unresponsive.isEmpty()) {
+            warnings.add(
+                    unresponsive
+                            + " do not respond: they get no replicas, and other nodes may take over theirs. Start them, or remove them.");
         }
     }
 
-    private void remarkSilent() {
-        silent.stream()
-                .filter(group -> !replicas.containsKey(group) && isMeantBy(goal, group))
-                .forEach(
-                        group -> remarks.add(
-                                "No replica of " + group
-                                        + " answers, so nobody knows on which nodes it is: it is left as it is. Try again in a moment."));
+    private void warnAboutUnresponsiveGroups() {
+        unresponsive.stream()
+                .filter(group -> !replicas.containsKey(group) && isSelectedBy(goal, group))
+                .forEach(group -> warnings.add("No replica of " + group
+                        + " replied, so its placement is unknown: it is left as it is. Try again in a moment."));
     }
 
-    /** Whoever stays with less than others lacks what could come to it. */
-    private void remark(SortedMap<GroupId, GroupPlacement> planned, Set<NodeId> staying) {
-        int most = staying.stream()
+    /** Warns about nodes that get less than their share because they do not run some groups. */
+    private void addWarnings(SortedMap<GroupId, GroupPlacement> planned, Set<NodeId> staying) {
+        int max = staying.stream()
                 .mapToInt(node -> replicasOf(node, planned))
                 .max()
                 .orElse(0);
         for (NodeId node : staying) {
             Set<GroupId> missing = new TreeSet<>();
-            planned.forEach((group, place) -> {
-                if (!place.hosts().contains(node)) {
+            planned.forEach((group, placement) -> {
+                if (!placement.hosts().contains(node)) {
                     missing.add(group);
                 }
             });
-            if (contacts.containsKey(node) && replicasOf(node, planned) < most - 1 && !missing.isEmpty()) {
-                remarks.add(node + " does not run " + missing
+            if (addresses.containsKey(node) && replicasOf(node, planned) < max - 1 && !missing.isEmpty()) {
+                warnings.add(node + " does not run " + missing
                         + ", and gets less than its share. If it has only just been started, try again in a moment.");
             }
         }
     }
 
-    private static int replicasOf(NodeId node, SortedMap<GroupId, GroupPlacement> places) {
-        return (int) places.values().stream()
-                .filter(place -> place.voters().contains(node))
+    private static int replicasOf(NodeId node, SortedMap<GroupId, GroupPlacement> placements) {
+        return (int) placements.values().stream()
+                .filter(placement -> placement.voters().contains(node))
                 .count();
     }
 
-    private static int ledBy(NodeId node, SortedMap<GroupId, GroupPlacement> places) {
-        return (int)
-                places.values().stream().filter(place -> place.isLedBy(node)).count();
+    private static int ledBy(NodeId node, SortedMap<GroupId, GroupPlacement> placements) {
+        return (int) placements.values().stream()
+                .filter(placement -> placement.isLedBy(node))
+                .count();
     }
 }

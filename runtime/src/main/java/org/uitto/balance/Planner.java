@@ -16,49 +16,52 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 
 /**
- * Says where the replicas of all groups should be, so that each node has as many as every other or one more, and as few as possible are
- * copied. Where nothing else decides names do: so it says the same each time, and leaves alone what is in balance. For one plan.
+ * Assigns the replicas of all groups to nodes so that the nodes' replica counts differ by at most one, copying as few
+ * replicas as possible. Ties are broken by name, so the result is deterministic and a balanced cluster is left
+ * unchanged. Single use.
  */
 final class Planner {
-    private final SortedMap<GroupId, GroupPlacement> present;
+    private final SortedMap<GroupId, GroupPlacement> current;
     private final Set<NodeId> staying;
     private final int replicas;
     private final Map<GroupId, SortedSet<NodeId>> voters = new TreeMap<>();
     private final Map<NodeId, Integer> loads = new TreeMap<>();
 
     /**
-     * @param staying the nodes that are to share the groups; all others are to have none
-     * @param replicas how many each group is to have
+     * Creates a planner.
+     *
+     * @param staying the nodes that share the groups; all other nodes are drained
+     * @param replicas the replication factor
      */
-    Planner(SortedMap<GroupId, GroupPlacement> present, Set<NodeId> staying, int replicas) {
-        this.present = present;
+    Planner(SortedMap<GroupId, GroupPlacement> current, Set<NodeId> staying, int replicas) {
+        this.current = current;
         this.staying = new TreeSet<>(staying);
         this.replicas = replicas;
     }
 
-    /** Where all should be. */
+    /** Returns the planned placement of each group. */
     SortedMap<GroupId, GroupPlacement> plan() {
         staying.forEach(node -> loads.put(node, 0));
-        present.forEach((group, place) -> {
+        current.forEach((group, placement) -> {
             voters.put(group, new TreeSet<>());
-            place.voters().forEach(node -> give(group, node));
+            placement.voters().forEach(node -> assign(group, node));
         });
-        List<GroupId> movable = new ArrayList<>(present.keySet());
-        movable.removeIf(group -> placeOf(group).leader().isEmpty());
-        movable.forEach(this::takeWhatIsTooMuch);
-        movable.forEach(this::giveWhatIsMissing);
-        movable.removeIf(this::hasStayed);
-        while (hasEvened(movable)) {
-            // Each time the nodes are closer to each other.
+        List<GroupId> movable = new ArrayList<>(current.keySet());
+        movable.removeIf(group -> placementOf(group).leader().isEmpty());
+        movable.forEach(this::removeSurplusReplicas);
+        movable.forEach(this::addMissingReplicas);
+        movable.removeIf(this::revertIfNoQuorum);
+        while (tryBalanceStep(movable)) {
+            // Each step reduces the imbalance.
         }
-        SortedMap<GroupId, GroupPlacement> places = new TreeMap<>();
-        present.forEach((group, place) ->
-                places.put(group, new GroupPlacement(votersOf(group), place.leader(), place.hosts())));
-        return new LeaderPlanner(places, staying).plan();
+        SortedMap<GroupId, GroupPlacement> placements = new TreeMap<>();
+        current.forEach((group, placement) ->
+                placements.put(group, new GroupPlacement(votersOf(group), placement.leader(), placement.hosts())));
+        return new LeaderPlanner(placements, staying).plan();
     }
 
-    private GroupPlacement placeOf(GroupId group) {
-        return Objects.requireNonNull(present.get(group));
+    private GroupPlacement placementOf(GroupId group) {
+        return Objects.requireNonNull(current.get(group));
     }
 
     private SortedSet<NodeId> votersOf(GroupId group) {
@@ -69,85 +72,92 @@ final class Planner {
         return loads.getOrDefault(node, 0);
     }
 
-    private void give(GroupId group, NodeId node) {
+    private void assign(GroupId group, NodeId node) {
         if (votersOf(group).add(node)) {
             loads.computeIfPresent(node, (id, load) -> load + 1);
         }
     }
 
-    private void take(GroupId group, NodeId node) {
+    private void unassign(GroupId group, NodeId node) {
         if (votersOf(group).remove(node)) {
             loads.computeIfPresent(node, (id, load) -> load - 1);
         }
     }
 
-    /** Those that stay and have a replica of {@code group}, or can get one. */
-    private Set<NodeId> able(GroupId group) {
-        Set<NodeId> able = new TreeSet<>(placeOf(group).hosts());
-        able.addAll(votersOf(group));
-        able.retainAll(staying);
-        return able;
+    /** Returns the staying nodes that have a replica of {@code group} or can get one. */
+    private Set<NodeId> eligible(GroupId group) {
+        Set<NodeId> eligible = new TreeSet<>(placementOf(group).hosts());
+        eligible.addAll(votersOf(group));
+        eligible.retainAll(staying);
+        return eligible;
     }
 
-    /** Who leaves, leaves last where nobody else could take the replica; whoever does not answer goes before those that do. */
-    private void takeWhatIsTooMuch(GroupId group) {
-        GroupPlacement place = placeOf(group);
-        int able = able(group).size();
+    /**
+     * Removes surplus replicas: first those on leaving nodes, unless no other node can take them, then those on
+     * unresponsive nodes.
+     */
+    private void removeSurplusReplicas(GroupId group) {
+        GroupPlacement placement = placementOf(group);
+        int eligible = eligible(group).size();
         Comparator<NodeId> order = Comparator.<NodeId, Boolean>comparing(staying::contains)
-                .thenComparing(node -> place.hosts().contains(node))
+                .thenComparing(node -> placement.hosts().contains(node))
                 .thenComparing(node -> -load(node))
-                .thenComparing(place::isLedBy)
+                .thenComparing(placement::isLedBy)
                 .thenComparing(Comparator.reverseOrder());
         while (true) {
             SortedSet<NodeId> kept = votersOf(group);
             long leaving = kept.stream().filter(node -> !staying.contains(node)).count();
-            if (leaving > 0 ? able + leaving <= replicas : kept.size() <= replicas) {
+            if (leaving > 0 ? eligible + leaving <= replicas : kept.size() <= replicas) {
                 return;
             }
-            take(group, kept.stream().min(order).orElseThrow());
+            unassign(group, kept.stream().min(order).orElseThrow());
         }
     }
 
-    private void giveWhatIsMissing(GroupId group) {
+    private void addMissingReplicas(GroupId group) {
         Comparator<NodeId> order = Comparator.<NodeId, Boolean>comparing(
-                        node -> !placeOf(group).voters().contains(node))
+                        node -> !placementOf(group).voters().contains(node))
                 .thenComparing(this::load)
                 .thenComparing(Comparator.naturalOrder());
-        List<NodeId> others = new ArrayList<>(able(group));
+        List<NodeId> others = new ArrayList<>(eligible(group));
         others.removeAll(votersOf(group));
         while (votersOf(group).size() < replicas && !others.isEmpty()) {
             NodeId next = others.stream().min(order).orElseThrow();
-            give(group, next);
+            assign(group, next);
             others.remove(next);
         }
     }
 
-    /** Leaves {@code group} as it is if too few of its nodes would answer. */
-    private boolean hasStayed(GroupId group) {
-        GroupPlacement place = placeOf(group);
-        if (Configuration.isMajority(votersOf(group), place.hosts())) {
+    /**
+     * Reverts the plan for {@code group} if a majority of its planned voters would be unresponsive, and returns whether
+     * it did.
+     */
+    private boolean revertIfNoQuorum(GroupId group) {
+        GroupPlacement placement = placementOf(group);
+        if (Configuration.isMajority(votersOf(group), placement.hosts())) {
             return false;
         }
-        List.copyOf(votersOf(group)).forEach(node -> take(group, node));
-        place.voters().forEach(node -> give(group, node));
+        List.copyOf(votersOf(group)).forEach(node -> unassign(group, node));
+        placement.voters().forEach(node -> assign(group, node));
         return true;
     }
 
-    /** Moves one replica from a node to another that has at least two fewer. */
-    private boolean hasEvened(List<GroupId> movable) {
-        List<NodeId> least = new ArrayList<>(staying);
-        least.sort(Comparator.comparing(this::load).thenComparing(Comparator.naturalOrder()));
-        List<NodeId> most = new ArrayList<>(staying);
-        most.sort(Comparator.<NodeId, Integer>comparing(node -> -load(node)).thenComparing(Comparator.naturalOrder()));
-        for (NodeId from : most) {
-            for (NodeId to : least) {
+    /** Moves one replica to a node that has at least two fewer, and returns whether that was possible. */
+    private boolean tryBalanceStep(List<GroupId> movable) {
+        List<NodeId> leastLoaded = new ArrayList<>(staying);
+        leastLoaded.sort(Comparator.comparing(this::load).thenComparing(Comparator.naturalOrder()));
+        List<NodeId> mostLoaded = new ArrayList<>(staying);
+        mostLoaded.sort(
+                Comparator.<NodeId, Integer>comparing(node -> -load(node)).thenComparing(Comparator.naturalOrder()));
+        for (NodeId from : mostLoaded) {
+            for (NodeId to : leastLoaded) {
                 if (load(from) - load(to) < 2) {
                     break;
                 }
                 Optional<GroupId> moved = cheapest(movable, from, to);
                 if (moved.isPresent()) {
-                    take(moved.get(), from);
-                    give(moved.get(), to);
+                    unassign(moved.get(), from);
+                    assign(moved.get(), to);
                     return true;
                 }
             }
@@ -159,12 +169,13 @@ final class Planner {
         return movable.stream()
                 .filter(group -> votersOf(group).contains(from)
                         && !votersOf(group).contains(to)
-                        && placeOf(group).hosts().contains(to))
-                .min(Comparator.<GroupId, Boolean>comparing(group ->
-                                placeOf(group).voters().contains(from)) // Who was only to come has nothing yet,
-                        .thenComparing(
-                                group -> !placeOf(group).voters().contains(to)) // and who was there has it still.
-                        .thenComparing(group -> placeOf(group).isLedBy(from))
+                        && placementOf(group).hosts().contains(to))
+                .min(Comparator.<GroupId, Boolean>comparing(group -> placementOf(group)
+                                .voters()
+                                .contains(from)) // Prefer a replica that is only planned so far,
+                        .thenComparing(group ->
+                                !placementOf(group).voters().contains(to)) // and a target that still has the data.
+                        .thenComparing(group -> placementOf(group).isLedBy(from))
                         .thenComparing(Comparator.naturalOrder()));
     }
 }

@@ -1,4 +1,4 @@
-/** How clusters of more nodes than a group has replicas are kept in balance. */
+/** Rebalancing of replicas and leaders in clusters that have more nodes than a group has replicas. */
 @NullMarked
 package org.uitto.balance;
 

@@ -17,18 +17,17 @@ import org.jspecify.annotations.Nullable;
 import scala.Option;
 
 /**
- * The mailbox of Pekko's actors for connections, where the event loop runs them. It spares them two detours:
- *
+ * The mailbox of Pekko's TCP connection actors when they run on the event loop. It avoids two indirections:
  * <ul>
- *   <li>What each is sent once, its registration at the selector, becomes a {@link DirectRegistration}.
- *   <li>A stream tells its connection after each piece to read on. The connection would try to, mostly in vain, and then ask to be told when there is
- *       something: here that is asked at once.
+ * <li>The selector registration that each actor receives once is replaced by a {@link DirectRegistration}.
+ * <li>A stream sends {@code ResumeReading} after every chunk. The actor would attempt a read, usually find no data, and
+ *     then enable read interest. This mailbox enables read interest directly.
  * </ul>
  */
 public final class ConnectionMailbox implements MailboxType, ProducesMessageQueue<UnboundedMailbox.MessageQueue> {
     private final ActorSystem.Settings settings;
 
-    /** How Pekko makes one. */
+    /** Called by Pekko. */
     public ConnectionMailbox(ActorSystem.Settings settings, Config config) {
         this.settings = settings;
     }
@@ -38,17 +37,17 @@ public final class ConnectionMailbox implements MailboxType, ProducesMessageQueu
         return new Queue(EventLoopExecutor.loopOf(settings));
     }
 
-    /** Whether a connection reads what it hears of, as far as what it was sent tells. */
-    private enum Reading {
-        NOT_YET,
-        WHEN_TOLD,
-        ON
+    /** The read state of a connection, inferred from the messages sent to it. */
+    private enum ReadState {
+        UNREGISTERED,
+        SUSPENDED,
+        READING
     }
 
     private static final class Queue extends UnboundedMailbox.MessageQueue {
         private final transient Optional<EventLoop> loop;
         private transient volatile @Nullable DirectRegistration registration;
-        private volatile Reading reading = Reading.NOT_YET;
+        private volatile ReadState readState = ReadState.UNREGISTERED;
 
         Queue(Optional<EventLoop> loop) {
             this.loop = loop;
@@ -61,23 +60,23 @@ public final class ConnectionMailbox implements MailboxType, ProducesMessageQueu
                 DirectRegistration direct = new DirectRegistration(indirect, loop.get(), receiver);
                 registration = direct;
                 super.enqueue(receiver, envelope.copy(direct, envelope.sender()));
-            } else if (!message.equals(TcpMessage.resumeReading()) || !readsOn()) {
-                note(message);
+            } else if (!message.equals(TcpMessage.resumeReading()) || !tryResumeDirectly()) {
+                trackReadState(message);
                 super.enqueue(receiver, envelope);
             }
         }
 
-        /** Has the connection hear of what comes, if it only needs to be told. */
-        private boolean readsOn() {
+        /** Enables read interest directly if the connection is already reading, and returns whether it did. */
+        private boolean tryResumeDirectly() {
             DirectRegistration direct = registration;
-            return reading == Reading.ON && direct != null && direct.enableAtOnce(SelectionKey.OP_READ);
+            return readState == ReadState.READING && direct != null && direct.tryEnableDirectly(SelectionKey.OP_READ);
         }
 
-        private void note(Object message) {
+        private void trackReadState(Object message) {
             if (message instanceof Tcp.Register || message.equals(TcpMessage.suspendReading())) {
-                reading = Reading.WHEN_TOLD;
-            } else if (message.equals(TcpMessage.resumeReading()) && reading == Reading.WHEN_TOLD) {
-                reading = Reading.ON;
+                readState = ReadState.SUSPENDED;
+            } else if (message.equals(TcpMessage.resumeReading()) && readState == ReadState.SUSPENDED) {
+                readState = ReadState.READING;
             }
         }
     }

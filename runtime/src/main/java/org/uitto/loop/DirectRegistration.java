@@ -10,8 +10,8 @@ import scala.Function0;
 import scala.runtime.BoxedUnit;
 
 /**
- * What a connection wants to hear of from the selector. Pekko has that changed by a task for the thread that selects, and wakes it; but here that
- * is the thread which asks.
+ * Changes a connection's interest set directly. Pekko submits a task to the selector thread and wakes it, which is
+ * unnecessary when the caller already runs on that thread.
  */
 final class DirectRegistration implements ChannelRegistration {
     private final ChannelRegistration indirect;
@@ -19,7 +19,11 @@ final class DirectRegistration implements ChannelRegistration {
     private final Object connection;
     private Optional<SelectionKey> key = Optional.empty();
 
-    /** @param connection what its key at the selector has attached */
+    /**
+     * Wraps Pekko's registration.
+     *
+     * @param connection the attachment of the connection's selection key
+     */
     DirectRegistration(ChannelRegistration indirect, EventLoop loop, Object connection) {
         this.indirect = indirect;
         this.loop = loop;
@@ -28,14 +32,14 @@ final class DirectRegistration implements ChannelRegistration {
 
     @Override
     public void enableInterest(int operations) {
-        if (!enableAtOnce(operations)) {
+        if (!tryEnableDirectly(operations)) {
             indirect.enableInterest(operations);
         }
     }
 
     @Override
     public void disableInterest(int operations) {
-        if (!change(interest -> interest & ~operations)) {
+        if (!tryChange(interest -> interest & ~operations)) {
             indirect.disableInterest(operations);
         }
     }
@@ -45,13 +49,13 @@ final class DirectRegistration implements ChannelRegistration {
         indirect.cancelAndClose(andThen);
     }
 
-    /** Does it, if this is a task of the loop; else it does nothing and says no. */
-    boolean enableAtOnce(int operations) {
-        return change(interest -> interest | operations);
+    /** Enables the operations and returns true if called on the event loop; otherwise returns false. */
+    boolean tryEnableDirectly(int operations) {
+        return tryChange(interest -> interest | operations);
     }
 
-    private boolean change(IntUnaryOperator interest) {
-        Optional<Selector> selector = loop.selectorAtHand();
+    private boolean tryChange(IntUnaryOperator interest) {
+        Optional<Selector> selector = loop.selectorIfOnLoop();
         if (selector.isEmpty()) {
             return false;
         } else if (key.isEmpty()) {
@@ -62,7 +66,7 @@ final class DirectRegistration implements ChannelRegistration {
         try {
             key.ifPresent(known -> known.interestOps(interest.applyAsInt(known.interestOps())));
         } catch (CancelledKeyException e) {
-            return true; // The channel is closed: there is nothing to hear of any more.
+            return true; // The channel is closed, so there is nothing to change.
         }
         return key.isPresent();
     }

@@ -16,136 +16,144 @@ import scala.concurrent.BlockContext;
 import scala.concurrent.CanAwait;
 
 /**
- * One thread for all: it runs tasks in the order in which they come. When there are none it runs a <em>look</em>: a task that waits until
- * sockets are ready, or until somebody brings something to do. While there are always tasks, it looks after every
- * {@value #TASKS_BETWEEN_LOOKS} of them, without waiting.
+ * A single thread that runs tasks in FIFO order and polls sockets. When there are no tasks, it runs a <em>poll</em>: a
+ * task that waits until a socket is ready or a new task arrives. Under continuous load it polls without waiting after
+ * every {@value #TASKS_BETWEEN_POLLS} tasks.
  *
- * <p>Tasks that go first wait for no more than one of the others, and one of the others has its turn after each of them.
+ * <p>Priority tasks and normal tasks alternate, so the next task of either kind waits for at most one of the other
+ * kind.
  *
- * <p>A look is Pekko's own code, which calls {@link Selector#select} once. The loop needs the selector only to wake itself;
- * until it {@linkplain #share knows it}, a thread besides does the looking, as it is without the loop.
+ * <p>A poll is Pekko's own code, which calls {@link Selector#select} once. The loop needs the selector only to wake
+ * itself; until it {@linkplain #setSelector knows the selector}, a separate thread polls, as it would without the loop.
  *
- * <p>A task that blocks holds up all others. One that says so, by {@code scala.concurrent.Await} or {@code blocking}, leaves the rest to
- * another thread.
+ * <p>A task that blocks stalls all others. If it blocks through {@code scala.concurrent.Await} or {@code blocking}, the
+ * loop continues on a new thread.
  */
 final class EventLoop {
-    static final int TASKS_BETWEEN_LOOKS = 64;
+    static final int TASKS_BETWEEN_POLLS = 64;
 
     static final String THREAD_SUFFIX = "-event-loop";
 
-    private static final Thread NOBODY = new Thread(() -> {}, "nobody");
-    private static final Runnable NOTHING = EventLoop::nothing;
+    private static final Thread NO_THREAD = new Thread(() -> {}, "nobody");
+    private static final Runnable NO_OP = EventLoop::noOp;
 
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final Queue<Runnable> firstTasks = new ConcurrentLinkedQueue<>();
-    private final Queue<Runnable> looks = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> priorityTasks = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> polls = new ConcurrentLinkedQueue<>();
 
-    /** Wakes the thread that waits; nothing while none does. Who takes it has to run it. */
-    private final AtomicReference<Runnable> alarm = new AtomicReference<>(NOTHING);
+    /**
+     * Wakes the waiting thread; {@code NO_OP} while it is not waiting. The thread that takes the action must run it.
+     */
+    private final AtomicReference<Runnable> wakeup = new AtomicReference<>(NO_OP);
 
-    private final BlockContext leavesTheRest = new LeavesTheRest();
-    private final ThreadFactory threads;
-    private final Executor besides;
+    private final BlockContext blockContext = new ThreadHandover();
+    private final ThreadFactory threadFactory;
+    private final Executor fallbackPoller;
     private int users;
-    private volatile Thread driver = NOBODY;
-    private volatile Optional<Selector> shared = Optional.empty();
-    private volatile boolean looksItself;
+    private volatile Thread loopThread = NO_THREAD;
+    private volatile Optional<Selector> knownSelector = Optional.empty();
+    private volatile boolean isPollingItself;
 
-    EventLoop(ThreadFactory threads) {
-        this.threads = threads;
-        this.besides =
-                new ThreadPoolExecutor(0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
+    EventLoop(ThreadFactory threadFactory) {
+        this.threadFactory = threadFactory;
+        this.fallbackPoller = new ThreadPoolExecutor(
+                0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), threadFactory);
     }
 
-    /** Begins to use the loop. Whoever does {@linkplain #leave leaves} it once. */
+    /** Registers a user of the loop, which must call {@link #leave} once. */
     synchronized void join() {
         users++;
-        if (driver == NOBODY) {
-            drive();
+        if (loopThread == NO_THREAD) {
+            startThread();
         }
     }
 
-    /** Ends the use of the loop. After the last one's, the thread ends when it has run what it was given before. */
+    /** Unregisters a user. After the last one, the thread exits once it has run the tasks submitted so far. */
     synchronized void leave() {
         users--;
-        execute(this::endIfUnused);
+        execute(this::stopIfUnused);
     }
 
-    private synchronized void endIfUnused() {
-        if (users == 0 && firstTasks.isEmpty()) {
-            driver = NOBODY;
+    private synchronized void stopIfUnused() {
+        if (users == 0 && priorityTasks.isEmpty()) {
+            loopThread = NO_THREAD;
         } else if (users == 0) {
-            execute(this::endIfUnused);
+            execute(this::stopIfUnused);
         }
     }
 
-    /** Runs the task after those given here before; from any thread. */
+    /** Submits a task. Thread-safe. */
     void execute(Runnable task) {
         tasks.add(task);
         wake();
     }
 
-    /** Runs the task after those given here before, ahead of all others; from any thread. */
-    void executeFirst(Runnable task) {
-        firstTasks.add(task);
+    /** Submits a priority task. Thread-safe. */
+    void executePriority(Runnable task) {
+        priorityTasks.add(task);
         wake();
     }
 
-    /** Runs the look when there are no tasks, or have been many; from any thread. */
-    void executeLook(Runnable look) {
-        if (shared.filter(Selector::isOpen).isPresent()) {
-            looks.add(look);
+    /** Submits a poll, which runs when there are no tasks or after a batch of them. Thread-safe. */
+    void executePoll(Runnable poll) {
+        if (knownSelector.filter(Selector::isOpen).isPresent()) {
+            polls.add(poll);
             wake();
         } else {
-            besides.execute(look);
+            fallbackPoller.execute(poll);
         }
-    }
-
-    /** From now on, until it is closed, the loop looks itself. Looks wait at this selector, or do not wait. */
-    void share(Selector selector) {
-        shared = Optional.of(selector);
     }
 
     /**
-     * The selector, for a task of the loop: what it changes there counts from the next look on, which nobody has to be woken for. Empty on
-     * other threads, and as long as another does the looking.
+     * Makes the loop run polls itself until {@code selector} is closed. Polls must block on this selector or not at
+     * all.
      */
-    Optional<Selector> selectorAtHand() {
-        return looksItself && Thread.currentThread() == driver ? shared.filter(Selector::isOpen) : Optional.empty();
+    void setSelector(Selector selector) {
+        knownSelector = Optional.of(selector);
+    }
+
+    /**
+     * Returns the selector to a task of the loop. Changes to it take effect at the next poll, without a wakeup. Empty
+     * on other threads, and while a separate thread polls.
+     */
+    Optional<Selector> selectorIfOnLoop() {
+        return isPollingItself && Thread.currentThread() == loopThread
+                ? knownSelector.filter(Selector::isOpen)
+                : Optional.empty();
     }
 
     private void wake() {
-        if (Thread.currentThread() != driver && alarm.get() != NOTHING) {
-            alarm.getAndSet(NOTHING).run();
+        if (Thread.currentThread() != loopThread && wakeup.get() != NO_OP) {
+            wakeup.getAndSet(NO_OP).run();
         }
     }
 
-    private static void nothing() {}
+    private static void noOp() {}
 
-    private void drive() {
-        Thread next = threads.newThread(() -> BlockContext.withBlockContext(leavesTheRest, () -> {
+    private void startThread() {
+        Thread next = threadFactory.newThread(() -> BlockContext.withBlockContext(blockContext, () -> {
             run();
             return null;
         }));
         next.setName(next.getName() + THREAD_SUFFIX);
-        driver = next;
+        loopThread = next;
         next.start();
     }
 
     private void run() {
-        Thread me = Thread.currentThread();
-        while (driver == me) {
-            runTasks(me);
-            if (driver == me) {
-                lookOrPark(me);
+        Thread current = Thread.currentThread();
+        while (loopThread == current) {
+            runTasks(current);
+            if (loopThread == current) {
+                pollOrPark(current);
             }
         }
     }
 
-    private void runTasks(Thread me) {
-        for (int done = 0; done < TASKS_BETWEEN_LOOKS && driver == me; done++) {
-            boolean isTurnOfFirst = done % 2 == 0;
-            if (!runNext(isTurnOfFirst ? firstTasks : tasks) && !runNext(isTurnOfFirst ? tasks : firstTasks)) {
+    private void runTasks(Thread current) {
+        for (int done = 0; done < TASKS_BETWEEN_POLLS && loopThread == current; done++) {
+            boolean isPriorityTurn = done % 2 == 0;
+            if (!runNext(isPriorityTurn ? priorityTasks : tasks) && !runNext(isPriorityTurn ? tasks : priorityTasks)) {
                 return;
             }
         }
@@ -159,40 +167,40 @@ final class EventLoop {
         return task != null;
     }
 
-    private void lookOrPark(Thread me) {
-        Runnable look = looks.poll();
-        Runnable wake = look == null ? () -> LockSupport.unpark(me) : shared.orElseThrow()::wakeup;
-        alarm.set(wake);
-        if (!tasks.isEmpty() || !firstTasks.isEmpty() || (look == null && !looks.isEmpty())) {
-            wake.run(); // What came before the alarm was set: then waiting ends at once.
+    private void pollOrPark(Thread current) {
+        Runnable poll = polls.poll();
+        Runnable wake = poll == null ? () -> LockSupport.unpark(current) : knownSelector.orElseThrow()::wakeup;
+        wakeup.set(wake);
+        if (!tasks.isEmpty() || !priorityTasks.isEmpty() || (poll == null && !polls.isEmpty())) {
+            wake.run(); // Work arrived before the wakeup action was set, so the wait must return at once.
         }
-        if (look == null) {
+        if (poll == null) {
             LockSupport.park(this);
         } else {
-            looksItself = true;
-            run(look);
+            isPollingItself = true;
+            run(poll);
         }
-        alarm.set(NOTHING);
+        wakeup.set(NO_OP);
     }
 
     private static void run(Runnable task) {
         try {
             task.run();
-        } catch (Throwable e) { // As a pool does: the handler of the actor system decides what becomes of the process.
+        } catch (Throwable e) { // As in a thread pool, the actor system's handler decides whether the process exits.
             Thread current = Thread.currentThread();
             current.getUncaughtExceptionHandler().uncaughtException(current, e);
         } finally {
-            Thread.interrupted(); // It was meant for the task.
+            Thread.interrupted(); // An interrupt was meant for the task, not for the loop.
         }
     }
 
-    /** Before a task blocks, the loop gets another thread; this one ends after the task. */
-    private final class LeavesTheRest implements BlockContext {
+    /** Moves the loop to a new thread before a task blocks. The old thread exits after the task. */
+    private final class ThreadHandover implements BlockContext {
         @Override
         public <T> T blockOn(Function0<T> thunk, CanAwait permission) {
             synchronized (EventLoop.this) {
-                if (Thread.currentThread() == driver) {
-                    drive();
+                if (Thread.currentThread() == loopThread) {
+                    startThread();
                 }
             }
             return thunk.apply();

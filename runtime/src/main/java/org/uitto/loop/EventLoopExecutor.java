@@ -19,21 +19,22 @@ import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 
 /**
- * Runs a dispatcher on the actor system's event loop: {@code executor = "org.uitto.loop.EventLoopExecutor"} in its configuration. All
- * dispatchers of a system that name it share one loop, and so one thread; what runs on one of them must not block or take long. What runs on
- * one with {@code goes-first = on} waits for no more than one task of the others at a time.
+ * Runs a dispatcher on the actor system's event loop: set {@code executor = "org.uitto.loop.EventLoopExecutor"} in its
+ * configuration. All such dispatchers of a system share one loop and therefore one thread, so their tasks must be short
+ * and must not block. A dispatcher with {@code goes-first = on} has priority: its next task waits for at most one task
+ * of the others.
  */
 public final class EventLoopExecutor extends ExecutorServiceConfigurator {
     private static final Map<ActorSystem.Settings, WeakReference<EventLoop>> LOOPS = new WeakHashMap<>();
 
     private final EventLoop loop;
-    private final boolean goesFirst;
+    private final boolean hasPriority;
 
     /** Called by Pekko. */
     public EventLoopExecutor(Config config, DispatcherPrerequisites prerequisites) {
         super(config, prerequisites);
         this.loop = loopFor(prerequisites);
-        this.goesFirst = config.hasPath("goes-first") && config.getBoolean("goes-first");
+        this.hasPriority = config.hasPath("goes-first") && config.getBoolean("goes-first");
     }
 
     private static EventLoop loopFor(DispatcherPrerequisites prerequisites) {
@@ -46,7 +47,7 @@ public final class EventLoopExecutor extends ExecutorServiceConfigurator {
         }
     }
 
-    /** The loop of the system with these settings, if a dispatcher of it is on one. */
+    /** Returns the loop of the system with these settings, if any of its dispatchers uses one. */
     static Optional<EventLoop> loopOf(ActorSystem.Settings settings) {
         synchronized (LOOPS) {
             return Optional.ofNullable(LOOPS.get(settings)).map(WeakReference::get);
@@ -55,24 +56,24 @@ public final class EventLoopExecutor extends ExecutorServiceConfigurator {
 
     @Override
     public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threadFactory) {
-        return () -> new Share(loop, queueOf(id));
+        return () -> new LoopExecutorService(loop, queueOf(id));
     }
 
     private Consumer<Runnable> queueOf(String id) {
         if (id.equals(SelectorSearch.DISPATCHER)) {
-            return loop::executeLook;
+            return loop::executePoll;
         }
-        return goesFirst ? loop::executeFirst : loop::execute;
+        return hasPriority ? loop::executePriority : loop::execute;
     }
 
-    /** One dispatcher's part in the loop. Whatever it was given before it was shut down is run. */
-    private static final class Share extends AbstractExecutorService {
+    /** One dispatcher's view of the loop. Tasks submitted before shutdown still run. */
+    private static final class LoopExecutorService extends AbstractExecutorService {
         private final EventLoop loop;
         private final Consumer<Runnable> queue;
         private final AtomicBoolean shutdown = new AtomicBoolean();
         private final CountDownLatch terminated = new CountDownLatch(1);
 
-        Share(EventLoop loop, Consumer<Runnable> queue) {
+        LoopExecutorService(EventLoop loop, Consumer<Runnable> queue) {
             this.loop = loop;
             this.queue = queue;
             loop.join();

@@ -22,17 +22,17 @@ import org.apache.pekko.io.Tcp;
 import org.apache.pekko.pattern.Patterns;
 
 /**
- * Finds out at which selector Pekko waits for sockets, if its dispatcher is that of the event loop, and tells the loop. Loaded with each
- * actor system.
+ * Finds the selector of Pekko's TCP layer and passes it to the event loop, if the selector's dispatcher runs on the
+ * loop. Loaded with each actor system.
  *
- * <p>Pekko shows its selector to those channels only that are to be registered. So the search registers a {@linkplain Visitor channel} that
- * looks around and leaves. Of Pekko's internals it needs no more than the message for that; where that has changed, the loop
- * goes on without knowing the selector, with a thread besides.
+ * <p>Pekko exposes its selector only to a channel that is being registered, so this registers a {@linkplain
+ * ProbeChannel dummy channel}. The only Pekko internal that it needs is the message for that. If a Pekko version lacks
+ * it, a separate thread polls the sockets.
  */
 final class SelectorSearch extends AbstractExtensionId<Extension> implements ExtensionIdProvider {
     static final String DISPATCHER = "uitto.event-loop.selector";
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Override
     public SelectorSearch lookup() {
@@ -43,38 +43,38 @@ final class SelectorSearch extends AbstractExtensionId<Extension> implements Ext
     public Extension createExtension(ExtendedActorSystem system) {
         if (DISPATCHER.equals(system.settings().config().getString("pekko.io.tcp.selector-dispatcher"))
                 && system.settings().config().getInt("pekko.io.tcp.nr-of-selectors") == 1) {
-            EventLoopExecutor.loopOf(system.settings()).ifPresent(loop -> beginIfPossible(system, loop));
+            EventLoopExecutor.loopOf(system.settings()).ifPresent(loop -> searchIfPossible(system, loop));
         }
         return new Extension() {};
     }
 
-    private static void beginIfPossible(ExtendedActorSystem system, EventLoop loop) {
+    private static void searchIfPossible(ExtendedActorSystem system, EventLoop loop) {
         try {
-            begin(system, loop::share);
+            search(system, loop::setSelector);
         } catch (LinkageError e) {
             system.log()
                     .warning(
-                            "The event loop can't find the selector of this version of Pekko ({}), and a thread besides waits for sockets. "
-                                    + "Nothing fails for that; config/cluster.conf has what leaves the event loop out.",
+                            "The event loop cannot find the selector in this version of Pekko ({}); a separate thread polls the sockets instead. This is harmless. To disable the event loop, see config/cluster.conf.",
                             e.toString());
         }
     }
 
-    private static void begin(ExtendedActorSystem system, Consumer<Selector> found) {
+    private static void search(ExtendedActorSystem system, Consumer<Selector> onSelector) {
         ActorRef manager = Tcp.get(system).manager();
         ActorSelection selectors = system.actorSelection(manager.path().child("selectors"));
-        Object visit = new SelectionHandler.WorkerForCommand(
+        Object command = new SelectionHandler.WorkerForCommand(
                 () -> "no room for one more channel",
                 system.deadLetters(),
-                registry -> Props.create(Seeker.class, () -> new Seeker(registry, new Visitor(found))));
-        Patterns.ask(manager, new Identify(visit), PATIENCE) // Once it answers, it has its children.
-                .thenRunAsync(() -> selectors.tell(visit, ActorRef.noSender()), Runnable::run);
+                registry ->
+                        Props.create(ProbeOwner.class, () -> new ProbeOwner(registry, new ProbeChannel(onSelector))));
+        Patterns.ask(manager, new Identify(command), TIMEOUT) // Once the manager replies, its children exist.
+                .thenRunAsync(() -> selectors.tell(command, ActorRef.noSender()), Runnable::run);
     }
 
-    /** Stands for the channel, as Pekko wants it; has nothing to do. */
-    private static final class Seeker extends AbstractActor {
-        Seeker(ChannelRegistry registry, Visitor visitor) {
-            registry.register(visitor, 0, getSelf());
+    /** The owner that Pekko requires for the channel. Stops immediately. */
+    private static final class ProbeOwner extends AbstractActor {
+        ProbeOwner(ChannelRegistry registry, ProbeChannel probe) {
+            registry.register(probe, 0, getSelf());
             getContext().stop(getSelf());
         }
 
@@ -84,17 +84,17 @@ final class SelectorSearch extends AbstractExtensionId<Extension> implements Ext
         }
     }
 
-    /** A channel that was closed before it could be registered, but has seen the selector. */
-    private static final class Visitor extends SelectableChannel {
-        private final Consumer<Selector> found;
+    /** A channel that captures the selector, and then fails the registration as if it were closed. */
+    private static final class ProbeChannel extends SelectableChannel {
+        private final Consumer<Selector> onSelector;
 
-        Visitor(Consumer<Selector> found) {
-            this.found = found;
+        ProbeChannel(Consumer<Selector> onSelector) {
+            this.onSelector = onSelector;
         }
 
         @Override
         public SelectionKey register(Selector selector, int ops, Object attachment) throws ClosedChannelException {
-            found.accept(selector);
+            onSelector.accept(selector);
             throw new ClosedChannelException();
         }
 

@@ -1,15 +1,16 @@
 /**
- * An event loop: one thread that runs actors and waits for sockets, instead of a pool of threads and one of Pekko's that only waits.
+ * An event loop: one thread that both runs actors and polls sockets, replacing a thread pool and Pekko's selector
+ * thread.
  *
- * <p>Where a node has no more than a core or two, most of what a command costs is to wake threads. With Pekko's dispatchers each message
- * that arrives wakes the selector's thread, which wakes one of the pool, which wakes the selector's again for it to go on
- * reading. {@link org.uitto.loop.EventLoop} looks itself for what has arrived, and waits only when it has nothing else to do. It never
- * spins. Why so: docs/internals/mechanisms/threads.md.
+ * <p>On a node with one or two cores, waking threads is most of the cost of a command. With Pekko's dispatchers, each
+ * incoming message wakes the selector thread, which wakes a pool thread, which wakes the selector thread again to
+ * resume reading. {@link org.uitto.loop.EventLoop} polls the sockets itself and blocks only when it has no other work.
+ * It never spins. See docs/internals/mechanisms/threads.md for the rationale.
  *
- * <p>Configuration alone chooses it (config/cluster.conf): {@link org.uitto.loop.EventLoopExecutor} runs the dispatchers that name it,
- * {@code uitto.event-loop.selector} is the dispatcher for Pekko's selector, and {@link org.uitto.loop.SelectorSearch} tells the loop which
- * selector that is. {@code uitto.event-loop.connections} is the dispatcher for Pekko's connections, whose {@link
- * org.uitto.loop.ConnectionMailbox} spares them waking the loop.
+ * <p>It is enabled by configuration alone (config/cluster.conf): {@link org.uitto.loop.EventLoopExecutor} runs the
+ * dispatchers that name it, {@code uitto.event-loop.selector} is the dispatcher for Pekko's selector, and
+ * {@link org.uitto.loop.SelectorSearch} passes that selector to the loop. {@code uitto.event-loop.connections} is the
+ * dispatcher for Pekko's connection actors, whose {@link org.uitto.loop.ConnectionMailbox} avoids waking the loop.
  */
 @NullMarked
 package org.uitto.loop;

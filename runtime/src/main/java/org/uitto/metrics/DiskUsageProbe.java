@@ -6,33 +6,40 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.uitto.journal.JournalRoom;
 
-/** Looks how full a journal is, once at a time: however long a disk hangs, one thread waits for it. Thread-safe. */
+/**
+ * Measures the disk usage of a journal, one measurement at a time, so that a hanging disk blocks only one thread.
+ * Thread-safe.
+ */
 final class DiskUsageProbe {
-    private final Executor threads;
+    private final Executor executor;
     private final Supplier<JournalRoom> disk;
-    private final AtomicBoolean isUnderWay = new AtomicBoolean();
+    private final AtomicBoolean isInProgress = new AtomicBoolean();
     private volatile Optional<JournalRoom> last = Optional.empty();
 
-    /** @param threads may be blocked by {@code disk} */
-    DiskUsageProbe(Executor threads, Supplier<JournalRoom> disk) {
-        this.threads = threads;
+    /**
+     * Creates a probe.
+     *
+     * @param executor an executor that {@code disk} may block
+     */
+    DiskUsageProbe(Executor executor, Supplier<JournalRoom> disk) {
+        this.executor = executor;
         this.disk = disk;
     }
 
-    /** Begins one, unless the one before is not over. */
-    void begin() {
-        if (isUnderWay.compareAndSet(false, true)) {
-            threads.execute(() -> {
+    /** Starts a measurement, unless one is in progress. */
+    void start() {
+        if (isInProgress.compareAndSet(false, true)) {
+            executor.execute(() -> {
                 try {
                     last = Optional.of(disk.get());
                 } finally {
-                    isUnderWay.set(false);
+                    isInProgress.set(false);
                 }
             });
         }
     }
 
-    /** What was seen last; empty before that. */
+    /** Returns the latest measurement; empty before the first. */
     Optional<JournalRoom> last() {
         return last;
     }

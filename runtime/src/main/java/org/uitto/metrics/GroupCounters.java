@@ -11,83 +11,98 @@ import java.util.function.Supplier;
 import org.uitto.ProtocolEvent.LogMoved;
 import org.uitto.role.GroupStatus.Role;
 
-/** What this node does in one group, as the group's own thread tells. Told by one thread at a time, looked at by any. */
+/**
+ * Counts this node's elections and commits in one group, from the events of the group's own thread. Written by one
+ * thread at a time, read by any.
+ */
 final class GroupCounters {
-    /** A busy group commits thousands of times a second: to measure them all would cost more than it tells. */
-    private static final long MEASURE_EVERY_NANOS = Duration.ofMillis(20).toNanos();
+    /** Commit latency is sampled, because a busy group commits thousands of times per second. */
+    private static final long SAMPLE_INTERVAL_NANOS = Duration.ofMillis(20).toNanos();
 
     private static final long NONE = 0;
 
     private final LongSupplier clock;
-    private final LongConsumer node;
+    private final LongConsumer nodeLatency;
     private final LongAdder nodeEntries;
     private final LongAdder elections = new LongAdder();
     private final LongAdder entries = new LongAdder();
     private Optional<Supplier<Timer>> newTimer = Optional.empty();
     private Optional<Timer> commits = Optional.empty();
-    private boolean isRoleHeard;
-    private volatile boolean leads;
-    /** With its first entry a leader tells that it is there; nobody waits for that. */
-    private boolean isFirst;
+    private boolean isRoleKnown;
+    private volatile boolean isLeader;
+    /** Whether the next commit is the leader's initial no-op, which no client waits for and which is not sampled. */
+    private boolean isInitialEntry;
 
     private boolean isLogKnown;
     private long lastIndex;
     private long commitIndex;
 
-    /** What the log held as the node became leader was in it before, and may have been committed long ago. */
+    /**
+     * The last index counted. Entries that were in the log when the node became leader are excluded; they may have been
+     * committed long ago.
+     */
     private long countedTo;
 
-    /** The entry whose commit is measured, since when, and when the last one was. */
-    private long measuredIndex = NONE;
+    /**
+     * The entry whose commit is being timed. The next two fields are the start of this sample and the end of the
+     * previous one.
+     */
+    private long sampledIndex = NONE;
 
-    private long sinceNanos;
-    private long lastNanos;
+    private long sampleStartNanos;
+    private long lastSampleNanos;
 
     /**
-     * @param node is told as well how many nanoseconds the commits take that are measured
-     * @param nodeEntries counts as well what is committed while the node leads
+     * Creates the counters.
+     *
+     * @param nodeLatency also receives each sampled commit latency, in nanoseconds
+     * @param nodeEntries also counts the entries committed while the node leads
      * @param clock monotonic nanoseconds
      */
-    GroupCounters(LongConsumer node, LongAdder nodeEntries, LongSupplier clock) {
-        this.node = node;
+    GroupCounters(LongConsumer nodeLatency, LongAdder nodeEntries, LongSupplier clock) {
+        this.nodeLatency = nodeLatency;
         this.nodeEntries = nodeEntries;
         this.clock = clock;
-        this.lastNanos = clock.getAsLong() - MEASURE_EVERY_NANOS;
+        this.lastSampleNanos = clock.getAsLong() - SAMPLE_INTERVAL_NANOS;
     }
 
-    /** How many times the node stood for election. */
+    /** Returns the number of elections that the node has started as a candidate. */
     double elections() {
         return elections.sum();
     }
 
-    /** How many entries were committed while the node led. */
+    /** Returns the number of entries committed while the node was leader. */
     double entries() {
         return entries.sum();
     }
 
-    /** @param timer is made when the first entry of a client is committed while the node leads */
-    synchronized void measureBy(Supplier<Timer> timer) {
+    /**
+     * Enables the group's own latency timer.
+     *
+     * @param timer creates it when the first client entry is committed while the node leads
+     */
+    synchronized void enableTimer(Supplier<Timer> timer) {
         newTimer = Optional.of(timer);
     }
 
-    synchronized void measureNoMore() {
+    synchronized void disableTimer() {
         newTimer = Optional.empty();
         commits = Optional.empty();
     }
 
-    /** The node had this role when somebody looked, unless it has said since that it has another. */
-    synchronized void began(Role role) {
-        leads = isRoleHeard ? leads : role == Role.LEADER;
+    /** Sets the role from a status reply, unless a role change has already been reported. */
+    synchronized void initializeRole(Role role) {
+        isLeader = isRoleKnown ? isLeader : role == Role.LEADER;
     }
 
     synchronized void roleChanged(Role role) {
         if (role == Role.CANDIDATE) {
             elections.increment();
         }
-        isRoleHeard = true;
-        leads = role == Role.LEADER;
-        isFirst = leads;
-        measuredIndex = NONE;
+        isRoleKnown = true;
+        isLeader = role == Role.LEADER;
+        isInitialEntry = isLeader;
+        sampledIndex = NONE;
         countedTo = lastIndex;
     }
 
@@ -95,12 +110,12 @@ final class GroupCounters {
         long last = moved.last().index();
         if (!isLogKnown) {
             countedTo = last;
-        } else if (leads) {
-            if (last > lastIndex && measuredIndex == NONE) {
-                begin(last, clock.getAsLong());
+        } else if (isLeader) {
+            if (last > lastIndex && sampledIndex == NONE) {
+                startSample(last, clock.getAsLong());
             }
-            if (moved.commitIndex() > commitIndex && measuredIndex != NONE && moved.commitIndex() >= measuredIndex) {
-                end(clock.getAsLong());
+            if (moved.commitIndex() > commitIndex && sampledIndex != NONE && moved.commitIndex() >= sampledIndex) {
+                endSample(clock.getAsLong());
             }
             if (moved.commitIndex() > countedTo) {
                 entries.add(moved.commitIndex() - countedTo);
@@ -113,25 +128,25 @@ final class GroupCounters {
         commitIndex = moved.commitIndex();
     }
 
-    private void begin(long index, long now) {
-        if (now - lastNanos >= MEASURE_EVERY_NANOS) {
-            measuredIndex = index;
-            sinceNanos = now;
+    private void startSample(long index, long now) {
+        if (now - lastSampleNanos >= SAMPLE_INTERVAL_NANOS) {
+            sampledIndex = index;
+            sampleStartNanos = now;
         }
     }
 
-    private void end(long now) {
-        measuredIndex = NONE;
-        if (!isFirst) {
-            lastNanos = now;
-            node.accept(now - sinceNanos);
-            measured(now - sinceNanos);
+    private void endSample(long now) {
+        sampledIndex = NONE;
+        if (!isInitialEntry) {
+            lastSampleNanos = now;
+            nodeLatency.accept(now - sampleStartNanos);
+            recordLatency(now - sampleStartNanos);
         }
-        isFirst = false;
+        isInitialEntry = false;
     }
 
-    private synchronized void measured(long tookNanos) {
+    private synchronized void recordLatency(long latencyNanos) {
         commits = commits.or(() -> newTimer.map(Supplier::get));
-        commits.ifPresent(timer -> timer.record(tookNanos, TimeUnit.NANOSECONDS));
+        commits.ifPresent(timer -> timer.record(latencyNanos, TimeUnit.NANOSECONDS));
     }
 }

@@ -10,39 +10,39 @@ import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.ReplicaStatus;
 
 /**
- * The meters of the groups of a node, or of those that a client has sent commands to. Where there are more than may have meters of their own,
- * the first in the order of their names have them: the same on all nodes. For one thread.
+ * The per-group meters of a node, or of a client for the groups that it has sent commands to. If there are more groups
+ * than the limit, the first ones in name order get meters, so all nodes choose the same. Not thread-safe.
  */
 final class GroupMeterRegistry {
     private static final String GROUP = "group";
 
     private final Meters node;
     private final boolean isClient;
-    private final MetricsObserver pulses;
-    private final int mostGroups;
+    private final MetricsObserver observer;
+    private final int maxGroups;
     private final RoleGauges roles;
     private final FailedEntityMeters failedEntities;
     private final TreeMap<String, ReplicaStatus> all = new TreeMap<>();
 
-    /** The first of all. */
+    /** The groups that have their own meters: a prefix of {@link #all}. */
     private final TreeMap<String, GroupMeters> measured = new TreeMap<>();
 
-    private final Map<String, Meters> refusals = new HashMap<>();
+    private final Map<String, Meters> overloadMeters = new HashMap<>();
     private volatile Map<String, Long> overloads = Map.of();
-    private boolean hasLooked;
+    private boolean hasOverloadBaseline;
 
     /**
-     * No groups yet.
+     * Creates an empty registry.
      *
-     * @param node the tags that all of its groups have
-     * @param isClient whether there will be no replicas
-     * @param mostGroups how many may have meters of their own
+     * @param node the tags common to all groups
+     * @param isClient whether the system is a client, which has no replicas
+     * @param maxGroups the maximum number of groups with their own meters
      */
-    GroupMeterRegistry(Meters node, boolean isClient, MetricsObserver pulses, RoleGauges roles, int mostGroups) {
+    GroupMeterRegistry(Meters node, boolean isClient, MetricsObserver observer, RoleGauges roles, int maxGroups) {
         this.node = node;
         this.isClient = isClient;
-        this.pulses = pulses;
-        this.mostGroups = mostGroups;
+        this.observer = observer;
+        this.maxGroups = maxGroups;
         this.roles = roles;
         this.failedEntities = new FailedEntityMeters(node);
         if (!isClient) {
@@ -57,28 +57,28 @@ final class GroupMeterRegistry {
         roles.changed(status.group());
         failedEntities.changed(name, status.failedEntities());
         if (all.put(name, status) == null) {
-            pulses.of(group).began(status.group().role());
+            observer.of(group).initializeRole(status.group().role());
         }
         GroupMeters known = measured.get(name);
         if (known != null) {
             known.changed(status);
-        } else if (measured.size() < mostGroups) {
-            measure(status);
-        } else if (mostGroups > 0 && name.compareTo(measured.lastKey()) < 0) {
-            forget(measured.lastKey());
-            measure(status);
+        } else if (measured.size() < maxGroups) {
+            addMeters(status);
+        } else if (maxGroups > 0 && name.compareTo(measured.lastKey()) < 0) {
+            removeMeters(measured.lastKey());
+            addMeters(status);
         }
     }
 
-    private void measure(ReplicaStatus status) {
+    private void addMeters(ReplicaStatus status) {
         GroupId group = status.group().group();
-        measured.put(group.value(), new GroupMeters(node.with(GROUP, group.value()), pulses.of(group), status));
-        countRefusals(group.value());
+        measured.put(group.value(), new GroupMeters(node.with(GROUP, group.value()), observer.of(group), status));
+        registerOverloadCounter(group.value());
     }
 
-    private void forget(String group) {
+    private void removeMeters(String group) {
         GroupMeters known = measured.remove(group);
-        Meters refused = refusals.remove(group);
+        Meters refused = overloadMeters.remove(group);
         if (known != null) {
             known.remove();
         }
@@ -87,56 +87,60 @@ final class GroupMeterRegistry {
         }
     }
 
-    /** Whether there are groups and the node takes part in all of them, as far as it can tell without asking others. */
+    /** Returns whether the node has groups and, as far as it knows locally, participates in all of them. */
     boolean isSettled() {
         return roles.areSettled();
     }
 
-    /** @param groups those whose replicas don't answer: what is known of them is old */
-    void silent(Collection<GroupId> groups) {
+    /** Marks groups whose replicas do not reply, so that their status is stale. */
+    void markUnresponsive(Collection<GroupId> groups) {
         roles.silent(groups);
     }
 
-    void ended(GroupId group) {
+    void groupStopped(GroupId group) {
         roles.ended(group);
         failedEntities.changed(group.value(), FailedEntities.NONE);
         all.remove(group.value());
-        forget(group.value());
-        pulses.forget(group);
-        if (measured.size() < Math.min(mostGroups, all.size())) {
-            measure((measured.isEmpty() ? all.firstEntry() : all.higherEntry(measured.lastKey())).getValue());
+        removeMeters(group.value());
+        observer.forget(group);
+        if (measured.size() < Math.min(maxGroups, all.size())) {
+            addMeters((measured.isEmpty() ? all.firstEntry() : all.higherEntry(measured.lastKey())).getValue());
         }
     }
 
-    /** @param counts how many commands were refused for overload, by the names of the groups */
+    /**
+     * Updates the overload counters.
+     *
+     * @param counts the number of commands rejected for overload, by group name
+     */
     void overloaded(Map<String, Long> counts) {
-        Map<String, Long> before = hasLooked ? overloads : counts;
-        hasLooked = true;
+        Map<String, Long> before = hasOverloadBaseline ? overloads : counts;
+        hasOverloadBaseline = true;
         overloads = counts;
         counts.forEach((group, count) -> {
-            // A node may send to groups of which it has no replica. Of those that have ended on it nothing is left.
-            boolean isNews = isClient || count > before.getOrDefault(group, 0L);
-            if (isNews && refusals.size() < mostGroups) {
-                countRefusals(group);
+            // A node may send to groups that it does not host. A group that has stopped here must not get its meter
+            // back.
+            boolean isIncreased = isClient || count > before.getOrDefault(group, 0L);
+            if (isIncreased && overloadMeters.size() < maxGroups) {
+                registerOverloadCounter(group);
             }
         });
     }
 
-    private void countRefusals(String group) {
-        refusals.computeIfAbsent(group, added -> {
+    private void registerOverloadCounter(String group) {
+        overloadMeters.computeIfAbsent(group, added -> {
             Meters meters = node.with(GROUP, group);
             meters.counter(
                     "uitto.group.overloads",
-                    "How many times commands were refused here for overload, by a replica or before they were sent to"
-                            + " one",
+                    "Commands rejected here because of overload, by a replica or before they were sent to one",
                     () -> overloads.getOrDefault(group, 0L));
             return meters;
         });
     }
 
     void remove() {
-        List.copyOf(measured.keySet()).forEach(this::forget);
-        refusals.values().forEach(Meters::remove);
+        List.copyOf(measured.keySet()).forEach(this::removeMeters);
+        overloadMeters.values().forEach(Meters::remove);
         roles.remove();
         failedEntities.remove();
         node.remove();

@@ -58,7 +58,7 @@ final class GroupMeters {
         meters.counter("uitto.group.snapshots", "How many snapshots the node has taken or got", snapshots::sum);
         meters.counter("uitto.group.elections", "How many times the node stood for election", pulse::elections);
         meters.counter("uitto.group.entries", "How many entries were committed while the node led", pulse::entries);
-        pulse.measureBy(() -> meters.timer(
+        pulse.enableTimer(() -> meters.timer(
                 "uitto.group.commit",
                 "How long entries take from the leader's log to their commit by a majority; told by the leader",
                 Meters.COARSE));
@@ -111,7 +111,7 @@ final class GroupMeters {
     }
 
     void remove() {
-        pulse.measureNoMore();
+        pulse.disableTimer();
         meters.remove();
         peers.values().forEach(Meters::remove);
     }

@@ -52,7 +52,7 @@ final class MetricsWatch {
                         return Behaviors.same();
                     })
                     .onMessage(Ended.class, ended -> {
-                        groups.ended(ended.group());
+                        groups.groupStopped(ended.group());
                         return Behaviors.same();
                     })
                     .onMessageEquals(Look.INSTANCE, () -> {
@@ -62,7 +62,7 @@ final class MetricsWatch {
                         return Behaviors.same();
                     })
                     .onMessage(Silent.class, silent -> {
-                        groups.silent(silent.groups());
+                        groups.markUnresponsive(silent.groups());
                         return Behaviors.same();
                     })
                     .onMessageEquals(Stop.INSTANCE, Behaviors::stopped)

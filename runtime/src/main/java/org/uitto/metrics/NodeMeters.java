@@ -155,7 +155,7 @@ final class NodeMeters {
                         .whenComplete((readiness, failure) -> isReady = failure == null && readiness.isReady());
             }
         }
-        journal.ifPresent(DiskUsageProbe::begin);
+        journal.ifPresent(DiskUsageProbe::start);
         if (!isCertificateKnown && operations.certificates().end().isPresent()) {
             isCertificateKnown = true;
             meters.gauge(

@@ -143,7 +143,7 @@ class EventLoopTest {
             loop.execute(() -> turns.append("-"));
         }
         for (int i = 0; i < 100; i++) {
-            loop.executeFirst(() -> turns.append("+"));
+            loop.executePriority(() -> turns.append("+"));
         }
         allAreThere.countDown();
         runAndAwait(() -> {});
@@ -165,10 +165,10 @@ class EventLoopTest {
     void looksOnAnotherThreadUntilItKnowsTheSelector() throws InterruptedException {
         Thread own = threadOf();
         BlockingQueue<Thread> lookers = new LinkedBlockingQueue<>();
-        loop.executeLook(() -> lookers.add(Thread.currentThread()));
+        loop.executePoll(() -> lookers.add(Thread.currentThread()));
         assertNotEquals(own, lookers.poll(PATIENCE_S, TimeUnit.SECONDS));
-        loop.share(selector);
-        loop.executeLook(() -> lookers.add(Thread.currentThread()));
+        loop.setSelector(selector);
+        loop.executePoll(() -> lookers.add(Thread.currentThread()));
         assertSame(own, lookers.poll(PATIENCE_S, TimeUnit.SECONDS));
     }
 
@@ -217,7 +217,7 @@ class EventLoopTest {
         Thread thread = threadOf();
         CountDownLatch ran = new CountDownLatch(101);
         for (int i = 0; i < 100; i++) {
-            loop.executeFirst(ran::countDown);
+            loop.executePriority(ran::countDown);
         }
         loop.execute(ran::countDown);
         loop.leave();
@@ -238,7 +238,7 @@ class EventLoopTest {
         registration.enableInterest(SelectionKey.OP_READ);
         assertEquals("enable 1", indirect.poll(), "of another thread");
         beginLooking();
-        while (callOnLoop(loop::selectorAtHand).isEmpty()) {
+        while (callOnLoop(loop::selectorIfOnLoop).isEmpty()) {
             Thread.onSpinWait(); // Until the loop has looked itself.
         }
         runAndAwait(() -> register(pipe, 0, "the pipe"));
@@ -286,7 +286,7 @@ class EventLoopTest {
 
     /** Looks as Pekko does: one call of select each, and then the next look. */
     private void beginLooking() {
-        loop.share(selector);
+        loop.setSelector(selector);
         Runnable look = new Runnable() {
             @Override
             public void run() {
@@ -296,14 +296,14 @@ class EventLoopTest {
                             key.interestOps(0);
                             ready.release();
                         });
-                        loop.executeLook(this);
+                        loop.executePoll(this);
                     }
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
             }
         };
-        loop.executeLook(look);
+        loop.executePoll(look);
     }
 
     private void assertSeesASocketThatIsReady() throws Exception {

@@ -57,7 +57,7 @@ class GroupPulseTest {
     @Test
     void aGroupHasAHistogramOnceItIsWrittenTo() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
-        pulse.measureBy(() -> Timer.builder("t").register(registry));
+        pulse.enableTimer(() -> Timer.builder("t").register(registry));
         leadWithOneEntryCommitted();
         assertEquals(List.of(), registry.getMeters());
 
@@ -98,7 +98,7 @@ class GroupPulseTest {
     void whatItHearsOfItsRoleIsNewerThanWhatSomebodySaw() {
         leadWithOneEntryCommitted();
         pulse.roleChanged(Role.FOLLOWER);
-        pulse.began(Role.LEADER);
+        pulse.initializeRole(Role.LEADER);
         moved(9, 9, 200);
 
         assertEquals(1, pulse.entries());

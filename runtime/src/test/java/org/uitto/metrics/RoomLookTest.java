@@ -16,14 +16,14 @@ class RoomLookTest {
         JournalRoom room = new JournalRoom(1, 2);
         DiskUsageProbe look = new DiskUsageProbe(begun::add, () -> room);
 
-        look.begin();
-        look.begin();
+        look.start();
+        look.start();
 
         assertEquals(1, begun.size());
         assertEquals(Optional.empty(), look.last());
         begun.remove().run();
         assertEquals(Optional.of(room), look.last());
-        look.begin();
+        look.start();
         assertEquals(1, begun.size(), "the next one");
     }
 }

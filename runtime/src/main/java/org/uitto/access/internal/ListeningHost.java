@@ -5,25 +5,25 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 
 /**
- * The host name or address at which a port is open.
+ * The host name or address that a port is bound to.
  *
- * @param name as the settings have it
+ * @param name the value from the configuration
  */
 public record ListeningHost(String name) {
     static final String CANONICAL = "pekko.remote.artery.canonical.hostname";
     static final String BIND = "pekko.remote.artery.bind.hostname";
 
-    /** Where remoting listens with {@code settings}. */
+    /** Returns the host that remoting binds to with {@code settings}. */
     static ListeningHost ofRemoting(Config settings) {
         return new ListeningHost(settings.getString(pathIn(settings)));
     }
 
-    /** The setting that says where remoting listens. */
+    /** Returns the setting that determines the bind host of remoting. */
     static String pathIn(Config settings) {
         return settings.getString(BIND).isEmpty() ? CANONICAL : BIND;
     }
 
-    /** Whether other machines may reach it: all but loopback, and what can't be found out. */
+    /** Returns whether other machines may reach the host: true unless it resolves to a loopback address. */
     public boolean isOpenToOthers() {
         try {
             return !address().isLoopbackAddress();
@@ -33,7 +33,7 @@ public record ListeningHost(String name) {
     }
 
     private InetAddress address() throws UnknownHostException {
-        return switch (name) { // Pekko's words for this machine.
+        return switch (name) { // Pekko's placeholders for the local host.
             case "<getHostAddress>" ->
                 InetAddress.getByName(InetAddress.getLocalHost().getHostAddress());
             case "<getHostName>" ->
@@ -42,7 +42,7 @@ public record ListeningHost(String name) {
         };
     }
 
-    /** For people: the address, or that it is every address. */
+    /** Returns the name, or a description of the wildcard address. */
     @Override
     public String toString() {
         try {

@@ -9,13 +9,13 @@ import java.util.Optional;
 import org.uitto.access.Connections;
 import org.uitto.settings.Finding;
 
-/** One look over who is let in by an actor system that talks to others. */
+/** Checks the remoting configuration of an actor system for insecure settings. */
 public final class SecurityConfigCheck {
-    /** The setting that says how systems talk to each other. */
+    /** The setting that selects the remoting transport. */
     public static final String TRANSPORT = "pekko.remote.artery.transport";
 
-    /** The setting that says whether whoever connects must show a certificate. */
-    public static final String ASKS_FOR_CERTIFICATES =
+    /** The setting that requires peers to present a certificate. */
+    public static final String MUTUAL_AUTHENTICATION =
             "pekko.remote.artery.ssl.config-ssl-engine.require-mutual-authentication";
 
     private static final String TLS = "pekko.remote.artery.ssl";
@@ -23,57 +23,53 @@ public final class SecurityConfigCheck {
 
     private SecurityConfigCheck() {}
 
-    /** What there is to say of {@code settings}, the refusals first. */
+    /** Returns the findings about {@code settings}, errors first. */
     public static List<Finding> of(Config settings) {
         Connections connections = Connections.of(settings);
         List<Finding> findings = new ArrayList<>();
         if (!connections.encrypted()) {
-            whatIsSetForTls(settings).ifPresent(setting -> findings.add(new Finding(TRANSPORT, undone(setting), true)));
+            explicitTlsSetting(settings)
+                    .ifPresent(setting -> findings.add(new Finding(TRANSPORT, tlsOverriddenMessage(setting), true)));
         }
         if (connections.encrypted() && !connections.authenticated()) {
             findings.add(new Finding(
-                    ASKS_FOR_CERTIFICATES,
-                    "TLS without it keeps nobody out: whoever reaches the port is believed. Set it to on, on every node and"
-                            + " client.",
+                    MUTUAL_AUTHENTICATION,
+                    "without mutual authentication, TLS accepts unauthenticated connections from anyone who can reach the port. Set it to on, on every node and client.",
                     false));
         }
         ListeningHost host = ListeningHost.ofRemoting(settings);
         if (!connections.encrypted() && host.isOpenToOthers()) {
-            findings.add(new Finding(ListeningHost.pathIn(settings), openTo(host, connections), false));
+            findings.add(new Finding(ListeningHost.pathIn(settings), openPortMessage(host, connections), false));
         }
         if (!settings.getBoolean(ALLOW_LIST)) {
             findings.add(new Finding(
                     ALLOW_LIST,
-                    (connections.authenticated() ? "whoever has a certificate" : "whoever reaches the port")
-                            + " can have an actor of any class of the class path run in this process. Set it to on, here and"
-                            + " on every node and client; classes that are meant to come from others go to"
-                            + " pekko.remote.deployment.allowed-actor-classes.",
+                    (connections.authenticated() ? "anyone with a certificate" : "anyone who can reach the port")
+                            + " can deploy an actor of any class on the class path in this process. Set it to on, here and on every node and client, and list the classes that may be deployed remotely in pekko.remote.deployment.allowed-actor-classes.",
                     false));
         }
         return findings;
     }
 
-    /** Keys and certificates are set for a reason: whoever did so believes that they are asked for. */
-    private static Optional<ConfigValue> whatIsSetForTls(Config settings) {
+    /** Returns a TLS setting that the user has made, which shows that the user expects TLS to be on. */
+    private static Optional<ConfigValue> explicitTlsSetting(Config settings) {
         return settings.getConfig(TLS).entrySet().stream()
-                .filter(setting -> !setting.getKey().equals("ssl-engine-provider")) // An application may have it ready.
+                .filter(setting -> !setting.getKey()
+                        .equals("ssl-engine-provider")) // An application may set this regardless of the transport.
                 .filter(setting -> !setting.getValue().origin().description().startsWith("reference.conf"))
                 .min(Map.Entry.comparingByKey())
                 .map(Map.Entry::getValue);
     }
 
-    private static String undone(ConfigValue setting) {
-        return "this is not TLS, though there are settings for TLS at "
+    private static String tlsOverriddenMessage(ConfigValue setting) {
+        return "the transport is not TLS, although TLS is configured at "
                 + setting.origin().description()
-                + ". What stands or is included behind them has undone it. Make include required(\"tls.conf\") the last"
-                + " include of this system's file, or set this to tls-tcp behind the others. If no TLS is meant, leave out what"
-                + " is set in " + TLS + ".";
+                + ". A later setting or include has overridden it. Make include required(\"tls.conf\") the last include of this system's file, or set this to tls-tcp after the others. If TLS is not intended, remove the settings under "
+                + TLS + ".";
     }
 
-    private static String openTo(ListeningHost host, Connections connections) {
+    private static String openPortMessage(ListeningHost host, Connections connections) {
         return "remoting is open to the network at " + host + ", " + connections
-                + ", can read and change all that the replicated actors have, and can end this process. Add"
-                + " include required(\"tls.conf\") as the last include to the file of every node and client, see"
-                + " docs/operate/security.md; or have a firewall let in members and clients only.";
+                + ". Anyone who can reach the port can read and change the state of all replicated actors, and can stop this process. Add include required(\"tls.conf\") as the last include to the file of every node and client, see docs/operate/security.md; or restrict the port to members and clients with a firewall.";
     }
 }

@@ -1,4 +1,4 @@
-/** What there is to say of who is let in by a system's settings, for Uitto alone. It may change with every release. */
+/** Startup checks of the security configuration. Internal API: may change in any release. */
 @NullMarked
 package org.uitto.access.internal;
 

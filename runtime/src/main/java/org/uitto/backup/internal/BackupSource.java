@@ -38,113 +38,116 @@ import org.uitto.role.internal.RaftInput;
 import org.uitto.tls.internal.OperatorAccess;
 
 /**
- * Shows what a node keeps of its groups, snapshot and log, to whoever makes a backup. One for each node. It only hands questions on to the
- * actors that have the answers, and keeps nothing: who is slow costs the node nothing.
+ * Serves the snapshots and logs of a node's groups to backup clients. There is one per node. It only forwards requests
+ * to the actors that have the data and keeps no state, so a slow client costs the node nothing.
  */
 public final class BackupSource extends AbstractBehavior<Question> {
-    /** Its name on each node. */
+    /** The actor's name on every node. */
     public static final String NAME = "uitto-keeper";
 
-    /** How much a message carries, unless that is too much for it. */
-    private static final int PIECE_BYTES = 128 * 1024;
+    /** The payload size of a reply, unless the maximum frame size is smaller. */
+    private static final int CHUNK_BYTES = 128 * 1024;
 
-    /** A question that a slow disk or a busy replica has not answered by then is forgotten: ask it again. */
-    public static final Duration PATIENCE = Duration.ofSeconds(10);
+    /**
+     * The time after which a request that a slow disk or a busy replica has not replied to is dropped. The client
+     * retries.
+     */
+    public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     private final String cluster;
-    private final int pieceBytes;
+    private final int chunkBytes;
     private final BiFunction<GroupId, Long, CompletionStage<Optional<EventPage>>> history;
     private final LargeMessages messages;
 
-    /** Where answers are passed on. Left to Java, each would get a new thread on a machine with two cores. */
-    private final Executor threads;
+    /** Runs the reply callbacks. With the default executor, each would get a new thread on a machine with two cores. */
+    private final Executor executor;
 
     private final Function<GroupId, Optional<ActorPath>> replicas;
-    private final Function<GroupId, CompletionStage<String>> troubles;
+    private final Function<GroupId, CompletionStage<String>> errors;
 
     private BackupSource(
             ActorContext<Question> context,
             Function<GroupId, Optional<ActorPath>> replicas,
-            Function<GroupId, CompletionStage<String>> troubles,
+            Function<GroupId, CompletionStage<String>> errors,
             BiFunction<GroupId, Long, CompletionStage<Optional<EventPage>>> history) {
         super(context);
-        this.troubles = troubles;
+        this.errors = errors;
         Config config = context.getSystem().settings().config();
         this.cluster = config.getString("uitto.cluster");
-        this.pieceBytes = MessageRoom.atMost(PIECE_BYTES, config);
+        this.chunkBytes = MessageRoom.atMost(CHUNK_BYTES, config);
         this.history = history;
         this.replicas = replicas;
         this.messages = LargeMessages.get(context.getSystem());
-        this.threads = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+        this.executor = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
     }
 
     /**
-     * A keeper of a node's groups.
+     * Creates the backup source of a node.
      *
-     * @param replicas where the replica of a group runs
-     * @param troubles why the state of a replica should not be copied; an empty text if it may
+     * @param replicas returns the path of a group's replica
+     * @param errors returns why a replica's state must not be copied, or an empty string if it may be
      * @param history reads a replica's events from an index on; empty if this node keeps none
      */
     public static Behavior<Question> create(
             Function<GroupId, Optional<ActorPath>> replicas,
-            Function<GroupId, CompletionStage<String>> troubles,
+            Function<GroupId, CompletionStage<String>> errors,
             BiFunction<GroupId, Long, CompletionStage<Optional<EventPage>>> history) {
         return Behaviors.supervise(
-                        Behaviors.<Question>setup(context -> new BackupSource(context, replicas, troubles, history)))
-                .onFailure(SupervisorStrategy.restart()); // A question that makes no sense is no reason to end.
+                        Behaviors.<Question>setup(context -> new BackupSource(context, replicas, errors, history)))
+                .onFailure(SupervisorStrategy.restart()); // A malformed request must not stop the actor.
     }
 
     @Override
     public Receive<Question> createReceive() {
         OperatorAccess access = OperatorAccess.get(getContext().getSystem());
         return newReceiveBuilder()
-                .onMessage(Question.class, question -> access.refusal(question).isPresent(), refused -> this)
+                .onMessage(Question.class, request -> access.refusal(request).isPresent(), refused -> this)
                 .onMessage(GetExtent.class, this::onGetExtent)
                 .onMessage(
                         GetEntries.class,
-                        question -> question.lastIndex() == GetEntries.EVENT_HISTORY,
+                        request -> request.lastIndex() == GetEntries.EVENT_HISTORY,
                         this::onGetHistory)
                 .onMessage(GetEntries.class, this::onGetEntries)
                 .onMessage(GetPiece.class, this::onGetPiece)
                 .build();
     }
 
-    private Optional<ActorSelection> raft(Question question) {
-        return replicas.apply(question.group())
+    private Optional<ActorSelection> raft(Question request) {
+        return replicas.apply(request.group())
                 .map(replica -> Adapter.toClassic(getContext()).actorSelection(replica.child(PeerTransport.RAFT)));
     }
 
-    private Optional<ActorSelection> snapshots(Question question) {
-        return replicas.apply(question.group())
+    private Optional<ActorSelection> snapshots(Question request) {
+        return replicas.apply(request.group())
                 .map(replica -> Adapter.toClassic(getContext())
                         .actorSelection(replica.child(PeerTransport.RAFT).child(PeerTransport.SNAPSHOTS)));
     }
 
-    private Behavior<Question> onGetExtent(GetExtent question) {
-        raft(question).ifPresent(raft -> {
+    private Behavior<Question> onGetExtent(GetExtent request) {
+        raft(request).ifPresent(raft -> {
             CompletionStage<Object> status = Stages.direct(Patterns.askWithReplyTo(
-                    raft, answer -> new RaftInput.GetStatus(Adapter.toTyped(answer)), PATIENCE));
+                    raft, replyTo -> new RaftInput.GetStatus(Adapter.toTyped(replyTo)), REQUEST_TIMEOUT));
             CompletionStage<Object> snapshot = Stages.direct(Patterns.askWithReplyTo(
-                    snapshots(question).orElseThrow(),
-                    answer -> new SnapshotStorage.Describe(Adapter.toTyped(answer)),
-                    PATIENCE));
-            troubles.apply(question.group())
-                    .thenCompose(trouble -> status.thenAcceptBothAsync(
+                    snapshots(request).orElseThrow(),
+                    replyTo -> new SnapshotStorage.Describe(Adapter.toTyped(replyTo)),
+                    REQUEST_TIMEOUT));
+            errors.apply(request.group())
+                    .thenCompose(error -> status.thenAcceptBothAsync(
                             snapshot,
-                            (stands, described) -> question.replyTo()
-                                    .tell(extent((GroupStatus) stands, trouble.isEmpty(), (SnapshotStorage.Described)
+                            (groupStatus, described) -> request.replyTo()
+                                    .tell(extent((GroupStatus) groupStatus, error.isEmpty(), (SnapshotStorage.Described)
                                             described)),
-                            threads));
+                            executor));
         });
         return this;
     }
 
-    private Extent extent(GroupStatus status, boolean isStateSound, SnapshotStorage.Described snapshot) {
+    private Extent extent(GroupStatus status, boolean isStateIntact, SnapshotStorage.Described snapshot) {
         return new Extent(
                 cluster,
                 status.node().value(),
                 status.role() == GroupStatus.Role.LEADER,
-                isStateSound
+                isStateIntact
                         && status.trouble().isEmpty()
                         && status.role() != GroupStatus.Role.RECOVERING
                         && status.role() != GroupStatus.Role.HALTED,
@@ -155,50 +158,50 @@ public final class BackupSource extends AbstractBehavior<Question> {
                 snapshot.inUse().map(BackupLayout::ofSnapshot).orElse(new byte[0]));
     }
 
-    private Behavior<Question> onGetEntries(GetEntries question) {
-        raft(question)
+    private Behavior<Question> onGetEntries(GetEntries request) {
+        raft(request)
                 .ifPresent(raft -> Patterns.askWithReplyTo(
                                 raft,
-                                answer -> new RaftInput.GetEntries(
-                                        question.firstIndex(),
-                                        question.lastIndex(),
-                                        pieceBytes,
-                                        Adapter.toTyped(answer)),
-                                PATIENCE)
-                        .thenAcceptAsync(found -> tell(question, (RaftInput.Entries) found), threads));
+                                replyTo -> new RaftInput.GetEntries(
+                                        request.firstIndex(),
+                                        request.lastIndex(),
+                                        chunkBytes,
+                                        Adapter.toTyped(replyTo)),
+                                REQUEST_TIMEOUT)
+                        .thenAcceptAsync(found -> tell(request, (RaftInput.Entries) found), executor));
         return this;
     }
 
-    /** One entry may be larger than a message. */
-    private void tell(GetEntries question, RaftInput.Entries found) {
+    /** Replies through {@link LargeMessages}, because a single entry may exceed the frame size. */
+    private void tell(GetEntries request, RaftInput.Entries found) {
         byte[] batches = BackupLayout.ofBatches(found.batches());
-        messages.tell(question.replyTo(), new Entries(found.firstIndex(), batches), batches.length);
+        messages.tell(request.replyTo(), new Entries(found.firstIndex(), batches), batches.length);
     }
 
-    private Behavior<Question> onGetHistory(GetEntries question) {
-        history.apply(question.group(), question.firstIndex())
+    private Behavior<Question> onGetHistory(GetEntries request) {
+        history.apply(request.group(), request.firstIndex())
                 .thenAcceptAsync(
                         page -> {
                             byte[] bytes = page.map(EventPage::toBytes).orElse(new byte[0]);
-                            messages.tell(question.replyTo(), new Entries(question.firstIndex(), bytes), bytes.length);
+                            messages.tell(request.replyTo(), new Entries(request.firstIndex(), bytes), bytes.length);
                         },
-                        threads);
+                        executor);
         return this;
     }
 
-    private Behavior<Question> onGetPiece(GetPiece question) {
-        SnapshotInfo wanted = BackupLayout.toSnapshot(question.snapshot());
-        snapshots(question)
+    private Behavior<Question> onGetPiece(GetPiece request) {
+        SnapshotInfo requested = BackupLayout.toSnapshot(request.snapshot());
+        snapshots(request)
                 .ifPresent(snapshots -> Patterns.askWithReplyTo(
                                 snapshots,
-                                answer -> new SnapshotStorage.ReadPiece(
-                                        wanted, question.offset(), pieceBytes, Adapter.toTyped(answer)),
-                                PATIENCE)
-                        .thenAcceptAsync(found -> tell(question, (SnapshotStorage.Piece) found), threads));
+                                replyTo -> new SnapshotStorage.ReadPiece(
+                                        requested, request.offset(), chunkBytes, Adapter.toTyped(replyTo)),
+                                REQUEST_TIMEOUT)
+                        .thenAcceptAsync(found -> tell(request, (SnapshotStorage.Piece) found), executor));
         return this;
     }
 
-    private static void tell(GetPiece question, SnapshotStorage.Piece found) {
-        question.replyTo().tell(new Piece(found.bytes().toArrayUnsafe()));
+    private static void tell(GetPiece request, SnapshotStorage.Piece found) {
+        request.replyTo().tell(new Piece(found.bytes().toArrayUnsafe()));
     }
 }

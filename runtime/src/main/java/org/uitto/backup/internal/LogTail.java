@@ -10,34 +10,37 @@ import org.uitto.backup.KeeperMessage.GetEntries;
 import org.uitto.log.GroupId;
 import org.uitto.log.internal.EntryBatch;
 
-/** Looks from the end of a node's log back for something that most entries have. */
+/** Searches backwards from the end of a node's log for information that most entries carry. */
 public final class LogTail {
-    private static final int FIRST_LOOK = 16;
-    private static final int LONGEST_LOOK = 4096;
+    private static final int INITIAL_WINDOW = 16;
+    private static final int MAX_WINDOW = 4096;
 
     private LogTail() {}
 
-    /** What {@code wanted} finds in the newest entries of the log at {@code contact}, which ends at {@code lastIndex}. Blocks. */
+    /**
+     * Returns what {@code extractor} finds in the newest entries of the log at {@code contact}, which ends at
+     * {@code lastIndex}. Blocks.
+     */
     public static <T> Optional<T> find(
-            BackupCluster reach,
+            BackupCluster cluster,
             GroupId group,
             String contact,
             long lastIndex,
             Duration timeout,
-            Function<List<EntryBatch>, Optional<T>> wanted) {
+            Function<List<EntryBatch>, Optional<T>> extractor) {
         try {
-            for (int count = FIRST_LOOK; count <= LONGEST_LOOK; count *= FIRST_LOOK) {
+            for (int count = INITIAL_WINDOW; count <= MAX_WINDOW; count *= INITIAL_WINDOW) {
                 long first = Math.max(1, lastIndex - count + 1);
                 Optional<T> found = Optional.empty();
                 for (long next = first; next <= lastIndex; ) {
                     long from = next;
-                    Entries answer = reach.<Entries>ask(
+                    Entries reply = cluster.<Entries>ask(
                                     contact, replyTo -> new GetEntries(group, from, lastIndex, replyTo), timeout)
                             .toCompletableFuture()
                             .join();
-                    List<EntryBatch> batches = BackupLayout.toBatches(answer.batches());
+                    List<EntryBatch> batches = BackupLayout.toBatches(reply.batches());
                     Optional<T> earlier = found;
-                    found = wanted.apply(batches).or(() -> earlier);
+                    found = extractor.apply(batches).or(() -> earlier);
                     next = batches.isEmpty()
                             ? lastIndex + 1
                             : batches.get(batches.size() - 1).lastIndex() + 1;
@@ -47,7 +50,7 @@ public final class LogTail {
                 }
             }
         } catch (CompletionException e) {
-            return Optional.empty(); // A version that knows nothing of this.
+            return Optional.empty(); // The node may run a version without this protocol.
         }
         return Optional.empty();
     }

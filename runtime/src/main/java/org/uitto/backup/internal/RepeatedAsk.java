@@ -7,22 +7,25 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Asks again and again while the first question is open, so that one that is lost costs a pause and not the asker's whole patience. */
+/**
+ * Resends a request while the first one is outstanding, so that a lost message costs one retry interval instead of the
+ * whole timeout.
+ */
 public final class RepeatedAsk {
     private RepeatedAsk() {}
 
     /**
-     * The first answer to any of the questions.
+     * Returns the first reply to any of the attempts.
      *
-     * @param question asks once, and changes nothing
-     * @return fails as the first question does
+     * @param request sends one idempotent request
+     * @return a stage that fails if the first attempt fails
      */
     public static <T> CompletionStage<T> ask(
-            ActorSystem<?> system, Duration pause, Supplier<CompletionStage<T>> question) {
-        CompletableFuture<T> answer = question.get().toCompletableFuture().copy();
+            ActorSystem<?> system, Duration interval, Supplier<CompletionStage<T>> request) {
+        CompletableFuture<T> reply = request.get().toCompletableFuture().copy();
         Cancellable repeating = system.scheduler()
                 .scheduleWithFixedDelay(
-                        pause, pause, () -> question.get().thenAccept(answer::complete), system.executionContext());
-        return answer.whenComplete((told, failure) -> repeating.cancel());
+                        interval, interval, () -> request.get().thenAccept(reply::complete), system.executionContext());
+        return reply.whenComplete((value, failure) -> repeating.cancel());
     }
 }

@@ -1,4 +1,4 @@
-/** What nodes do for backups of their replicas, for Uitto alone. It may change with every release. */
+/** The node side of backups. Internal API: may change in any release. */
 @NullMarked
 package org.uitto.backup.internal;
 

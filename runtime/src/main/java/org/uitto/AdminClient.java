@@ -29,8 +29,8 @@ import org.uitto.replicated.internal.ReplicaInput.GetReplicaStatus;
 import org.uitto.tls.internal.OperatorLogins;
 
 /**
- * Asks replicas, wherever they are, and nodes which they have. Others are asked by path, which also reaches a node that was stopped and started
- * again: see {@link RemoteReplicas#selection}.
+ * Sends status and admin requests to local and remote replicas and nodes. Remote actors are addressed by path, which
+ * also reaches a node that has restarted; see {@link RemoteReplicas#selection}.
  */
 final class AdminClient {
     private final ActorSystem<?> system;
@@ -50,113 +50,113 @@ final class AdminClient {
 
     /** Sends a request that is reserved for operators to the actor at {@code path}; see {@link OperatorLogins#ask}. */
     <Answer> CompletionStage<Answer> askAsOperator(
-            String path, Class<Answer> answer, Function<ActorRef<Answer>, ?> request, Duration timeout) {
+            String path, Class<Answer> reply, Function<ActorRef<Answer>, ?> request, Duration timeout) {
         return logins.ask(
                         path,
                         timeout,
                         (to, wrap) -> Stages.of(
                                 system,
                                 Patterns.askWithReplyTo(
-                                        to, asker -> wrap.apply(request.apply(Adapter.toTyped(asker))), timeout)))
-                .thenApply(answer::cast);
+                                        to, replyTo -> wrap.apply(request.apply(Adapter.toTyped(replyTo))), timeout)))
+                .thenApply(reply::cast);
     }
 
     /** Returns the path of the replica of {@code group} at {@code contact}. */
     String replicaPath(GroupId group, String contact) {
-        return settings.members().replicaPath(group, ReplicaAddress.at(parsed(contact)));
+        return settings.members().replicaPath(group, ReplicaAddress.at(parseAddress(contact)));
     }
 
     /**
-     * Asks the replica of {@code group} at {@code contact}.
+     * Sends a request to the replica of {@code group} at {@code contact}.
      *
-     * @param question makes it, given whom it is to have answered
+     * @param request creates the request from the reply-to reference
      * @throws IllegalArgumentException if {@code contact} is not of the form {@code host:port}
      */
     <Answer> CompletionStage<Answer> ask(
             GroupId group,
             String contact,
-            Class<Answer> answer,
-            Function<ActorRef<Answer>, ReplicaInput> question,
+            Class<Answer> reply,
+            Function<ActorRef<Answer>, ReplicaInput> request,
             Duration timeout) {
         ActorSelection replica = Adapter.toClassic(system).actorSelection(replicaPath(group, contact));
         return Stages.of(
                         system,
-                        Patterns.askWithReplyTo(replica, asker -> question.apply(Adapter.toTyped(asker)), timeout))
-                .thenApply(answer::cast);
+                        Patterns.askWithReplyTo(replica, replyTo -> request.apply(Adapter.toTyped(replyTo)), timeout))
+                .thenApply(reply::cast);
     }
 
-    /** How the replica of {@code group} at {@code contact} stands. */
+    /** Requests the status of the replica of {@code group} at {@code contact}. */
     CompletionStage<ReplicaStatus> status(GroupId group, String contact, boolean withDigest, Duration timeout) {
-        return ask(group, contact, ReplicaStatus.class, asker -> new GetReplicaStatus(asker, withDigest), timeout);
+        return ask(group, contact, ReplicaStatus.class, replyTo -> new GetReplicaStatus(replyTo, withDigest), timeout);
     }
 
-    /** The contact that {@code contact} names, which must be of the form {@code host:port}. */
-    static Contact parsed(String contact) {
+    /** Parses an address of the form {@code host:port}. */
+    static Contact parseAddress(String contact) {
         return Contact.parse(contact)
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "\"" + contact + "\" is no address. " + AddressParser.advice(contact)));
+                        "\"" + contact + "\" is not a valid address. " + AddressParser.advice(contact)));
     }
 
-    /** The groups of the node at {@code contact}, in the order of their names. */
+    /** Lists the groups of the node at {@code contact}, sorted by name. */
     CompletionStage<List<GroupId>> groups(String contact, Duration timeout) {
         ActorSelection directory =
-                Adapter.toClassic(system).actorSelection(settings.members().groupsPath(parsed(contact)));
+                Adapter.toClassic(system).actorSelection(settings.members().groupsPath(parseAddress(contact)));
         return groups(directory, Optional.empty(), new ArrayList<>(), timeout);
     }
 
     private CompletionStage<List<GroupId>> groups(
-            ActorSelection directory, Optional<GroupId> after, List<GroupId> gathered, Duration timeout) {
+            ActorSelection directory, Optional<GroupId> after, List<GroupId> collected, Duration timeout) {
         return Stages.of(
                         system,
                         Patterns.askWithReplyTo(
-                                directory, answer -> new ListGroups(after, Adapter.toTyped(answer)), timeout))
+                                directory, reply -> new ListGroups(after, Adapter.toTyped(reply)), timeout))
                 .thenApply(Groups.class::cast)
                 .thenCompose(found -> {
-                    gathered.addAll(found.groups());
+                    collected.addAll(found.groups());
                     return found.more()
-                            ? groups(directory, Optional.of(gathered.get(gathered.size() - 1)), gathered, timeout)
-                            : CompletableFuture.completedFuture(List.copyOf(gathered));
+                            ? groups(directory, Optional.of(collected.get(collected.size() - 1)), collected, timeout)
+                            : CompletableFuture.completedFuture(List.copyOf(collected));
                 });
     }
 
-    /** All replicas of the node at {@code contact}. */
+    /** Requests the status of all replicas of the node at {@code contact}. */
     CompletionStage<NodeStatus> node(String contact, Duration timeout) {
         return groups(contact, timeout)
-                .thenCompose(groups -> gathered(groups, group -> status(group, contact, false, timeout)));
+                .thenCompose(groups -> collected(groups, group -> status(group, contact, false, timeout)));
     }
 
-    /** These replicas of this node. */
+    /** Requests the status of the given local replicas. */
     CompletionStage<NodeStatus> local(Map<GroupId, ActorRef<ReplicaInput>> replicas, Duration timeout) {
         Map<GroupId, ActorRef<ReplicaInput>> present =
-                new LinkedHashMap<>(replicas); // A TreeMap fails if groups go meanwhile.
-        return gathered(
+                new LinkedHashMap<>(replicas); // Copying into a TreeMap fails if groups are removed concurrently.
+        return collected(
                 present.keySet(),
                 group -> Stages.of(
                         system,
                         AskPattern.ask(
                                 present.get(group),
-                                answer -> new GetReplicaStatus(answer, false),
+                                reply -> new GetReplicaStatus(reply, false),
                                 timeout,
                                 system.scheduler())));
     }
 
-    private static CompletionStage<NodeStatus> gathered(
-            Collection<GroupId> groups, Function<GroupId, CompletionStage<ReplicaStatus>> question) {
-        List<CompletableFuture<Optional<ReplicaStatus>>> answers = new ArrayList<>();
+    private static CompletionStage<NodeStatus> collected(
+            Collection<GroupId> groups, Function<GroupId, CompletionStage<ReplicaStatus>> request) {
+        List<CompletableFuture<Optional<ReplicaStatus>>> replies = new ArrayList<>();
         for (GroupId group : groups) {
-            answers.add(question.apply(group)
+            replies.add(request.apply(group)
                     .handle((status, failure) -> Optional.ofNullable(status))
                     .toCompletableFuture());
         }
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
                 .thenApply(done -> {
-                    List<ReplicaStatus> answered = new ArrayList<>();
-                    List<GroupId> silent = new ArrayList<>();
+                    List<ReplicaStatus> statuses = new ArrayList<>();
+                    List<GroupId> unresponsive = new ArrayList<>();
                     int at = 0;
                     for (GroupId group : groups) {
-                        answers.get(at++).join().ifPresentOrElse(answered::add, () -> silent.add(group));
+                        replies.get(at++).join().ifPresentOrElse(statuses::add, () -> unresponsive.add(group));
                     }
-                    return new NodeStatus(answered, silent);
+                    return new NodeStatus(statuses, unresponsive);
                 });
     }
 }

@@ -33,31 +33,31 @@ import org.uitto.replicated.internal.EntryTimes;
 import org.uitto.replicated.internal.KnownContacts;
 import org.uitto.role.GroupStatus;
 
-/** The cluster as backups and recoveries see it. */
+/** Gives backups and recoveries access to the cluster. */
 final class BackupAdapter implements BackupCluster, Recovery.Access {
     private final ActorSystem<?> system;
     private final UittoSettings settings;
     private final Hosting hosting;
-    private final AdminClient inquiry;
+    private final AdminClient adminClient;
     private final Function<GroupId, KnownContacts> contacts;
 
-    /** Where the members of each group are, as the nodes that were asked last have said. */
-    private final Map<GroupId, Whereabouts> members = new ConcurrentHashMap<>();
+    /** The member addresses of each group, from the latest status replies. */
+    private final Map<GroupId, MemberAddresses> members = new ConcurrentHashMap<>();
 
-    /** @param configurationIndex of the newest configuration that anyone has named */
-    private record Whereabouts(long configurationIndex, Set<String> contacts) {}
+    /** @param configurationIndex the log index of the newest configuration that any node has reported */
+    private record MemberAddresses(long configurationIndex, Set<String> contacts) {}
 
-    /** @param contacts where a group's replicas may be */
+    /** @param contacts the candidate addresses of a group's replicas */
     BackupAdapter(
             ActorSystem<?> system,
             UittoSettings settings,
             Hosting hosting,
-            AdminClient inquiry,
+            AdminClient adminClient,
             Function<GroupId, KnownContacts> contacts) {
         this.system = system;
         this.settings = settings;
         this.hosting = hosting;
-        this.inquiry = inquiry;
+        this.adminClient = adminClient;
         this.contacts = contacts;
     }
 
@@ -77,7 +77,7 @@ final class BackupAdapter implements BackupCluster, Recovery.Access {
 
     @Override
     public CompletionStage<Map<GroupId, Set<String>>> groups(String contact, Duration timeout) {
-        return inquiry.node(contact, timeout).thenApply(node -> {
+        return adminClient.node(contact, timeout).thenApply(node -> {
             Map<GroupId, Set<String>> groups = new TreeMap<>();
             node.silent().forEach(group -> groups.put(group, Set.of()));
             node.groups().forEach(replica -> groups.put(replica.group().group(), contacts(replica.group())));
@@ -86,12 +86,12 @@ final class BackupAdapter implements BackupCluster, Recovery.Access {
         });
     }
 
-    /** All nodes that the settings name may be replaced before this is used again. */
+    /** Remembers the member addresses, because all configured nodes may have been replaced by the next use. */
     private void learn(GroupStatus status) {
         members.merge(
                 status.group(),
-                new Whereabouts(status.configurationIndex(), contacts(status)),
-                (known, said) -> said.configurationIndex() < known.configurationIndex() ? known : said);
+                new MemberAddresses(status.configurationIndex(), contacts(status)),
+                (known, reported) -> reported.configurationIndex() < known.configurationIndex() ? known : reported);
     }
 
     private static Set<String> contacts(GroupStatus status) {
@@ -113,7 +113,7 @@ final class BackupAdapter implements BackupCluster, Recovery.Access {
 
     @Override
     public CompletionStage<ReplicaStatus> status(GroupId group, String contact, Duration timeout) {
-        return inquiry.status(group, ReplicaAddress.withoutStart(contact), false, timeout);
+        return adminClient.status(group, ReplicaAddress.withoutStart(contact), false, timeout);
     }
 
     @Override
@@ -122,15 +122,16 @@ final class BackupAdapter implements BackupCluster, Recovery.Access {
     }
 
     @Override
-    public <T> CompletionStage<T> ask(String contact, Function<ActorRef<T>, KeeperMessage> question, Duration timeout) {
+    public <T> CompletionStage<T> ask(String contact, Function<ActorRef<T>, KeeperMessage> request, Duration timeout) {
         return RepeatedAsk.ask(
                 system,
                 BackupSource.REQUEST_TIMEOUT,
-                () -> inquiry.logins()
+                () -> adminClient
+                        .logins()
                         .ask(
                                 path(contact, BackupSource.NAME),
                                 timeout,
-                                (keeper, wrap) -> PatientAsk.<T>ask(system, keeper, question.andThen(wrap), timeout)));
+                                (source, wrap) -> PatientAsk.<T>ask(system, source, request.andThen(wrap), timeout)));
     }
 
     @Override
@@ -140,10 +141,10 @@ final class BackupAdapter implements BackupCluster, Recovery.Access {
 
     @Override
     public CompletionStage<Outcome> order(String contact, Function<ActorRef<Outcome>, Order> order, Duration timeout) {
-        return inquiry.askAsOperator(path(contact, RecoveryAgent.NAME), Outcome.class, order, timeout);
+        return adminClient.askAsOperator(path(contact, RecoveryAgent.NAME), Outcome.class, order, timeout);
     }
 
     private String path(String contact, String actor) {
-        return AdminClient.parsed(contact).address(settings.members().systemName()) + "/system/" + actor;
+        return AdminClient.parseAddress(contact).address(settings.members().systemName()) + "/system/" + actor;
     }
 }

@@ -12,7 +12,7 @@ import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.TransferOutcome;
 
-/** The cluster as balancing sees it. */
+/** Gives the balancer access to the cluster. */
 record BalancingAdapter(Operations operations) implements Balancing.Access {
     @Override
     public List<String> contacts() {

@@ -22,16 +22,17 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.concurrent.internal.Stages;
 
 /**
- * Watches actors that live as long as their system. Nothing in this process ends one of them, but whoever reaches the port for
- * remoting can, with one message. A node would be silent then and look well, so it says what has happened and ends: whoever runs it
- * starts it again, with all that it had. Another system, which may be an application of any kind, says it and goes on.
+ * Watches actors that must live as long as their actor system. This process never stops them, but anyone who can reach
+ * the remoting port can, with a single message. A node would then be unresponsive while appearing healthy, so it logs
+ * an error and shuts down, to be restarted with its data intact. A client system, which may be any application, logs
+ * the error and continues.
  */
 final class CriticalActorWatcher {
-    /** How the names of remoting's streams begin. */
+    /** The name prefix of the remoting streams. */
     private static final String REMOTE = "remote";
 
-    /** Why a node ends. */
-    private record ActorEnded(String text) implements CoordinatedShutdown.Reason {
+    /** The reason for the node's shutdown. */
+    private record ActorTerminated(String text) implements CoordinatedShutdown.Reason {
         @Override
         public String toString() {
             return text;
@@ -40,23 +41,23 @@ final class CriticalActorWatcher {
 
     private record Watch(ActorRef<?> actor, Runnable onEnd) implements NoSerializationVerificationNeeded {}
 
-    private record Gone(Watch watch) implements NoSerializationVerificationNeeded {}
+    private record WatchedTerminated(Watch watch) implements NoSerializationVerificationNeeded {}
 
-    /** Pekko's own, without which a node neither hears nor speaks. */
-    private static final List<String> OF_REMOTING = List.of(
+    /** The Pekko actors without which a node can neither receive nor send. */
+    private static final List<String> REMOTING_ACTORS = List.of(
             "/system/IO-TCP",
             "/system/IO-TCP/selectors",
             "/system/IO-TCP/selectors/*",
             "/system/Materializers",
             "/system/Materializers/*/" + REMOTE + "*");
 
-    /** Pekko's own: a system ends when this has ended. */
+    /** The Pekko actor that an actor system waits for when it terminates. */
     private static final String REMOTING_TERMINATOR = "/system/remoting-terminator";
 
     private final ActorSystem<?> system;
     private final boolean isNode;
     private final ActorRef<Object> watcher;
-    private final AtomicBoolean isEnding = new AtomicBoolean();
+    private final AtomicBoolean isShuttingDown = new AtomicBoolean();
 
     /** @param isNode whether the system hosts replicas */
     CriticalActorWatcher(ActorSystem<?> system, boolean isNode) {
@@ -68,95 +69,101 @@ final class CriticalActorWatcher {
     private Behavior<Object> watcher() {
         return Behaviors.setup(context -> {
             org.apache.pekko.actor.ActorRef self = Adapter.toClassic(context.getSelf());
-            for (String path : OF_REMOTING) {
+            for (String path : REMOTING_ACTORS) {
                 Adapter.toClassic(system).actorSelection(path).tell(new Identify(path), self);
             }
             return watcher(new HashSet<>());
         });
     }
 
-    private Behavior<Object> watcher(Set<org.apache.pekko.actor.ActorRef> ofRemoting) {
+    private Behavior<Object> watcher(Set<org.apache.pekko.actor.ActorRef> remotingActors) {
         return Behaviors.setup(context -> Behaviors.receive(Object.class)
                 .onMessage(ActorIdentity.class, identity -> {
                     identity.getActorRef()
-                            .map(CriticalActorWatcher::lasting)
-                            .filter(ofRemoting::add)
+                            .map(CriticalActorWatcher::longLived)
+                            .filter(remotingActors::add)
                             .ifPresent(found -> {
                                 ActorRef<Object> actor = Adapter.toTyped(found);
-                                context.watchWith(actor, new Gone(new Watch(actor, () -> ended(actor))));
+                                context.watchWith(
+                                        actor,
+                                        new WatchedTerminated(new Watch(actor, () -> onUnexpectedTermination(actor))));
                             });
                     return Behaviors.same();
                 })
                 .onMessage(Watch.class, watch -> {
-                    context.watchWith(watch.actor(), new Gone(watch));
+                    context.watchWith(watch.actor(), new WatchedTerminated(watch));
                     return Behaviors.same();
                 })
-                .onMessage(Gone.class, gone -> {
-                    gone.watch().onEnd().run();
+                .onMessage(WatchedTerminated.class, terminated -> {
+                    terminated.watch().onEnd().run();
                     return Behaviors.same();
                 })
                 .onSignal(PostStop.class, stopped -> {
-                    ended(context.getSelf());
+                    onUnexpectedTermination(context.getSelf());
                     return Behaviors.same();
                 })
                 .build());
     }
 
-    /** Streams come and go, but not what runs them. */
-    private static org.apache.pekko.actor.ActorRef lasting(org.apache.pekko.actor.ActorRef actor) {
+    /** Returns the parent for a stream actor: streams are short-lived, but their supervisor is not. */
+    private static org.apache.pekko.actor.ActorRef longLived(org.apache.pekko.actor.ActorRef actor) {
         return actor.path().name().startsWith(REMOTE) ? ((InternalActorRef) actor).getParent() : actor;
     }
 
-    /** Watches {@code actor} from now on. */
+    /** Starts watching {@code actor}. */
     <T> ActorRef<T> add(ActorRef<T> actor) {
-        return add(actor, ended -> {});
+        return add(actor, onUnexpectedTermination -> {});
     }
 
-    /** @param afterwards is told of the actor when it has ended */
+    /** @param afterwards called with the actor when it has terminated */
     <T> ActorRef<T> add(ActorRef<T> actor, Consumer<ActorRef<T>> afterwards) {
-        whenEnded(actor, () -> {
-            ended(actor);
+        whenTerminated(actor, () -> {
+            onUnexpectedTermination(actor);
             afterwards.accept(actor);
         });
         return actor;
     }
 
-    /** Runs {@code onEnd}, which must be quick, when {@code actor} has ended, of which nothing else is said here. */
-    void whenEnded(ActorRef<?> actor, Runnable onEnd) {
-        watcher.tell(new Watch(actor, onEnd));
+    /**
+     * Runs {@code onTerminated}, which must be quick, when {@code actor} terminates. Does not log the termination or
+     * shut down.
+     */
+    void whenTerminated(ActorRef<?> actor, Runnable onTerminated) {
+        watcher.tell(new Watch(actor, onTerminated));
     }
 
-    /** Whether all actors are about to end, as they should. */
-    boolean isSystemEnding() {
+    /** Returns whether the actor system is terminating, in which case all actors are expected to stop. */
+    boolean isSystemTerminating() {
         ExtendedActorSystem all = (ExtendedActorSystem) Adapter.toClassic(system);
         return all.isTerminating() || all.guardian().isTerminated();
     }
 
-    private void ended(ActorRef<?> actor) {
-        if (isSystemEnding()) {
+    private void onUnexpectedTermination(ActorRef<?> actor) {
+        if (isSystemTerminating()) {
             return;
         }
-        String what =
-                "The actor " + actor.path().toStringWithoutAddress() + " has ended, and nothing in this process has"
-                        + " ended it, unless a failure was logged before. Whoever reaches the port for remoting can do so: let only"
-                        + " members and clients reach it, see docs/operate/security.md.";
+        String message = "Actor " + actor.path().toStringWithoutAddress()
+                + " terminated unexpectedly. If no failure is logged above, a"
+                + " remote message may have stopped it: restrict the remoting port to members and clients, see"
+                + " docs/operate/security.md.";
         if (!isNode) {
-            system.log().error("{} Start this process again if replicated actors don't answer it any more.", what);
-        } else if (isEnding.compareAndSet(false, true)) {
+            system.log().error("{} Restart this process if replicated actors no longer reply to it.", message);
+        } else if (isShuttingDown.compareAndSet(false, true)) {
             system.log()
                     .error(
-                            "{} This node can't do without it and ends. Start it again: its data are as they were.",
-                            what);
-            Stages.of(system, CoordinatedShutdown.get(system).runAll(new ActorEnded(what)))
-                    .whenComplete((done, failure) -> endRemoting());
+                            "{} This node cannot run without it and is shutting down. Restart it; its data is intact.",
+                            message);
+            Stages.of(system, CoordinatedShutdown.get(system).runAll(new ActorTerminated(message)))
+                    .whenComplete((done, failure) -> stopRemoting());
         }
     }
 
     /**
-     * Remoting whose own actors were ended may wait for ever for a stream that it started in between, and the system for remoting.
-     * Nothing is lost any more by not waiting: all else has ended, or had its time to.
+     * Forces remoting to stop. After its actors were stopped from outside, remoting may wait forever for a stream that
+     * it started in the meantime, and block the system's termination. This is safe, because everything else has stopped
+     * or timed out.
      */
-    private void endRemoting() {
+    private void stopRemoting() {
         if (!system.getWhenTerminated().toCompletableFuture().isDone()) {
             Adapter.toClassic(system)
                     .actorSelection(REMOTING_TERMINATOR)

@@ -9,7 +9,10 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.Persistence;
 import org.uitto.settings.DatabaseSettings;
 
-/** The plugins that keep a node's data, looked at before the first group needs them: they could only fail it, for good. */
+/**
+ * Validates and starts a node's journal and snapshot store plugins before the first group uses them. A misconfigured
+ * plugin would otherwise fail the group permanently.
+ */
 final class DataPlugins {
     private static final String JOURNAL = "uitto.log.journal";
     private static final String SNAPSHOT_STORE = "uitto.log.snapshot-store";
@@ -20,9 +23,9 @@ final class DataPlugins {
     private DataPlugins() {}
 
     /**
-     * Has them begin with the final settings.
+     * Starts the plugins with their final settings.
      *
-     * @throws InvalidSettings if one of them can't keep data with its settings
+     * @throws InvalidSettings if a plugin cannot store data with its settings
      */
     static void prepare(ActorSystem<?> system) {
         Config config = system.settings().config();
@@ -30,25 +33,25 @@ final class DataPlugins {
         String snapshotStore = plugin(config, SNAPSHOT_STORE, DEFAULT_SNAPSHOT_STORE);
         Config corrections = DatabaseSettings.corrections(config, List.of(journal, snapshotStore));
         if (!corrections.isEmpty()) {
-            // Whoever names a plugin first decides on its settings.
+            // The first look-up of a plugin fixes its settings.
             Persistence persistence = Persistence.get(Adapter.toClassic(system));
             persistence.adaptersFor(journal, corrections);
             persistence.snapshotStoreFor(snapshotStore, corrections);
         }
     }
 
-    /** The actors of the plugins, which are there from their first use on. */
+    /** Returns the actors of the plugins, which are created on first use. */
     static List<ActorRef<Object>> actors(ActorSystem<?> system) {
         Config config = system.settings().config();
         Persistence persistence = Persistence.get(Adapter.toClassic(system));
-        Config asTheyAre = ConfigFactory.empty();
+        Config noOverrides = ConfigFactory.empty();
         return List.of(
-                Adapter.toTyped(persistence.journalFor(plugin(config, JOURNAL, DEFAULT_JOURNAL), asTheyAre)),
+                Adapter.toTyped(persistence.journalFor(plugin(config, JOURNAL, DEFAULT_JOURNAL), noOverrides)),
                 Adapter.toTyped(persistence.snapshotStoreFor(
-                        plugin(config, SNAPSHOT_STORE, DEFAULT_SNAPSHOT_STORE), asTheyAre)));
+                        plugin(config, SNAPSHOT_STORE, DEFAULT_SNAPSHOT_STORE), noOverrides)));
     }
 
-    /** @param ifEmpty names the plugin that Pekko takes where none is named */
+    /** @param ifEmpty the setting of Pekko's default plugin, used if {@code path} is empty */
     private static String plugin(Config config, String path, String ifEmpty) {
         String plugin = config.getString(config.getString(path).isEmpty() ? ifEmpty : path);
         if (plugin.isEmpty() && path.equals(SNAPSHOT_STORE)) {
@@ -58,7 +61,8 @@ final class DataPlugins {
             throw InvalidSettings.at(
                     config,
                     path,
-                    "\"" + plugin + "\" is no plugin: the settings have no block of that name with a class. Is its file"
+                    "\"" + plugin
+                            + "\" is not a plugin: the configuration has no block of that name with a class. Is its file"
                             + " included? See docs/operate/journals.md.");
         }
         return plugin;

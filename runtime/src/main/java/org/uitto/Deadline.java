@@ -3,31 +3,31 @@ package org.uitto;
 import java.time.Duration;
 
 /**
- * When somebody gives up who waits for answers from other nodes.
+ * A deadline for replies from other nodes.
  *
- * @param atNanos on this process's monotonic clock
+ * @param atNanos the time on this process's monotonic clock
  */
 record Deadline(long atNanos) {
-    /** Asking with less makes no sense. */
-    private static final Duration LEAST = Duration.ofMillis(1);
+    /** The smallest useful ask timeout. */
+    private static final Duration MIN_REMAINING = Duration.ofMillis(1);
 
-    /** The one that is {@code patience} away. */
-    static Deadline in(Duration patience) {
-        return new Deadline(System.nanoTime() + patience.toNanos());
+    /** Returns the deadline that is {@code timeout} from now. */
+    static Deadline in(Duration timeout) {
+        return new Deadline(System.nanoTime() + timeout.toNanos());
     }
 
-    /** How long it is until then; a moment if it is over. */
-    Duration left() {
-        Duration left = Duration.ofNanos(atNanos - System.nanoTime());
-        return left.compareTo(LEAST) < 0 ? LEAST : left;
+    /** Returns the remaining time, but at least 1 ms. */
+    Duration remaining() {
+        Duration remaining = Duration.ofNanos(atNanos - System.nanoTime());
+        return remaining.compareTo(MIN_REMAINING) < 0 ? MIN_REMAINING : remaining;
     }
 
-    boolean isOver() {
-        return isOverIn(Duration.ZERO);
+    boolean isExpired() {
+        return expiresWithin(Duration.ZERO);
     }
 
-    /** Whether it will be over when {@code pause} has passed. */
-    boolean isOverIn(Duration pause) {
+    /** Returns whether the deadline will have expired after {@code pause}. */
+    boolean expiresWithin(Duration pause) {
         return System.nanoTime() + pause.toNanos() - atNanos >= 0;
     }
 }

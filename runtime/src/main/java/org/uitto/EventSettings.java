@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How long committed events can be read.
+ * The retention settings for committed events.
  *
- * @param isKept whether they are kept when the log is compacted
- * @param keep how long they are then; empty for ever
+ * @param isKept whether events are retained when the log is compacted
+ * @param keep the retention period; empty for unlimited
  */
 record EventSettings(boolean isKept, Optional<Duration> keep) {}

@@ -6,20 +6,23 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 
-/** Has every line that is logged on behalf of a group say which it is, and on which node: those of an application's handlers too. */
+/**
+ * Adds the group and the node to the MDC of everything that is logged for a group, including by the application's
+ * handlers.
+ */
 final class GroupMdc {
-    /** The keys in the MDC, see docs/operate/runbook.md. */
+    /** The MDC keys; see docs/operate/monitoring.md. */
     static final String GROUP = "uittoGroup";
 
     static final String NODE = "uittoNode";
 
-    private final Map<String, String> marks;
+    private final Map<String, String> mdc;
 
     GroupMdc(GroupId group, NodeId node) {
-        this.marks = Map.of(GROUP, group.value(), NODE, node.value());
+        this.mdc = Map.of(GROUP, group.value(), NODE, node.value());
     }
 
     <T> Behavior<T> on(Class<T> messages, Behavior<T> behavior) {
-        return Behaviors.withMdc(messages, marks, behavior);
+        return Behaviors.withMdc(messages, mdc, behavior);
     }
 }

@@ -30,32 +30,33 @@ import org.uitto.replicated.internal.ReplicaInput;
 import org.uitto.replicated.internal.ReplicaInput.HandOver;
 import org.uitto.replicated.internal.ReplicaInput.StopReplica;
 
-/** The replicas of one node: starts and stops them, each by itself, and knows which there are. Thread-safe. */
+/** Starts, stops and tracks the replicas of one node, each independently of the others. Thread-safe. */
 final class HostedGroups {
     private record Watch(GroupId group, ActorRef<ReplicaInput> replica) implements NoSerializationVerificationNeeded {}
 
-    private record Ended(Watch watch) implements NoSerializationVerificationNeeded {}
+    private record ReplicaTerminated(Watch watch) implements NoSerializationVerificationNeeded {}
 
     private final ActorSystem<?> system;
     private final Props props;
-    private final Duration handOverPatience;
-    private final CriticalActorWatcher lasting;
-    private final Consumer<GroupId> endedUnasked;
-    private final Consumer<ActorPath> wanted;
+    private final Duration transferTimeout;
+    private final CriticalActorWatcher criticalActors;
+    private final Consumer<GroupId> onUnexpectedStop;
+    private final Consumer<ActorPath> onDemand;
     private final ActorRef<Object> watcher;
 
     private final SortedMap<GroupId, ActorRef<ReplicaInput>> running = new ConcurrentSkipListMap<>();
 
-    // All below is guarded by this object's lock.
+    // The fields below are guarded by this object's lock.
     private final Map<GroupId, Lifecycle> groups = new HashMap<>();
-    private final Map<GroupId, ActorRef<Object>> gates = new HashMap<>(); // Each as long as the system.
-    private int nextStart = ReplicaAddress.drawnStart(new SecureRandom());
+    private final Map<GroupId, ActorRef<Object>> forwarders =
+            new HashMap<>(); // Forwarders live as long as the actor system.
+    private int nextIncarnation = ReplicaAddress.drawnStart(new SecureRandom());
 
-    /** A replica that runs; what is empty is not asked of it. */
+    /** A running replica, with its pending stop and restart requests, if any. */
     private static final class Lifecycle {
         final ActorRef<ReplicaInput> replica;
         Optional<CompletableFuture<Done>> stopping = Optional.empty();
-        Optional<IntFunction<Behavior<ReplicaInput>>> startsNext = Optional.empty();
+        Optional<IntFunction<Behavior<ReplicaInput>>> pendingStart = Optional.empty();
 
         Lifecycle(ActorRef<ReplicaInput> replica) {
             this.replica = replica;
@@ -63,157 +64,162 @@ final class HostedGroups {
     }
 
     /**
-     * No groups yet.
+     * Creates an instance without groups.
      *
-     * @param props how to run replicas
-     * @param handOverPatience how long a replica that is stopped may take to hand leadership over
-     * @param endedUnasked is told the group of a replica that has ended though nobody has stopped it
-     * @param wanted is told of whom somebody wants something, see {@link ReplicaForwarder}
+     * @param props the props of the replica actors
+     * @param transferTimeout how long a stopping replica may take to transfer leadership
+     * @param onUnexpectedStop called with the group of a replica that terminated without being asked to
+     * @param onDemand called with the path of a Raft actor that has a request waiting; see {@link ReplicaForwarder}
      */
     HostedGroups(
             ActorSystem<?> system,
             Props props,
-            Duration handOverPatience,
-            CriticalActorWatcher lasting,
-            Consumer<GroupId> endedUnasked,
-            Consumer<ActorPath> wanted) {
+            Duration transferTimeout,
+            CriticalActorWatcher criticalActors,
+            Consumer<GroupId> onUnexpectedStop,
+            Consumer<ActorPath> onDemand) {
         this.system = system;
         this.props = props;
-        this.handOverPatience = handOverPatience;
-        this.lasting = lasting;
-        this.endedUnasked = endedUnasked;
-        this.wanted = wanted;
-        this.watcher = lasting.add(system.systemActorOf(watcher(), "uitto-hosted", Props.empty()));
+        this.transferTimeout = transferTimeout;
+        this.criticalActors = criticalActors;
+        this.onUnexpectedStop = onUnexpectedStop;
+        this.onDemand = onDemand;
+        this.watcher = criticalActors.add(system.systemActorOf(watcher(), "uitto-hosted", Props.empty()));
     }
 
     private Behavior<Object> watcher() {
         return Behaviors.setup(context -> Behaviors.receive(Object.class)
                 .onMessage(Watch.class, watch -> {
-                    context.watchWith(watch.replica(), new Ended(watch));
+                    context.watchWith(watch.replica(), new ReplicaTerminated(watch));
                     return Behaviors.same();
                 })
-                .onMessage(Ended.class, ended -> {
-                    ended(ended.watch());
+                .onMessage(ReplicaTerminated.class, onTerminated -> {
+                    onTerminated(onTerminated.watch());
                     return Behaviors.same();
                 })
                 .build());
     }
 
     /**
-     * Runs a replica of {@code group}, unless one runs; if one is being stopped, as soon as it has.
+     * Starts a replica of {@code group} unless one is running. If one is stopping, starts the new one after it has
+     * stopped.
      *
-     * @param behavior of the start of this number, see {@link ReplicaAddress}
+     * @param behavior creates the behavior for an incarnation number; see {@link ReplicaAddress}
      */
     synchronized void start(GroupId group, IntFunction<Behavior<ReplicaInput>> behavior) {
-        Lifecycle present = groups.get(group);
-        if (present == null) {
+        Lifecycle current = groups.get(group);
+        if (current == null) {
             spawn(group, behavior);
-        } else if (present.stopping.isPresent()) {
-            present.startsNext = Optional.of(behavior);
+        } else if (current.stopping.isPresent()) {
+            current.pendingStart = Optional.of(behavior);
         } else {
-            system.log().debug("The replica of {} runs already", group);
+            system.log().debug("The replica of {} is already running", group);
         }
     }
 
-    /** Under another name each time, see {@link ReplicaAddress}. */
+    /** Each incarnation gets a new actor name; see {@link ReplicaAddress}. */
     private void spawn(GroupId group, IntFunction<Behavior<ReplicaInput>> behavior) {
-        int start = nextStart++;
+        int start = nextIncarnation++;
         ActorRef<ReplicaInput> replica =
                 system.systemActorOf(behavior.apply(start), Members.replicaName(group, start), props);
         groups.put(group, new Lifecycle(replica));
         running.put(group, replica);
         watcher.tell(new Watch(group, replica));
-        ActorRef<Object> gate = gates.get(group);
-        if (gate == null) {
-            gates.put(
+        ActorRef<Object> forwarder = forwarders.get(group);
+        if (forwarder == null) {
+            forwarders.put(
                     group,
-                    lasting.add(system.systemActorOf(
-                            ReplicaForwarder.create(replica, wanted), Members.gateName(group), Props.empty())));
+                    criticalActors.add(system.systemActorOf(
+                            ReplicaForwarder.create(replica, onDemand), Members.gateName(group), Props.empty())));
         } else {
-            gate.tell(new ReplicaForwarder.Opens(replica));
+            forwarder.tell(new ReplicaForwarder.Opens(replica));
         }
     }
 
     /**
-     * Stops the replica of {@code group}, if there is one, after it has handed leadership over or could not.
+     * Stops the replica of {@code group}, if there is one, after trying to transfer leadership.
      *
-     * @return done when it has ended
+     * @return completes when the replica has terminated
      */
     CompletionStage<Done> stop(GroupId group) {
         ActorRef<ReplicaInput> replica;
         CompletableFuture<Done> stopped = new CompletableFuture<>();
         synchronized (this) {
-            Lifecycle present = groups.get(group);
-            if (present == null) {
+            Lifecycle current = groups.get(group);
+            if (current == null) {
                 return CompletableFuture.completedFuture(Done.getInstance());
             }
-            present.startsNext = Optional.empty();
-            if (present.stopping.isPresent()) {
-                return present.stopping.get();
+            current.pendingStart = Optional.empty();
+            if (current.stopping.isPresent()) {
+                return current.stopping.get();
             }
-            present.stopping = Optional.of(stopped);
-            replica = present.replica;
+            current.stopping = Optional.of(stopped);
+            replica = current.replica;
         }
-        handOver(replica).thenRun(() -> replica.tell(new StopReplica()));
+        transferLeadership(replica).thenRun(() -> replica.tell(new StopReplica()));
         return stopped;
     }
 
-    private CompletionStage<Done> handOver(ActorRef<ReplicaInput> replica) {
-        return handOver(replica, Deadline.in(handOverPatience));
+    private CompletionStage<Done> transferLeadership(ActorRef<ReplicaInput> replica) {
+        return transferLeadership(replica, Deadline.in(transferTimeout));
     }
 
-    /** An attempt that somebody else had begun may come to nothing, with time left for one of its own. */
-    private CompletionStage<Done> handOver(ActorRef<ReplicaInput> replica, Deadline deadline) {
+    /** Retries until the deadline, because a transfer that was already in progress may time out early. */
+    private CompletionStage<Done> transferLeadership(ActorRef<ReplicaInput> replica, Deadline deadline) {
         return Stages.of(
                         system,
                         AskPattern.<ReplicaInput, TransferOutcome>ask(
                                 replica,
-                                answer -> new HandOver(Optional.empty(), answer),
-                                deadline.left(),
+                                replyTo -> new HandOver(Optional.empty(), replyTo),
+                                deadline.remaining(),
                                 system.scheduler()))
-                .handle((outcome, failure) ->
-                        outcome != null && outcome.result() == TransferOutcome.Result.ABANDONED && !deadline.isOver())
-                .thenCompose(again ->
-                        again ? handOver(replica, deadline) : CompletableFuture.completedFuture(Done.getInstance()));
+                .handle((outcome, failure) -> outcome != null
+                        && outcome.result() == TransferOutcome.Result.ABANDONED
+                        && !deadline.isExpired())
+                .thenCompose(again -> again
+                        ? transferLeadership(replica, deadline)
+                        : CompletableFuture.completedFuture(Done.getInstance()));
     }
 
-    /** The replica of {@code group}, of the start of this number, is about to end, as its behavior wants it. */
-    synchronized void leaves(GroupId group, int start) {
-        Lifecycle present = groups.get(group);
-        if (present != null
-                && present.stopping.isEmpty()
-                && present.replica.path().name().equals(Members.replicaName(group, start))) {
-            present.stopping = Optional.of(new CompletableFuture<>());
+    /** Records that this incarnation of the replica is about to stop at the request of its behavior. */
+    synchronized void onSelfStop(GroupId group, int start) {
+        Lifecycle current = groups.get(group);
+        if (current != null
+                && current.stopping.isEmpty()
+                && current.replica.path().name().equals(Members.replicaName(group, start))) {
+            current.stopping = Optional.of(new CompletableFuture<>());
         }
     }
 
-    private void ended(Watch watch) {
+    private void onTerminated(Watch watch) {
         Optional<CompletableFuture<Done>> waiting;
         synchronized (this) {
-            Lifecycle present = groups.get(watch.group());
-            if (present == null || !present.replica.equals(watch.replica())) {
+            Lifecycle current = groups.get(watch.group());
+            if (current == null || !current.replica.equals(watch.replica())) {
                 return;
             }
             groups.remove(watch.group());
             running.remove(watch.group());
-            waiting = present.stopping;
-            present.startsNext.ifPresent(behavior -> start(watch.group(), behavior));
+            waiting = current.stopping;
+            current.pendingStart.ifPresent(behavior -> start(watch.group(), behavior));
         }
         waiting.ifPresentOrElse(stopped -> stopped.complete(Done.getInstance()), () -> {
-            if (!lasting.isSystemEnding()) {
-                endedUnasked.accept(watch.group());
+            if (!criticalActors.isSystemTerminating()) {
+                onUnexpectedStop.accept(watch.group());
             }
         });
     }
 
-    /** Has every replica that leads hand leadership over; done when all have, or could not. */
-    CompletableFuture<Void> handAllOver() {
+    /**
+     * Transfers leadership of all groups that this node leads. Completes when every transfer has succeeded or failed.
+     */
+    CompletableFuture<Void> transferAllLeaderships() {
         return CompletableFuture.allOf(running().values().stream()
-                .map(replica -> handOver(replica).toCompletableFuture())
+                .map(replica -> transferLeadership(replica).toCompletableFuture())
                 .toArray(CompletableFuture[]::new));
     }
 
-    /** The replicas that run, in the order of their groups' names; at any moment, not only this one. */
+    /** Returns a live view of the running replicas, sorted by group name. */
     SortedMap<GroupId, ActorRef<ReplicaInput>> running() {
         return Collections.unmodifiableSortedMap(running);
     }

@@ -68,84 +68,87 @@ import org.uitto.role.internal.RoleObserver;
 import org.uitto.role.internal.StartPermitter;
 
 /**
- * Runs this node's replicas: what all of them share, how one is put together, and when one is started again. On a system that is no
- * member nothing runs.
+ * Runs this node's replicas: owns the components that they share, assembles each replica, and restarts failed ones.
+ * Runs nothing on a system that is not a member.
  */
 final class Hosting {
-    /** How long a node that has missed events looks for one that has them, before it does without. */
-    private static final Duration PATIENCE_WITH_OTHERS = Duration.ofMinutes(1);
+    /**
+     * How long a node with a gap in its event history searches for a node that has the events, before it continues
+     * without them.
+     */
+    private static final Duration EVENT_SEARCH_TIMEOUT = Duration.ofMinutes(1);
 
-    private static final Duration PATIENCE_WITH_REPLICA = Duration.ofSeconds(10);
+    private static final Duration REPLICA_ASK_TIMEOUT = Duration.ofSeconds(10);
 
     private final ActorSystem<?> system;
     private final UittoSettings settings;
-    private final CriticalActorWatcher lasting;
+    private final CriticalActorWatcher criticalActors;
     private final Function<GroupId, KnownContacts> contactsOf;
     private final ProtocolTap tap;
     private final Map<GroupId, NodeId> preferredNodes = new ConcurrentHashMap<>();
-    private final Map<GroupId, Integer> leadersTurns = new ConcurrentHashMap<>();
-    private final Map<GroupId, GroupContacts> contactsHere = new ConcurrentHashMap<>();
-    private final Set<GroupId> awaitingTurn = ConcurrentHashMap.newKeySet();
-    private final Set<Class<?>> behaviorsWithClasses = ConcurrentHashMap.newKeySet();
+    private final Map<GroupId, Integer> leaderRotation = new ConcurrentHashMap<>();
+    private final Map<GroupId, GroupContacts> localContacts = new ConcurrentHashMap<>();
+    private final Set<GroupId> awaitingStartPermit = ConcurrentHashMap.newKeySet();
+    private final Set<Class<?>> checkedBehaviors = ConcurrentHashMap.newKeySet();
     private final HostedGroups hosted;
-    private final ReplicaSupervisor startingOver;
+    private final ReplicaSupervisor supervisor;
     private final Optional<ActorRef<NodeHub.Message>> hub;
-    private final Optional<ActorRef<StartPermitter.Message>> turns;
-    private final PluginWatcher dataWatch;
+    private final Optional<ActorRef<StartPermitter.Message>> startPermitter;
+    private final PluginWatcher pluginWatcher;
     private final ComparisonBudget comparisons;
-    private final OperatorsLog operatorsLog;
+    private final ClusterEventLog clusterLog;
     private final long startedAtNanos = System.nanoTime();
     private boolean isDataPrepared;
 
     /**
-     * Nothing runs yet.
+     * Creates an instance without replicas.
      *
-     * @param contactsOf where replicas of a group may be, as far as this system knows
-     * @param tap hears what happens to the replicas
+     * @param contactsOf the known candidate addresses of a group's replicas
+     * @param tap receives the protocol events of the replicas
      */
     Hosting(
             ActorSystem<?> system,
             UittoSettings settings,
-            CriticalActorWatcher lasting,
+            CriticalActorWatcher criticalActors,
             Function<GroupId, KnownContacts> contactsOf,
             ProtocolTap tap) {
         this.system = system;
         this.settings = settings;
-        this.lasting = lasting;
+        this.criticalActors = criticalActors;
         this.contactsOf = contactsOf;
         this.tap = tap;
         this.comparisons = new ComparisonBudget(
                 settings.comparisonInterval(), settings.raft().quiesceAfter(), System::nanoTime);
-        this.dataWatch = new PluginWatcher(system, lasting);
-        this.operatorsLog = new OperatorsLog(system, settings.raft().electionTimeoutMax());
-        this.hub = settings.self().map(this::newHub).map(lasting::add);
-        this.turns = settings.self()
+        this.pluginWatcher = new PluginWatcher(system, criticalActors);
+        this.clusterLog = new ClusterEventLog(system, settings.raft().electionTimeoutMax());
+        this.hub = settings.self().map(this::newHub).map(criticalActors::add);
+        this.startPermitter = settings.self()
                 .map(self -> system.systemActorOf(
                         StartPermitter.create(
                                 settings.raft().electionTimeoutMax().multipliedBy(4), System::nanoTime),
                         "uitto-turns",
                         raftProps()))
-                .map(lasting::add);
+                .map(criticalActors::add);
         this.hosted = new HostedGroups(
                 system,
                 DispatcherSelector.fromConfig(settings.replicaDispatcher()),
                 settings.raft().electionTimeoutMax(),
-                lasting,
-                this::replicaEnded,
-                raft -> turns.ifPresent(order -> order.tell(new StartPermitter.Asked(raft))));
-        this.startingOver = new ReplicaSupervisor(system, hosted, lasting, this::start);
+                criticalActors,
+                this::onReplicaTerminated,
+                raft -> startPermitter.ifPresent(order -> order.tell(new StartPermitter.Asked(raft))));
+        this.supervisor = new ReplicaSupervisor(system, hosted, criticalActors, this::start);
         settings.node().ifPresent(self -> {
-            lasting.add(system.systemActorOf(
+            criticalActors.add(system.systemActorOf(
                     GroupDirectory.create(() -> hosted.running().keySet()), Members.GROUPS, raftProps()));
-            lasting.add(system.systemActorOf(
+            criticalActors.add(system.systemActorOf(
                     BackupSource.create(
                             group -> Optional.ofNullable(hosted.running().get(group))
                                     .map(ActorRef::path),
-                            this::stateTrouble,
-                            this::keptEvents),
+                            this::stateError,
+                            this::retainedEvents),
                     BackupSource.NAME,
                     raftProps()));
-            lasting.add(system.systemActorOf(
+            criticalActors.add(system.systemActorOf(
                     RecoveryAgent.create(new BeginningsSetup(self, this::whileStopped, this::commitIndex)),
                     RecoveryAgent.NAME,
                     raftProps()));
@@ -162,22 +165,22 @@ final class Hosting {
                                 AskPattern.<ReplicaInput, ReplicaStatus>ask(
                                         replica,
                                         replyTo -> new ReplicaInput.GetReplicaStatus(replyTo, false),
-                                        PATIENCE_WITH_REPLICA,
+                                        REPLICA_ASK_TIMEOUT,
                                         system.scheduler()))
                         .thenApply(status -> status.group().commitIndex());
     }
 
-    private CompletionStage<String> stateTrouble(GroupId group) {
+    private CompletionStage<String> stateError(GroupId group) {
         ActorRef<ReplicaInput> replica = hosted.running().get(group);
         return replica == null
-                ? CompletableFuture.completedFuture("It has ended.")
+                ? CompletableFuture.completedFuture("The replica has stopped.")
                 : Stages.of(
                         system,
                         AskPattern.ask(
-                                replica, ReplicaInput.GetStateTrouble::new, PATIENCE_WITH_REPLICA, system.scheduler()));
+                                replica, ReplicaInput.GetStateTrouble::new, REPLICA_ASK_TIMEOUT, system.scheduler()));
     }
 
-    private CompletionStage<Optional<EventPage>> keptEvents(GroupId group, long index) {
+    private CompletionStage<Optional<EventPage>> retainedEvents(GroupId group, long index) {
         ActorRef<ReplicaInput> replica = hosted.running().get(group);
         if (!settings.events().isKept()) {
             return CompletableFuture.completedFuture(Optional.empty());
@@ -187,7 +190,7 @@ final class Hosting {
         return Stages.direct(AskPattern.<ReplicaInput, EventPage>ask(
                         replica,
                         replyTo -> new ReplicaInput.GetEvents(index, replyTo),
-                        PATIENCE_WITH_REPLICA,
+                        REPLICA_ASK_TIMEOUT,
                         system.scheduler()))
                 .thenApply(Optional::of);
     }
@@ -209,10 +212,10 @@ final class Hosting {
     private void startMover() {
         LeaderPlacement.Policy policy =
                 settings.leaders().policy(settings.raft().electionTimeoutMin().toMillis());
-        lasting.add(system.systemActorOf(
+        criticalActors.add(system.systemActorOf(
                 LeaderMover.create(
                         hosted::running,
-                        new LeaderPlacement(policy, preferredNodes, leadersTurns),
+                        new LeaderPlacement(policy, preferredNodes, leaderRotation),
                         settings.leaders().checkInterval(),
                         System::nanoTime),
                 "uitto-leaders",
@@ -220,44 +223,44 @@ final class Hosting {
     }
 
     /**
-     * Runs this node's replica of {@code actor}, unless it runs already.
+     * Starts this node's replica of {@code actor}, unless it is already running.
      *
-     * @throws InvalidSettings if this system is no member, or an event or the state of the actor can't be stored
+     * @throws InvalidSettings if this system is not a member, or the actor's events or state cannot be serialized
      */
     void start(ReplicatedActor<?> actor) {
         NodeId self = settings.node()
                 .orElseThrow(() -> InvalidSettings.at(
                         system.settings().config(),
                         "uitto.node",
-                        "this system is no member, so it can't run a replica of " + actor.group()
-                                + ". Name one of uitto.members, or use Raft.ref instead of Raft.start."));
+                        "this system is not a member, so it cannot run a replica of " + actor.group()
+                                + ". Set it to one of uitto.members, or use Raft.ref instead of Raft.start."));
         prepareData();
         actor.preferredNode().ifPresent(node -> preferredNodes.put(actor.group(), node));
-        actor.leadersTurn().ifPresent(turn -> leadersTurns.put(actor.group(), turn));
-        startingOver.remember(actor);
-        Configuration first = firstMembers(actor);
+        actor.leadersTurn().ifPresent(turn -> leaderRotation.put(actor.group(), turn));
+        supervisor.remember(actor);
+        Configuration bootstrap = bootstrapConfiguration(actor);
         ReplicatedBehavior<?, ?, ?> behavior = actor.newBehavior();
-        requireClasses(actor.group(), behavior);
-        hosted.start(actor.group(), start -> replica(actor.group(), self, start, first, behavior));
+        requireSerializable(actor.group(), behavior);
+        hosted.start(actor.group(), start -> replica(actor.group(), self, start, bootstrap, behavior));
     }
 
-    private void replicaEnded(GroupId group) {
-        startingOver.afterItsEnd(group);
+    private void onReplicaTerminated(GroupId group) {
+        supervisor.afterItsEnd(group);
     }
 
-    /** Stops this node's replica of {@code group}, if there is one, after it has handed leadership over. */
+    /** Stops this node's replica of {@code group}, if there is one, after transferring leadership. */
     CompletionStage<Done> stop(GroupId group) {
-        startingOver.forget(group);
+        supervisor.forget(group);
         return hosted.stop(group);
     }
 
     /**
-     * Stops this node's replica of {@code group}, has its data changed, and starts it again, whatever came of that.
+     * Stops this node's replica of {@code group}, changes its data, and restarts it even if the change failed.
      *
-     * @param change is run by a thread that may block
+     * @param change runs on a thread that may block
      */
     private CompletionStage<Void> whileStopped(GroupId group, Runnable change) {
-        ReplicatedActor<?> actor = startingOver
+        ReplicatedActor<?> actor = supervisor
                 .actorOf(group)
                 .orElseThrow(() -> new IllegalStateException("This node runs no replica of " + group));
         return stop(group)
@@ -265,47 +268,51 @@ final class Hosting {
                 .whenComplete((done, failure) -> start(actor));
     }
 
-    /** Has every replica that leads hand leadership over; done when all have, or could not. */
-    CompletionStage<Done> handAllOver() {
-        return hosted.handAllOver().thenApply(ignored -> Done.getInstance());
+    /**
+     * Transfers leadership of all groups that this node leads. Completes when every transfer has succeeded or failed.
+     */
+    CompletionStage<Done> transferAllLeaderships() {
+        return hosted.transferAllLeaderships().thenApply(ignored -> Done.getInstance());
     }
 
-    /** The replicas that run, in the order of their groups' names; at any moment, not only this one. */
+    /** Returns a live view of the running replicas, sorted by group name. */
     SortedMap<GroupId, ActorRef<ReplicaInput>> running() {
         return hosted.running();
     }
 
     /**
-     * Whether this node has to ask others who the members of {@code group} are: it runs no replica, or one that is no member. One that awaits
-     * its turn does not know yet, and a question would move it ahead of those that somebody waits for.
+     * Returns whether this node must query other nodes for the members of {@code group}, because it runs no replica or
+     * its replica is not a member. False while the replica awaits its start permit: membership is unknown then, and a
+     * query would move it ahead of groups that clients are waiting for.
      */
-    boolean hasToAskForMembers(GroupId group) {
-        GroupContacts known = contactsHere.get(group);
+    boolean needsMemberRefresh(GroupId group) {
+        GroupContacts known = localContacts.get(group);
         if (known == null || !hosted.running().containsKey(group)) {
             return true;
         }
-        return !awaitingTurn.contains(group) && known.isLeftOut(settings.node().orElseThrow());
+        return !awaitingStartPermit.contains(group)
+                && known.isLeftOut(settings.node().orElseThrow());
     }
 
-    /** What can't be stored is found now, and not with the first snapshot. */
-    private void requireClasses(GroupId group, ReplicatedBehavior<?, ?, ?> behavior) {
-        if (behaviorsWithClasses.contains(behavior.getClass())) {
+    /** Detects unserializable classes at startup rather than at the first snapshot. */
+    private void requireSerializable(GroupId group, ReplicatedBehavior<?, ?, ?> behavior) {
+        if (checkedBehaviors.contains(behavior.getClass())) {
             return;
         }
         BehaviorClasses.missingForLog(system, behavior).ifPresent(missing -> {
             throw InvalidSettings.at(
                     system.settings().config(),
                     "uitto.kryo.registrations",
-                    "the events and the state of " + group + " can't be stored. " + missing);
+                    "the events and the state of " + group + " cannot be serialized. " + missing);
         });
         BehaviorClasses.missingForCommands(system, behavior)
                 .ifPresent(missing -> system.log()
                         .warn(
-                                "Not all commands of {} can be sent by nodes that don't lead it. {} Commands that never"
-                                        + " leave their node need none.",
+                                "Some commands of {} cannot be serialized, so only its leader's node can send them. {} Commands that never"
+                                        + " leave their node need no registration.",
                                 group,
                                 missing));
-        behaviorsWithClasses.add(behavior.getClass());
+        checkedBehaviors.add(behavior.getClass());
     }
 
     private synchronized void prepareData() {
@@ -316,20 +323,20 @@ final class Hosting {
     }
 
     private Behavior<ReplicaInput> replica(
-            GroupId group, NodeId self, int start, Configuration first, ReplicatedBehavior<?, ?, ?> behavior) {
+            GroupId group, NodeId self, int start, Configuration bootstrap, ReplicatedBehavior<?, ?, ?> behavior) {
         ReplicaAddress own = new ReplicaAddress(settings.self().orElseThrow(), start);
         GroupContacts contacts = new GroupContacts(settings.members());
         contacts.heardFrom(self, own.toString());
-        awaitingTurn.add(group);
-        contactsHere.put(group, contacts);
+        awaitingStartPermit.add(group);
+        localContacts.put(group, contacts);
         AgreedVersion version = new AgreedVersion();
         version.whenAtLeast(ProtocolVersion.SECOND, () -> KryoCodec.get(system).describeMessages());
         ReplicaSetup setup = new ReplicaSetup(
                 self,
                 settings.replica(),
                 node -> contacts.addressOf(node).map(ReplicaAddress::toString),
-                () -> whereMembersAre(group, contacts),
-                notices -> participation(group, self, own, first, contacts, version, notices),
+                () -> memberAddresses(group, contacts),
+                notices -> raftBehavior(group, self, own, bootstrap, contacts, version, notices),
                 raftProps(),
                 ClusterClock.get(system)::millis,
                 new ConsistencyCheckSetup(group, own.toString(), toReplicasOf(group), comparisons),
@@ -337,20 +344,23 @@ final class Hosting {
                         settings.events().isKept(),
                         settings.events().keep(),
                         EventRetention.persistenceId(group, self),
-                        Optional.of(pages(group, contacts::all, Optional::empty, PATIENCE_WITH_OTHERS))),
+                        Optional.of(pages(group, contacts::all, Optional::empty, EVENT_SEARCH_TIMEOUT))),
                 version,
                 () -> contacts.isLeftOut(self));
         return new GroupMdc(group, self)
-                .on(ReplicaInput.class, Replica.create(setup, behavior, () -> hosted.leaves(group, start)));
+                .on(ReplicaInput.class, Replica.create(setup, behavior, () -> hosted.onSelfStop(group, start)));
     }
 
-    /** A node that is no member yet sends clients to those whom it would ask itself. */
-    private List<String> whereMembersAre(GroupId group, GroupContacts contacts) {
+    /** Returns the member addresses or, on a node that has not joined yet, its own contact points. */
+    private List<String> memberAddresses(GroupId group, GroupContacts contacts) {
         List<String> members = contacts.all();
         return members.isEmpty() ? contactsOf.apply(group).all() : members;
     }
 
-    /** The way from one replica of {@code group} to another, of which the start is known: no other start is told anything. */
+    /**
+     * Returns a sender for messages between replicas of {@code group}. It delivers only to addresses that name an exact
+     * incarnation.
+     */
     private BiConsumer<String, ReplicaInput> toReplicasOf(GroupId group) {
         RemoteReplicas replicas =
                 new RemoteReplicas(system, settings, group, contactsOf.apply(group), Optional.empty());
@@ -359,7 +369,7 @@ final class Hosting {
                 .ifPresent(address -> replicas.at(contact).tell(message));
     }
 
-    /** The committed events of {@code group}, from this node's replica or any other. */
+    /** Returns a reader of the committed events of {@code group}, from the local replica or any other. */
     EventPages eventPages(GroupId group) {
         return pages(
                 group,
@@ -372,7 +382,7 @@ final class Hosting {
             GroupId group,
             Supplier<List<String>> contacts,
             Supplier<Optional<ActorRef<ReplicaInput>>> own,
-            Duration giveUpAfter) {
+            Duration timeout) {
         RemoteReplicas replicas =
                 new RemoteReplicas(system, settings, group, contactsOf.apply(group), Optional.empty());
         return new LocalFirstEventPages(new PagesSetup(
@@ -383,7 +393,7 @@ final class Hosting {
                 replicas::learn,
                 own,
                 settings.self().map(Contact::toString),
-                giveUpAfter));
+                timeout));
     }
 
     private Optional<HistoryCheck> historyCheck(GroupId group) {
@@ -398,7 +408,7 @@ final class Hosting {
                         system,
                         replicas.selection(ReplicaAddress.withoutStart(contact)),
                         replyTo -> new ReplicaInput.GetEvents(index, replyTo),
-                        PATIENCE_WITH_REPLICA),
+                        REPLICA_ASK_TIMEOUT),
                 () -> settings.events()
                         .keep()
                         .map(keep -> ClusterClock.get(system).millis() - keep.toMillis())
@@ -407,81 +417,91 @@ final class Hosting {
                 system.executionContext()));
     }
 
-    private Behavior<RaftInput> participation(
+    private Behavior<RaftInput> raftBehavior(
             GroupId group,
             NodeId self,
             ReplicaAddress own,
-            Configuration first,
+            Configuration bootstrap,
             GroupContacts contacts,
             AgreedVersion version,
             ActorRef<RaftNotice> stateMachine) {
         ActorRef<NodeHub.Message> hub = this.hub.orElseThrow();
         Optional<HistoryCheck> history = historyCheck(group);
-        RaftSetup participation = new RaftSetup(
+        RaftSetup raftSetup = new RaftSetup(
                 group,
                 self,
                 own.toString(),
-                first,
+                bootstrap,
                 settings.raft(),
-                new ArteryTransport(system, settings.members(), group, contacts, hub, discovery(first)),
+                new ArteryTransport(system, settings.members(), group, contacts, hub, discovery(bootstrap)),
                 stateMachine,
                 System::nanoTime,
                 new SplittableRandom(),
                 new RoleChanges(group, self, this::publish)
                         .and(tap.observer(group, self))
-                        .and(startingOver.observer(group, own.start()))
-                        .and(dataWatch)
+                        .and(supervisor.observer(group, own.start()))
+                        .and(pluginWatcher)
                         .and(version)
                         .and(history.isPresent() ? history.get() : RoleObserver.NONE)
-                        .and(operatorsLog.observer(self)),
+                        .and(clusterLog.observer(self)),
                 index -> history.map(check -> check.isCopied(index)).orElse(true));
         Behavior<RaftInput> behavior = Behaviors.setup(context -> {
             hub.tell(new NodeHub.Hosted(group, context.getSelf()));
-            return participation.behaviorInTurn(turns.orElseThrow(), () -> awaitingTurn.remove(group));
+            return raftSetup.behaviorInTurn(startPermitter.orElseThrow(), () -> awaitingStartPermit.remove(group));
         });
         return new GroupMdc(group, self).on(RaftInput.class, behavior);
     }
 
-    /** Connections are slow only just after this node has started. Later a few heartbeat intervals are enough for a reply. */
-    private ArteryTransport.Discovery discovery(Configuration first) {
+    /**
+     * Connecting is slow only right after this node has started. Later, a few heartbeat intervals are enough for a
+     * reply.
+     */
+    private ArteryTransport.Discovery discovery(Configuration bootstrap) {
         Set<Contact> others = new LinkedHashSet<>(settings.members().contacts().values());
         others.addAll(settings.contactPoints());
-        first.members()
+        bootstrap
+                .members()
                 .keySet()
                 .forEach(node -> settings.members().contactOf(node).ifPresent(others::remove));
         Duration shortest = settings.raft().electionTimeoutMin().dividedBy(others.isEmpty() ? 2 : 1);
-        boolean isAlone = first.members().size() == 1 && others.isEmpty();
+        boolean isAlone = bootstrap.members().size() == 1 && others.isEmpty();
         return new ArteryTransport.Discovery(List.copyOf(others), () -> {
             Duration left = settings.bootstrapDelay().minusNanos(System.nanoTime() - startedAtNanos);
             return isAlone || left.compareTo(shortest) < 0 ? shortest : left;
         });
     }
 
-    /** Who takes part in the group of {@code actor} when it begins; nobody known on a node that is to join. */
-    private Configuration firstMembers(ReplicatedActor<?> actor) {
-        Map<NodeId, Member> first = new TreeMap<>();
+    /**
+     * Returns the bootstrap configuration of the group of {@code actor}; unknown on a node that joins an existing
+     * group.
+     */
+    private Configuration bootstrapConfiguration(ReplicatedActor<?> actor) {
+        Map<NodeId, Member> bootstrap = new TreeMap<>();
         settings.members().contacts().forEach((node, contact) -> {
             if (actor.members().isEmpty() || actor.members().contains(node)) {
-                first.put(node, Member.at(contact.toString()));
+                bootstrap.put(node, Member.at(contact.toString()));
             }
         });
-        if (!first.isEmpty() && !first.keySet().containsAll(actor.members())) {
+        if (!bootstrap.isEmpty() && !bootstrap.keySet().containsAll(actor.members())) {
             throw InvalidSettings.at(
                     system.settings().config(),
                     "uitto.members",
-                    "the first members of " + actor.group() + " are to be " + actor.members() + ", and of these only "
-                            + first.keySet() + " are here. Add the others, on every node.");
+                    "the initial members of " + actor.group() + " are " + actor.members() + ", but only "
+                            + bootstrap.keySet() + " of them are listed here. Add the others on every node.");
         }
-        return first.isEmpty() ? Configuration.UNKNOWN : Configuration.of(first);
+        return bootstrap.isEmpty() ? Configuration.UNKNOWN : Configuration.of(bootstrap);
     }
 
     private void publish(RoleChanged changed) {
         system.eventStream().tell(new EventStream.Publish<>(changed));
         tap.tell(changed);
-        operatorsLog.tell(changed);
+        clusterLog.onRoleChanged(changed);
     }
 
-    /** The dispatcher of what all groups' messages pass: it is a part of the way between nodes, and must not wait for the groups. */
+    /**
+     * Returns the remoting dispatcher. The hub carries the messages of all groups between nodes, so it must not queue
+     * behind the groups' work.
+     */
     private static Props remotingProps(ActorSystem<?> system) {
         return DispatcherSelector.fromConfig(
                 system.settings().config().getString("pekko.remote.artery.advanced.use-dispatcher"));

@@ -3,7 +3,10 @@ package org.uitto;
 import com.typesafe.config.Config;
 import org.apache.pekko.ConfigurationException;
 
-/** A setting that can't be. The message says where it stands, what is wrong with it, and what would be right. */
+/**
+ * Thrown for an invalid configuration. The message names the setting, the file and line where it is set, the problem
+ * and the fix.
+ */
 public final class InvalidSettings extends ConfigurationException {
     private static final long serialVersionUID = 1;
 
@@ -11,11 +14,11 @@ public final class InvalidSettings extends ConfigurationException {
         super(message);
     }
 
-    /** The setting at {@code path} is wrong: {@code problem} says how and what would be right. */
+    /** Creates the exception for the setting at {@code path}; {@code problem} describes the problem and the fix. */
     static InvalidSettings at(Config config, String path, String problem) {
         String where = config.hasPath(path) ? config.getValue(path).origin().description() : "missing";
         if (where.startsWith("reference.conf")) {
-            where = "not set, this is the default"; // Nothing that anyone should look for, let alone change.
+            where = "not set, this is the default"; // Users should not be sent to edit reference.conf.
         }
         return new InvalidSettings(path + " (" + where + "): " + problem);
     }

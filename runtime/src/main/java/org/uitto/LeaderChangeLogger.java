@@ -8,7 +8,10 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus.Role;
 
-/** Says in the log of a node who leads its groups: what an operator reads after a failover. Each group tells on a thread of its own. */
+/**
+ * Logs leader changes, so that an operator can follow a failover. Called concurrently by the threads of different
+ * groups.
+ */
 final class LeaderChangeLogger {
     private final Logger log;
     private final Map<GroupId, RoleChanged> last = new ConcurrentHashMap<>();
@@ -17,26 +20,26 @@ final class LeaderChangeLogger {
         this.log = log;
     }
 
-    /** Also of changes that are no news, such as another vote. */
-    void tell(RoleChanged changed) {
+    /** Receives every role change, and logs only those that change the leader. */
+    void onRoleChanged(RoleChanged changed) {
         RoleChanged before = last.get(changed.group());
         Optional<NodeId> leader = changed.role() == Role.LEADER ? Optional.of(changed.node()) : changed.leader();
         if (changed.role() == Role.HALTED) {
-            last.remove(changed.group()); // Why, is said where it is known.
+            last.remove(changed.group()); // The reason is logged where it is known.
         } else if (leader.isPresent()) {
             last.put(changed.group(), changed);
-            boolean isNews = before == null
+            boolean isLeaderChange = before == null
                     || before.role() == Role.LEADER != (changed.role() == Role.LEADER)
                     || !before.leader().equals(changed.leader());
-            if (isNews && changed.role() == Role.LEADER) {
+            if (isLeaderChange && changed.role() == Role.LEADER) {
                 log.info(
-                        "Node {} leads group {} from now on, in term {}",
+                        "Node {} became leader of group {} in term {}",
                         changed.node(),
                         changed.group(),
                         changed.term());
-            } else if (isNews) {
+            } else if (isLeaderChange) {
                 log.info(
-                        "Node {} follows {} in group {} from now on, in term {}",
+                        "Node {} follows leader {} of group {} in term {}",
                         changed.node(),
                         leader.get(),
                         changed.group(),
@@ -45,16 +48,16 @@ final class LeaderChangeLogger {
         } else if (before != null && before.role() == Role.LEADER) {
             last.remove(changed.group());
             log.info(
-                    "Node {} no longer leads group {}, as it did in term {}",
+                    "Node {} is no longer the leader of group {} (term {})",
                     changed.node(),
                     changed.group(),
                     before.term());
         } else if (before != null && changed.role() == Role.PRE_CANDIDATE) {
             last.remove(changed.group());
             log.info(
-                    "Node {} misses {}, which led group {} in term {}, and asks the others for their votes",
+                    "Node {} lost contact with leader {} of group {} (term {}); starting an election",
                     changed.node(),
-                    before.leader().map(NodeId::value).orElse("the node"),
+                    before.leader().map(NodeId::value).orElse("(unknown)"),
                     changed.group(),
                     before.term());
         }

@@ -20,18 +20,21 @@ import org.uitto.replicated.internal.ReplicaInput.GetReplicaStatus;
 import org.uitto.replicated.internal.ReplicaInput.HandOver;
 import org.uitto.role.GroupStatus;
 
-/** Looks now and then at the groups that this node leads, and hands those over that {@link LeaderPlacement} wants elsewhere. */
+/**
+ * Periodically checks the groups that this node leads, and transfers leadership where {@link LeaderPlacement} prefers
+ * another node.
+ */
 final class LeaderMover extends AbstractBehavior<LeaderMover.Input> {
-    /** What the mover hears. */
+    /** The messages of this actor. */
     sealed interface Input extends NoSerializationVerificationNeeded {}
 
-    private enum Look implements Input {
+    private enum Check implements Input {
         INSTANCE
     }
 
-    private record Seen(ReplicaStatus status) implements Input {}
+    private record StatusReceived(ReplicaStatus status) implements Input {}
 
-    private record Moved(TransferOutcome outcome) implements Input {}
+    private record TransferCompleted(TransferOutcome outcome) implements Input {}
 
     private final Supplier<? extends Map<GroupId, ActorRef<ReplicaInput>>> replicas;
     private final LeaderPlacement placement;
@@ -48,15 +51,15 @@ final class LeaderMover extends AbstractBehavior<LeaderMover.Input> {
         this.replicas = replicas;
         this.placement = placement;
         this.clock = clock;
-        this.statuses = context.messageAdapter(ReplicaStatus.class, Seen::new);
-        this.outcomes = context.messageAdapter(TransferOutcome.class, Moved::new);
+        this.statuses = context.messageAdapter(ReplicaStatus.class, StatusReceived::new);
+        this.outcomes = context.messageAdapter(TransferOutcome.class, TransferCompleted::new);
     }
 
     /**
-     * The mover of a node.
+     * Creates the behavior for one node.
      *
-     * @param replicas the replicas of this node at this moment
-     * @param interval how often to look
+     * @param replicas supplies the current replicas of this node
+     * @param interval the check interval
      * @param clock monotonic nanoseconds
      */
     static Behavior<Input> create(
@@ -65,7 +68,7 @@ final class LeaderMover extends AbstractBehavior<LeaderMover.Input> {
             Duration interval,
             LongSupplier clock) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            timers.startTimerWithFixedDelay(Look.INSTANCE, interval);
+            timers.startTimerWithFixedDelay(Check.INSTANCE, interval);
             return new LeaderMover(context, replicas, placement, clock);
         }));
     }
@@ -73,30 +76,30 @@ final class LeaderMover extends AbstractBehavior<LeaderMover.Input> {
     @Override
     public Receive<Input> createReceive() {
         return newReceiveBuilder()
-                .onMessageEquals(Look.INSTANCE, this::onLook)
-                .onMessage(Seen.class, this::onSeen)
-                .onMessage(Moved.class, this::onMoved)
+                .onMessageEquals(Check.INSTANCE, this::onCheck)
+                .onMessage(StatusReceived.class, this::onStatus)
+                .onMessage(TransferCompleted.class, this::onTransferCompleted)
                 .build();
     }
 
-    private Behavior<Input> onLook() {
+    private Behavior<Input> onCheck() {
         replicas.get().forEach((group, replica) -> {
-            if (placement.concerns(group)) {
+            if (placement.appliesTo(group)) {
                 replica.tell(new GetReplicaStatus(statuses, false));
             }
         });
         return this;
     }
 
-    private Behavior<Input> onSeen(Seen seen) {
-        GroupStatus status = seen.status().group();
+    private Behavior<Input> onStatus(StatusReceived received) {
+        GroupStatus status = received.status().group();
         placement.successor(status, clock.getAsLong()).ifPresent(successor -> {
             ActorRef<ReplicaInput> replica = replicas.get().get(status.group());
             if (replica != null) {
                 getContext()
                         .getLog()
                         .info(
-                                "Node {} hands leadership of group {} over to {}, which is to lead it if it can",
+                                "Node {} is transferring leadership of group {} to its preferred leader {}",
                                 status.node(),
                                 status.group(),
                                 successor);
@@ -106,8 +109,8 @@ final class LeaderMover extends AbstractBehavior<LeaderMover.Input> {
         return this;
     }
 
-    private Behavior<Input> onMoved(Moved moved) {
-        getContext().getLog().debug("Handing leadership over ended with {}", moved.outcome());
+    private Behavior<Input> onTransferCompleted(TransferCompleted completed) {
+        getContext().getLog().debug("Leadership transfer completed with {}", completed.outcome());
         return this;
     }
 }

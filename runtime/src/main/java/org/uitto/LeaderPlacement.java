@@ -15,115 +15,119 @@ import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.PeerStatus;
 
 /**
- * Decides when a group that this node leads is better led elsewhere. It moves leadership towards one node that all nodes
- * agree on, and so never in circles; only to one that has long been able to take over; and the less often, the sooner it
- * comes back. Owned by one actor; not thread-safe.
+ * Decides when this node should transfer leadership of a group. All nodes agree on the preferred leader, so transfers
+ * cannot cycle. The target must have been eligible for a while, and that period grows exponentially if leadership keeps
+ * coming back. Owned by one actor; not thread-safe.
  */
 final class LeaderPlacement {
     private static final int MAX_DOUBLINGS = 6;
 
-    /** What is known of one group that this node leads. */
+    /** The transfer history of one group. */
     private static final class History {
         Optional<NodeId> candidate = Optional.empty();
         long eligibleSinceNanos;
-        /** How often leadership was handed over and came back without having stayed away for long. */
+        /** The number of consecutive transfers after which leadership soon returned to this node. */
         int returns;
 
-        boolean handedOver;
-        long handedOverAtNanos;
+        boolean transferred;
+        long transferredAtNanos;
         long ledSinceTerm = -1;
     }
 
     /**
-     * What to go by.
+     * The placement settings.
      *
-     * @param spread whether groups without a preferred node are spread over their voters
-     * @param settleAfter how long the better node must have been able to take over, without a break
-     * @param heardWithinMillis how lately a node must have answered to be able to take over
+     * @param spread whether the leaders of groups without a preferred node are spread over their voters
+     * @param settleAfter how long the target must have been continuously eligible
+     * @param heardWithinMillis how recently a node must have replied to be eligible
      */
     record Policy(boolean spread, Duration settleAfter, long heardWithinMillis) {}
 
     private final Policy policy;
     private final Map<GroupId, NodeId> preferred;
-    private final Map<GroupId, Integer> turns;
+    private final Map<GroupId, Integer> rotation;
     private final Map<GroupId, History> histories = new HashMap<>();
 
-    /** Of the groups that are led in turn, as far as they were seen. */
-    private final Map<GroupId, Set<NodeId>> votersInTurn = new HashMap<>();
+    /** The last seen voters of the groups whose leaders are assigned round-robin. */
+    private final Map<GroupId, Set<NodeId>> roundRobinVoters = new HashMap<>();
 
     /**
-     * @param preferred may grow meanwhile
-     * @param turns likewise: the place of the voter that is to lead a group without a preferred node, counted round and round
+     * @param preferred the preferred leader of each group; may grow concurrently
+     * @param rotation for groups without a preferred node, the index of the voter that should lead, modulo the number
+     *     of voters; may grow concurrently
      */
-    LeaderPlacement(Policy policy, Map<GroupId, NodeId> preferred, Map<GroupId, Integer> turns) {
+    LeaderPlacement(Policy policy, Map<GroupId, NodeId> preferred, Map<GroupId, Integer> rotation) {
         this.policy = policy;
         this.preferred = preferred;
-        this.turns = turns;
+        this.rotation = rotation;
     }
 
-    /** Whether {@code group} may be better led elsewhere at all. */
-    boolean concerns(GroupId group) {
-        return policy.spread() || preferred.containsKey(group) || turns.containsKey(group);
+    /** Returns whether any placement rule applies to {@code group}. */
+    boolean appliesTo(GroupId group) {
+        return policy.spread() || preferred.containsKey(group) || rotation.containsKey(group);
     }
 
-    /** To whom this node had better hand over the group that {@code status} is of, now. */
+    /** Returns the node to which leadership of the group should be transferred now, if any. */
     Optional<NodeId> successor(GroupStatus status, long nowNanos) {
-        if (turns.containsKey(status.group())) {
-            votersInTurn.put(status.group(), status.configuration().voters());
+        if (rotation.containsKey(status.group())) {
+            roundRobinVoters.put(status.group(), status.configuration().voters());
         }
         History history = histories.computeIfAbsent(status.group(), added -> new History());
         if (status.role() != Role.LEADER) {
             history.candidate = Optional.empty();
             return Optional.empty();
         }
-        noteReturn(history, status.term(), nowNanos);
-        Optional<NodeId> better = better(status);
-        if (better.isEmpty() || !better.equals(history.candidate)) {
-            history.candidate = better;
+        recordReturn(history, status.term(), nowNanos);
+        Optional<NodeId> betterLeader = betterLeader(status);
+        if (betterLeader.isEmpty() || !betterLeader.equals(history.candidate)) {
+            history.candidate = betterLeader;
             history.eligibleSinceNanos = nowNanos;
         }
         boolean settled = nowNanos - history.eligibleSinceNanos >= settleNanos(history);
-        if (better.isEmpty() || !settled) {
+        if (betterLeader.isEmpty() || !settled) {
             return Optional.empty();
         }
-        history.candidate = Optional.empty(); // Whatever comes of it, the next attempt waits as long again,
-        history.returns += history.handedOver ? 1 : 0; // and twice as long if nothing came of the last.
-        history.handedOver = true;
-        history.handedOverAtNanos = nowNanos;
-        return better;
+        history.candidate = Optional.empty(); // Whatever the outcome, the next attempt waits the full period again,
+        history.returns += history.transferred ? 1 : 0; // and twice as long if the previous transfer failed.
+        history.transferred = true;
+        history.transferredAtNanos = nowNanos;
+        return betterLeader;
     }
 
     private long settleNanos(History history) {
         return policy.settleAfter().toNanos() << Math.min(history.returns, MAX_DOUBLINGS);
     }
 
-    /** Leadership that comes back soon was handed to one that can't keep it: the next attempt waits twice as long. */
-    private void noteReturn(History history, long term, long nowNanos) {
+    /**
+     * Doubles the wait if leadership returned soon after a transfer, because the target was evidently unable to keep
+     * it.
+     */
+    private void recordReturn(History history, long term, long nowNanos) {
         if (history.ledSinceTerm == term) {
             return;
         }
         history.ledSinceTerm = term;
-        if (history.handedOver) {
-            boolean soon = nowNanos - history.handedOverAtNanos < 10 * settleNanos(history);
+        if (history.transferred) {
+            boolean soon = nowNanos - history.transferredAtNanos < 10 * settleNanos(history);
             history.returns = soon ? history.returns + 1 : 0;
-            history.handedOver = false;
+            history.transferred = false;
         }
     }
 
-    /** The node that should lead instead, if there is one and it could take over now. */
-    private Optional<NodeId> better(GroupStatus status) {
+    /** Returns the node that should lead instead, if there is one and it is eligible now. */
+    private Optional<NodeId> betterLeader(GroupStatus status) {
         boolean unsettled = status.configurationIndex() > status.commitIndex()
                 || status.configuration().isJoint()
                 || !status.configuration().target().isEmpty()
                 || status.transferTarget().isPresent();
         return unsettled
                 ? Optional.empty()
-                : wanted(status).filter(node -> !node.equals(status.node()) && canTakeOver(status, node));
+                : preferredLeader(status).filter(node -> !node.equals(status.node()) && isEligible(status, node));
     }
 
-    private Optional<NodeId> wanted(GroupStatus status) {
+    private Optional<NodeId> preferredLeader(GroupStatus status) {
         Optional<NodeId> named =
-                Optional.ofNullable(preferred.get(status.group())).or(() -> inTurn(status));
+                Optional.ofNullable(preferred.get(status.group())).or(() -> roundRobinLeader(status));
         if (named.isPresent()) {
             return named;
         }
@@ -131,32 +135,33 @@ final class LeaderPlacement {
                 ? Stream.concat(
                                 Stream.of(status.node()),
                                 status.peers().stream().map(PeerStatus::node))
-                        .filter(node -> node.equals(status.node()) || canTakeOver(status, node))
+                        .filter(node -> node.equals(status.node()) || isEligible(status, node))
                         .max(Comparator.<NodeId>comparingLong(node -> weight(status.group(), node))
                                 .thenComparing(Comparator.naturalOrder()))
                 : Optional.empty();
     }
 
     /**
-     * Goes by the group's own configuration, which is the same on every node; settings may differ. Where the groups have different voters,
-     * turns would not give each node its share: there whoever has spread them decides.
+     * Returns the round-robin leader. Uses the group's configuration, which unlike the settings is the same on every
+     * node. Empty if the groups of the entity type have different voters: round-robin would be uneven then, so
+     * placement is left to the balancer or operator that spread them.
      */
-    private Optional<NodeId> inTurn(GroupStatus status) {
+    private Optional<NodeId> roundRobinLeader(GroupStatus status) {
         List<NodeId> voters = List.copyOf(status.configuration().voters());
-        boolean areSpread = votersInTurn.entrySet().stream()
+        boolean areSpread = roundRobinVoters.entrySet().stream()
                 .anyMatch(other -> typeOf(other.getKey()).equals(typeOf(status.group()))
                         && !other.getValue().equals(status.configuration().voters()));
-        return Optional.ofNullable(turns.get(status.group()))
+        return Optional.ofNullable(rotation.get(status.group()))
                 .filter(turn -> !areSpread)
                 .map(turn -> voters.get(Math.floorMod(turn, voters.size())));
     }
 
-    /** What the names of all groups of a type of entities end with. */
+    /** Returns the name suffix shared by all groups of an entity type. */
     private static String typeOf(GroupId group) {
         return group.value().substring(group.value().indexOf('-') + 1);
     }
 
-    private boolean canTakeOver(GroupStatus status, NodeId node) {
+    private boolean isEligible(GroupStatus status, NodeId node) {
         return status.configuration().isVoter(node)
                 && status.peers().stream()
                         .anyMatch(peer -> peer.node().equals(node)
@@ -166,10 +171,13 @@ final class LeaderPlacement {
                                 && peer.heardMillisAgo() <= policy.heardWithinMillis());
     }
 
-    /** By chance, but the same on every node: the voter of the greatest weight leads (rendezvous hashing). */
+    /**
+     * Returns a pseudo-random weight that is the same on every node. The voter with the highest weight leads
+     * (rendezvous hashing).
+     */
     private static long weight(GroupId group, NodeId node) {
         long hash =
-                0xcbf29ce484222325L; // FNV-1a, then the finalizer of MurmurHash3: names that differ little spread well.
+                0xcbf29ce484222325L; // FNV-1a followed by the MurmurHash3 finalizer, so that similar names spread well.
         String text = group + "/" + node;
         for (int i = 0; i < text.length(); i++) {
             hash = (hash ^ text.charAt(i)) * 0x100000001b3L;

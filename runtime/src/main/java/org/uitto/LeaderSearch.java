@@ -19,37 +19,41 @@ import org.uitto.replicated.internal.KnownContacts;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 
-/** Finds who leads a group: asks all that the settings name, and then those that these say are members. Thread-safe. */
+/**
+ * Finds the leader of a group by querying the known addresses, and then the members that these nodes report.
+ * Thread-safe.
+ */
 final class LeaderSearch {
-    /** A leader and how it stands. */
-    record Leading(String contact, GroupStatus status) {}
+    /** The address and status of a leader. */
+    record Leader(String contact, GroupStatus status) {}
 
-    private final AdminClient inquiry;
+    private final AdminClient adminClient;
     private final Function<GroupId, KnownContacts> contacts;
 
-    /** @param contacts where a group's replicas may be; learns where others are */
-    LeaderSearch(AdminClient inquiry, Function<GroupId, KnownContacts> contacts) {
-        this.inquiry = inquiry;
+    /** @param contacts the candidate addresses of a group's replicas; updated with the addresses that are discovered */
+    LeaderSearch(AdminClient adminClient, Function<GroupId, KnownContacts> contacts) {
+        this.adminClient = adminClient;
         this.contacts = contacts;
     }
 
     /**
-     * The leader of the highest term that anyone leads.
+     * Returns the leader with the highest term.
      *
-     * @param timeout for each answer; those that settings and earlier answers name are asked together, then those that they name
+     * @param timeout the timeout of each round; a round queries all known addresses in parallel, and the next round the
+     *     newly discovered ones
      */
-    CompletionStage<Optional<Leading>> find(GroupId group, Duration timeout) {
+    CompletionStage<Optional<Leader>> find(GroupId group, Duration timeout) {
         return find(group, contacts.apply(group), contacts.apply(group).all(), new LinkedHashSet<>(), timeout);
     }
 
-    private CompletionStage<Optional<Leading>> find(
+    private CompletionStage<Optional<Leader>> find(
             GroupId group, KnownContacts known, Collection<String> next, Set<String> asked, Duration timeout) {
         asked.addAll(next);
-        return ask(group, next, timeout).thenCompose(answers -> {
-            Optional<Leading> leader = answers.stream()
-                    .filter(answer -> answer.status().role() == Role.LEADER)
-                    .max(Comparator.comparingLong(answer -> answer.status().term()));
-            answers.forEach(answer -> known.learn(contactsIn(answer.status())));
+        return ask(group, next, timeout).thenCompose(replies -> {
+            Optional<Leader> leader = replies.stream()
+                    .filter(reply -> reply.status().role() == Role.LEADER)
+                    .max(Comparator.comparingLong(reply -> reply.status().term()));
+            replies.forEach(reply -> known.learn(contactsIn(reply.status())));
             List<String> others = new ArrayList<>(known.all());
             others.removeAll(asked);
             return leader.isPresent() || others.isEmpty()
@@ -58,29 +62,30 @@ final class LeaderSearch {
         });
     }
 
-    /** Where the members are that {@code status} names. */
+    /** Returns the addresses of the members in {@code status}. */
     static List<String> contactsIn(GroupStatus status) {
         return status.configuration().members().values().stream()
                 .flatMap(member -> member.contact().stream())
                 .toList();
     }
 
-    private CompletionStage<List<Leading>> ask(GroupId group, Collection<String> asked, Duration timeout) {
-        Map<String, CompletableFuture<Optional<GroupStatus>>> answers = new LinkedHashMap<>();
+    private CompletionStage<List<Leader>> ask(GroupId group, Collection<String> asked, Duration timeout) {
+        Map<String, CompletableFuture<Optional<GroupStatus>>> replies = new LinkedHashMap<>();
         for (String contact : asked) {
-            answers.put(
+            replies.put(
                     contact,
-                    inquiry.status(group, contact, false, timeout)
+                    adminClient
+                            .status(group, contact, false, timeout)
                             .handle((status, failure) ->
                                     Optional.ofNullable(status).map(ReplicaStatus::group))
                             .toCompletableFuture());
         }
-        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(replies.values().toArray(CompletableFuture[]::new))
                 .thenApply(done -> {
-                    List<Leading> answered = new ArrayList<>();
-                    answers.forEach((contact, answer) ->
-                            answer.join().ifPresent(status -> answered.add(new Leading(contact, status))));
-                    return answered;
+                    List<Leader> replied = new ArrayList<>();
+                    replies.forEach((contact, reply) ->
+                            reply.join().ifPresent(status -> replied.add(new Leader(contact, status))));
+                    return replied;
                 });
     }
 }

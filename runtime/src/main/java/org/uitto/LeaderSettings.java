@@ -3,22 +3,22 @@ package org.uitto;
 import java.time.Duration;
 
 /**
- * Which nodes should lead.
+ * The leader placement settings.
  *
- * @param spread whether groups without a preferred node are spread over their voters
- * @param checkInterval how often a node looks whether a group that it leads is better led elsewhere
- * @param settleAfter how long the better node must have been able to lead, without a break
+ * @param spread whether the leaders of groups without a preferred node are spread over their voters
+ * @param checkInterval how often a node checks whether it should transfer leadership
+ * @param settleAfter how long the target must have been continuously eligible
  */
 record LeaderSettings(boolean spread, Duration checkInterval, Duration settleAfter) {
     /**
-     * What placement goes by.
+     * Returns the placement policy.
      *
-     * @param heardWithinMillis how lately a node must have answered to be able to take over
+     * @param heardWithinMillis how recently a node must have replied to be eligible
      */
     LeaderPlacement.Policy policy(long heardWithinMillis) {
-        // Whoever looks seldom sees late that leadership has come back, and that is to count as soon.
-        Duration betweenLooks = checkInterval.dividedBy(2);
+        // With a long check interval, returned leadership is noticed late, but must still count as a quick return.
+        Duration halfInterval = checkInterval.dividedBy(2);
         return new LeaderPlacement.Policy(
-                spread, settleAfter.compareTo(betweenLooks) < 0 ? betweenLooks : settleAfter, heardWithinMillis);
+                spread, settleAfter.compareTo(halfInterval) < 0 ? halfInterval : settleAfter, heardWithinMillis);
     }
 }

@@ -10,8 +10,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.replicated.internal.ProxyInput.AskAround;
 
 /**
- * Has the proxies of groups in which this system takes no part ask for the members, again and again: one that has nothing to send for a while
- * would else not hear that all members it knows have been replaced.
+ * Periodically makes the proxies of groups that this system is not a member of refresh their member lists. Otherwise an
+ * idle proxy could miss the replacement of all members that it knows.
  */
 final class MemberListRefresher {
     private enum Tick implements NoSerializationVerificationNeeded {
@@ -21,9 +21,9 @@ final class MemberListRefresher {
     private MemberListRefresher() {}
 
     /**
-     * The watch.
+     * Creates the behavior.
      *
-     * @param proxies those of this moment; called by the watch's thread
+     * @param proxies supplies the current proxies; called on this actor's thread
      */
     static Behavior<Object> create(Supplier<Collection<ActorRef<Object>>> proxies, Duration interval) {
         return Behaviors.withTimers(timers -> {

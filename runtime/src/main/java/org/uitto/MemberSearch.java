@@ -10,58 +10,59 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.uitto.role.GroupStatus;
 
 /**
- * Finds out whether a group goes on without a node. The first member that follows a leader tells; all others tell where members may be. So nobody
- * is waited for who is silent, unless nobody knows. For one question.
+ * Determines whether a node has been removed from a group. The first member that knows a leader decides; other replies
+ * only supply more addresses to query. The search therefore waits for unresponsive nodes only if no member knows a
+ * leader. Single-use.
  */
 final class MemberSearch {
-    private final AdminClient inquiry;
+    private final AdminClient adminClient;
     private final GroupStatus own;
     private final Duration timeout;
     private final Set<String> asked = ConcurrentHashMap.newKeySet();
-    private final AtomicInteger underWay = new AtomicInteger(1);
-    private final CompletableFuture<Boolean> isWithout = new CompletableFuture<>();
+    private final AtomicInteger inFlight = new AtomicInteger(1);
+    private final CompletableFuture<Boolean> isRemoved = new CompletableFuture<>();
 
     /**
-     * @param own how the node stands in the group
-     * @param timeout for each answer
+     * @param own the node's own status in the group
+     * @param timeout the timeout of each request
      */
-    MemberSearch(AdminClient inquiry, GroupStatus own, Duration timeout) {
-        this.inquiry = inquiry;
+    MemberSearch(AdminClient adminClient, GroupStatus own, Duration timeout) {
+        this.adminClient = adminClient;
         this.own = own;
         this.timeout = timeout;
     }
 
-    /** @param contacts where members may be, beside those that the node knows */
-    CompletionStage<Boolean> isWithout(List<String> contacts) {
+    /** @param contacts candidate member addresses, in addition to those that the node knows */
+    CompletionStage<Boolean> isRemoved(List<String> contacts) {
         LeaderSearch.contactsIn(own).forEach(this::ask);
         contacts.forEach(this::ask);
-        ended();
-        return isWithout;
+        onRequestDone();
+        return isRemoved;
     }
 
     private void ask(String contact) {
         if (asked.add(contact)) {
-            underWay.incrementAndGet();
-            inquiry.status(own.group(), contact, false, timeout).whenComplete((status, failure) -> {
+            inFlight.incrementAndGet();
+            adminClient.status(own.group(), contact, false, timeout).whenComplete((status, failure) -> {
                 if (status != null) {
-                    hear(status.group());
+                    onStatus(status.group());
                 }
-                ended();
+                onRequestDone();
             });
         }
     }
 
-    private void hear(GroupStatus other) {
+    private void onStatus(GroupStatus other) {
         if (other.leader().isPresent() && other.configuration().isMember(other.node())) {
-            isWithout.complete(!other.configuration().isMember(own.node()));
+            isRemoved.complete(!other.configuration().isMember(own.node()));
         } else {
             LeaderSearch.contactsIn(other).forEach(this::ask);
         }
     }
 
-    private void ended() {
-        if (underWay.decrementAndGet() == 0) {
-            isWithout.complete(false);
+    private void onRequestDone() {
+        if (inFlight.decrementAndGet() == 0) {
+            isRemoved.complete(false);
         }
     }
 }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.pattern.Patterns;
-import org.uitto.LeaderSearch.Leading;
+import org.uitto.LeaderSearch.Leader;
 import org.uitto.concurrent.internal.Stages;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
@@ -24,32 +24,32 @@ import org.uitto.role.GroupStatus;
 import org.uitto.tls.internal.OperatorRefusedException;
 
 /**
- * One change of a group's members, from the question to the leader until it is committed and no longer joint, as far as that can
- * be seen in time.
+ * Drives one membership change, from the request to the leader until the new configuration is committed and no longer
+ * joint, or until the timeout expires.
  */
 final class MembershipOperation {
     private static final Duration PAUSE = Duration.ofMillis(100);
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(2);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
     private final ActorSystem<?> system;
-    private final AdminClient inquiry;
+    private final AdminClient adminClient;
     private final LeaderSearch search;
     private final GroupId group;
     private final Optional<Set<NodeId>> planned;
     private final MembershipChange change;
     private final Deadline deadline;
-    private volatile boolean hasLooked;
+    private volatile boolean hasCheckedNewMembers;
 
     private MembershipOperation(
             ActorSystem<?> system,
-            AdminClient inquiry,
+            AdminClient adminClient,
             LeaderSearch search,
             GroupId group,
             Optional<Set<NodeId>> planned,
             MembershipChange change,
             Duration timeout) {
         this.system = system;
-        this.inquiry = inquiry;
+        this.adminClient = adminClient;
         this.search = search;
         this.group = group;
         this.planned = planned;
@@ -58,15 +58,16 @@ final class MembershipOperation {
     }
 
     /**
-     * Has {@code group} changed.
+     * Changes the members of {@code group}.
      *
-     * @param planned who had to decide when the change was planned, if it is for these alone
-     * @param timeout after which it is left to the group, or not begun any more
-     * @throws IllegalArgumentException if an address in {@code change} is none
+     * @param planned the voters at the time of planning, if the change is valid only for these
+     * @param timeout after this time, a started change is left to the group, and a change that has not started is
+     *     abandoned
+     * @throws IllegalArgumentException if an address in {@code change} is invalid
      */
     static CompletionStage<MembershipOutcome> run(
             ActorSystem<?> system,
-            AdminClient inquiry,
+            AdminClient adminClient,
             LeaderSearch search,
             GroupId group,
             Optional<Set<NodeId>> planned,
@@ -74,170 +75,179 @@ final class MembershipOperation {
             Duration timeout) {
         Stream.concat(change.voters().values().stream(), change.learners().values().stream())
                 .flatMap(member -> member.contact().stream())
-                .forEach(AdminClient::parsed);
-        return new MembershipOperation(system, inquiry, search, group, planned, change, timeout).begin();
+                .forEach(AdminClient::parseAddress);
+        return new MembershipOperation(system, adminClient, search, group, planned, change, timeout).start();
     }
 
-    private Duration patience() {
-        return atMost(ANSWER_WITHIN, deadline.left());
+    private Duration requestTimeout() {
+        return min(REQUEST_TIMEOUT, deadline.remaining());
     }
 
-    /** Mostly nobody is there yet, and there must be time left to begin. */
-    private Duration patienceToLook() {
-        return atMost(ANSWER_WITHIN, deadline.left().dividedBy(4));
+    /** New nodes are often not running yet, so their check must leave time to start the change. */
+    private Duration newMemberCheckTimeout() {
+        return min(REQUEST_TIMEOUT, deadline.remaining().dividedBy(4));
     }
 
-    private static Duration atMost(Duration bound, Duration patience) {
-        return patience.compareTo(bound) < 0 ? patience : bound;
+    private static Duration min(Duration bound, Duration requestTimeout) {
+        return requestTimeout.compareTo(bound) < 0 ? requestTimeout : bound;
     }
 
-    /** {@code next} in a moment, or {@code outcome} if there is no time for that. */
-    private CompletionStage<MembershipOutcome> later(
+    /** Runs {@code next} after a short pause, or returns {@code outcome} if the deadline is too close. */
+    private CompletionStage<MembershipOutcome> retryLater(
             MembershipOutcome outcome, Supplier<CompletionStage<MembershipOutcome>> next) {
-        return deadline.isOverIn(PAUSE)
+        return deadline.expiresWithin(PAUSE)
                 ? CompletableFuture.completedFuture(outcome)
                 // Each poll nests a stage. Completing hundreds of them on one thread would overflow its stack.
                 : Stages.of(system, Patterns.after(PAUSE, system, next::get));
     }
 
-    private CompletionStage<MembershipOutcome> begin() {
-        return search.find(group, patience())
+    private CompletionStage<MembershipOutcome> start() {
+        return search.find(group, requestTimeout())
                 .thenCompose(leader -> leader.isPresent()
-                        ? looked(leader.get())
-                        : later(
+                        ? checkAndStart(leader.get())
+                        : retryLater(
                                 new MembershipOutcome(
                                         Result.NOT_LEADER,
                                         Optional.empty(),
-                                        "Nobody that answers leads " + group + "."),
-                                this::begin));
+                                        "No reachable node is the leader of " + group + "."),
+                                this::start));
     }
 
-    /** Looks once who is where the newcomers are said to be, and then begins. */
-    private CompletionStage<MembershipOutcome> looked(Leading leader) {
-        Configuration present = leader.status().configuration();
-        if (hasLooked) {
-            return beginAt(leader);
+    /** Checks once which nodes run at the addresses of the new members, and then starts the change. */
+    private CompletionStage<MembershipOutcome> checkAndStart(Leader leader) {
+        Configuration current = leader.status().configuration();
+        if (hasCheckedNewMembers) {
+            return startAt(leader);
         }
-        hasLooked = true;
+        hasCheckedNewMembers = true;
         return new NewMemberCheck(
-                        inquiry, group, patienceToLook(), system.dispatchers().lookup(DispatcherSelector.blocking()))
-                .objectionTo(change, present)
-                .thenCompose(objection -> objection.isPresent()
+                        adminClient,
+                        group,
+                        newMemberCheckTimeout(),
+                        system.dispatchers().lookup(DispatcherSelector.blocking()))
+                .findProblem(change, current)
+                .thenCompose(problem -> problem.isPresent()
                         ? CompletableFuture.completedFuture(
-                                new MembershipOutcome(Result.REFUSED, Optional.of(present), objection.get()))
-                        : planned.isPresent() ? begin() : beginAt(leader)); // That took a while.
+                                new MembershipOutcome(Result.REFUSED, Optional.of(current), problem.get()))
+                        : planned.isPresent()
+                                ? start()
+                                : startAt(leader)); // The check took time, so refresh the configuration.
     }
 
-    /** Whether somebody else has changed who decides since this was planned. */
-    private boolean isOutdated(Configuration present) {
-        Set<NodeId> voters = present.target().isEmpty() ? present.voters() : present.target();
+    /** Returns whether another change has altered the voters since this one was planned. */
+    private boolean isOutdated(Configuration current) {
+        Set<NodeId> voters = current.target().isEmpty() ? current.voters() : current.target();
         return planned.filter(expected -> !expected.equals(voters)).isPresent()
-                && !change.isFulfilledBy(present)
-                && !change.isUnderWayIn(present);
+                && !change.isFulfilledBy(current)
+                && !change.isUnderWayIn(current);
     }
 
-    private CompletionStage<MembershipOutcome> beginAt(Leading leader) {
-        Optional<Configuration> present = Optional.of(leader.status().configuration());
+    private CompletionStage<MembershipOutcome> startAt(Leader leader) {
+        Optional<Configuration> current = Optional.of(leader.status().configuration());
         if (isOutdated(leader.status().configuration())) {
             return CompletableFuture.completedFuture(new MembershipOutcome(
                     Result.REFUSED,
-                    present,
-                    "Somebody else has changed its members since this was planned: they are "
-                            + leader.status().configuration() + ". Make a new plan."));
-        } else if (change.version() > leader.status().version()) { // Version 0.1 would not understand that it is asked.
+                    current,
+                    "The members have changed since this was planned; they are now "
+                            + leader.status().configuration() + ". Create a new plan."));
+        } else if (change.version() > leader.status().version()) { // A 0.1 leader would not understand the request.
             return CompletableFuture.completedFuture(new MembershipOutcome(
                     Result.REFUSED,
-                    present,
-                    leader.status().node() + ", which leads, speaks version "
-                            + leader.status().version() + " only. Update it first."));
+                    current,
+                    "Leader " + leader.status().node() + " supports only protocol version "
+                            + leader.status().version() + ". Update it first."));
         }
         boolean isReplacement = !change.removed().isEmpty() && !change.voters().isEmpty();
         if (isReplacement && change.isFulfilledBy(leader.status().configuration())) {
-            // It was asked for before. The leader would refuse to remove who is no member.
-            return follow(
-                    underWay(leader.status().configuration(), "It has been made, and is not committed yet."),
+            // A repeated request. The leader would refuse to remove a node that is no longer a member.
+            return poll(
+                    inProgress(leader.status().configuration(), "The change is in the log, but not committed yet."),
                     leader.status().term(),
                     Optional.of(leader.contact()));
         }
-        return inquiry.askAsOperator(
-                        inquiry.replicaPath(group, leader.contact()),
+        return adminClient
+                .askAsOperator(
+                        adminClient.replicaPath(group, leader.contact()),
                         MembershipOutcome.class,
-                        asker -> new ChangeMembers(change, asker),
-                        patience())
-                .handle((answer, failure) -> OperatorRefusedException.reasonIn(failure)
+                        replyTo -> new ChangeMembers(change, replyTo),
+                        requestTimeout())
+                .handle((reply, failure) -> OperatorRefusedException.reasonIn(failure)
                         .map(reason -> MembershipOutcome.of(Result.REFUSED, reason + "."))
-                        .or(() -> Optional.ofNullable(answer)))
-                .thenCompose(answer -> {
-                    // Without an answer it may have been begun: then the configuration says so.
-                    Result result = answer.map(MembershipOutcome::result).orElse(Result.UNDER_WAY);
-                    String reason = answer.map(MembershipOutcome::reason).orElse("");
-                    MembershipOutcome outcome = new MembershipOutcome(result, present, reason);
+                        .or(() -> Optional.ofNullable(reply)))
+                .thenCompose(reply -> {
+                    // Without a reply the change may still have started; the configuration will show it.
+                    Result result = reply.map(MembershipOutcome::result).orElse(Result.UNDER_WAY);
+                    String reason = reply.map(MembershipOutcome::reason).orElse("");
+                    MembershipOutcome outcome = new MembershipOutcome(result, current, reason);
                     return switch (result) {
-                        case UNDER_WAY -> follow(outcome, leader.status().term(), Optional.of(leader.contact()));
-                        case BUSY, NOT_LEADER -> later(outcome, this::begin);
+                        case UNDER_WAY -> poll(outcome, leader.status().term(), Optional.of(leader.contact()));
+                        case BUSY, NOT_LEADER -> retryLater(outcome, this::start);
                         default -> CompletableFuture.completedFuture(outcome);
                     };
                 });
     }
 
-    /** Looks what has become of it; {@code outcome} is what it was when it was last looked. */
-    private CompletionStage<MembershipOutcome> follow(
-            MembershipOutcome outcome, long beganInTerm, Optional<String> lastLeader) {
+    /** Polls the leader until the change ends; {@code outcome} is the result of the previous poll. */
+    private CompletionStage<MembershipOutcome> poll(
+            MembershipOutcome outcome, long startTerm, Optional<String> lastLeader) {
         return leader(lastLeader).thenCompose(found -> {
-            Optional<Leading> leader = found.filter(leading -> leading.status().term() >= beganInTerm);
+            Optional<Leader> leader = found.filter(leading -> leading.status().term() >= startTerm);
             MembershipOutcome now =
                     leader.map(leading -> outcome(leading.status())).orElse(outcome);
             return now.result() == Result.UNDER_WAY
-                    ? later(now, () -> follow(now, beganInTerm, leader.map(Leading::contact)))
+                    ? retryLater(now, () -> poll(now, startTerm, leader.map(Leader::contact)))
                     : CompletableFuture.completedFuture(now);
         });
     }
 
-    /** Most of the time it is the same as before. */
-    private CompletionStage<Optional<Leading>> leader(Optional<String> last) {
+    /** Tries the previous leader first, because it rarely changes. */
+    private CompletionStage<Optional<Leader>> leader(Optional<String> last) {
         return last.isEmpty()
-                ? search.find(group, patience())
-                : inquiry.status(group, last.get(), false, patience())
+                ? search.find(group, requestTimeout())
+                : adminClient
+                        .status(group, last.get(), false, requestTimeout())
                         .handle((status, failure) -> Optional.ofNullable(status)
-                                .map(answer -> new Leading(last.get(), answer.group()))
+                                .map(reply -> new Leader(last.get(), reply.group()))
                                 .filter(leading -> leading.status().role() == GroupStatus.Role.LEADER))
                         .thenCompose(leading -> leading.isPresent()
                                 ? CompletableFuture.completedFuture(leading)
-                                : search.find(group, patience()));
+                                : search.find(group, requestTimeout()));
     }
 
     private MembershipOutcome outcome(GroupStatus leader) {
-        Configuration present = leader.configuration();
+        Configuration current = leader.configuration();
         boolean isCommitted = leader.configurationIndex() <= leader.commitIndex();
-        if (change.isFulfilledBy(present)) {
-            return isCommitted && present.isVoter(leader.node())
-                    ? new MembershipOutcome(Result.DONE, Optional.of(present), "")
-                    : underWay(present, "The last step is not committed yet, or a leader that leaves is to hand over.");
-        } else if (change.isUnderWayIn(present) || !isCommitted) {
-            return underWay(present, waiting(present));
+        if (change.isFulfilledBy(current)) {
+            return isCommitted && current.isVoter(leader.node())
+                    ? new MembershipOutcome(Result.DONE, Optional.of(current), "")
+                    : inProgress(
+                            current,
+                            "The last step is not committed yet, or a removed leader has yet to transfer leadership.");
+        } else if (change.isUnderWayIn(current) || !isCommitted) {
+            return inProgress(current, waitReason(current));
         }
         return new MembershipOutcome(
                 Result.LOST,
-                Optional.of(present),
-                "It was lost with its leader, or another change has taken its place: the members of " + group + " are "
-                        + present + ". Ask for it again.");
+                Optional.of(current),
+                "The change was lost in a leader change or superseded by another change; the members of " + group
+                        + " are " + current + ". Retry it.");
     }
 
-    private static MembershipOutcome underWay(Configuration present, String reason) {
-        return new MembershipOutcome(Result.UNDER_WAY, Optional.of(present), reason);
+    private static MembershipOutcome inProgress(Configuration current, String reason) {
+        return new MembershipOutcome(Result.UNDER_WAY, Optional.of(current), reason);
     }
 
-    private String waiting(Configuration present) {
-        TreeSet<NodeId> coming = new TreeSet<>(present.target());
-        coming.removeAll(present.voters());
-        String log = present.isJoint() || coming.isEmpty()
-                ? "The old voters and the new are to agree: " + present + "."
-                : "It waits until " + coming + " have the log of " + group
-                        + ". Are they up, do they run it, and can all nodes reach each other?";
-        boolean removesVoters = !present.target().isEmpty() && !present.target().containsAll(present.voters());
+    private String waitReason(Configuration current) {
+        TreeSet<NodeId> joining = new TreeSet<>(current.target());
+        joining.removeAll(current.voters());
+        String log = current.isJoint() || joining.isEmpty()
+                ? "Waiting for majorities of the old and the new voters: " + current + "."
+                : "Waiting for " + joining + " to catch up with the log of " + group
+                        + ". Check that they are running, that they host the group, and that all nodes can reach each other.";
+        boolean removesVoters = !current.target().isEmpty() && !current.target().containsAll(current.voters());
         return removesVoters
                 ? log + " If the leader keeps events (uitto.events.keep), "
-                        + (coming.isEmpty() ? "one of " + present.target() : coming)
+                        + (joining.isEmpty() ? "one of " + current.target() : joining)
                         + " must also have the event history; the leader logs the progress. Keep the old nodes running."
                 : log;
     }

@@ -7,12 +7,12 @@ import org.uitto.kryo.MessageRoom;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.settings.Finding;
 
-/** The sizes of what travels between nodes, which has to fit into a message. */
+/** Validates the size settings against the limits of Pekko remoting and the maximum message size. */
 final class MessageSizes {
-    /** Half of it is for what a message carries. Pekko wants frames of that size at least. */
-    private static final long LEAST_BYTES = 2L * MessageRoom.HEADER_BYTES;
+    /** The smallest message size, half of which is payload. It is also Pekko's minimum frame size. */
+    private static final long MIN_MESSAGE_BYTES = 2L * MessageRoom.HEADER_BYTES;
 
-    private static final long MOST_BYTES_IN_PIECES = 64 << 20;
+    private static final long MAX_CHUNKED_BYTES = 64 << 20;
 
     private static final List<String> PATHS = List.of(
             "uitto.raft.max-append-bytes",
@@ -25,67 +25,69 @@ final class MessageSizes {
     private MessageSizes() {}
 
     /**
-     * What the setting at {@code path}, which says {@code size}, comes to: less if messages may not be so large.
+     * Returns the effective value of the setting at {@code path}: {@code size}, capped by the maximum message size.
      *
-     * @throws InvalidSettings if it does not fit into a frame of Artery, which drops what does not; or if messages may hold next to nothing
+     * @throws InvalidSettings if it exceeds an Artery frame, because Artery drops oversized messages; or if the maximum
+     *     message size is too small
      */
-    static int fitting(Config config, String path, long size) {
-        long room = config.getBytes(MessageRoom.FRAME_SIZE) - MessageRoom.HEADER_BYTES;
-        if (size > room) {
+    static int effectiveSize(Config config, String path, long size) {
+        long maxPayload = config.getBytes(MessageRoom.FRAME_SIZE) - MessageRoom.HEADER_BYTES;
+        if (size > maxPayload) {
             throw InvalidSettings.at(
                     config,
                     path,
-                    size + " bytes do not fit into a frame of Pekko remoting with its headers. Set it to " + room
+                    size + " bytes do not fit into a frame of Pekko remoting with its headers. Set it to " + maxPayload
                             + " bytes or less, or " + MessageRoom.FRAME_SIZE + " to "
                             + (size + MessageRoom.HEADER_BYTES) + " bytes or more, on every node.");
         }
         long largest = config.getBytes(MessageRoom.MESSAGE_SIZE);
-        if (largest < LEAST_BYTES) {
+        if (largest < MIN_MESSAGE_BYTES) {
             throw InvalidSettings.at(
                     config,
                     MessageRoom.MESSAGE_SIZE,
-                    largest + " bytes are too few for what nodes tell each other. Set it to " + LEAST_BYTES
+                    largest + " bytes is too small for the messages between nodes. Set it to " + MIN_MESSAGE_BYTES
                             + " bytes or more, on every node.");
         }
         return MessageRoom.atMost((int) size, config);
     }
 
-    /** @throws InvalidSettings if {@code size} is more than nodes should hold several times in memory */
-    static void requireRoomForPieces(Config config, long size) {
-        if (size > MOST_BYTES_IN_PIECES) {
+    /** @throws InvalidSettings if {@code size} is too large for nodes to hold several such messages in memory */
+    static void requireValidChunkedSize(Config config, long size) {
+        if (size > MAX_CHUNKED_BYTES) {
             throw InvalidSettings.at(
                     config,
                     LargeMessages.MAX_BYTES,
-                    size + " bytes are more than " + MOST_BYTES_IN_PIECES
-                            + ": each node may hold many messages of this size. Set it to 9 MiB or so, and keep larger data elsewhere.");
+                    size + " bytes exceeds the limit of " + MAX_CHUNKED_BYTES
+                            + ", because each node may hold many messages of this size. Set it to about 9 MiB, and store larger data elsewhere.");
         }
     }
 
-    /** Says which sizes are smaller than they are set to, since messages may not be so large. */
+    /** Reports the settings that are capped by the maximum message size. */
     static Optional<Finding> review(Config config) {
-        int room = MessageRoom.atMost(Integer.MAX_VALUE, config);
-        List<String> reduced =
-                PATHS.stream().filter(path -> config.getBytes(path) > room).toList();
+        int maxPayload = MessageRoom.atMost(Integer.MAX_VALUE, config);
+        List<String> reduced = PATHS.stream()
+                .filter(path -> config.getBytes(path) > maxPayload)
+                .toList();
         return reduced.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Finding(
                         MessageRoom.MESSAGE_SIZE,
-                        "with this no message carries more than " + room + " bytes, so that is what these settings come"
-                                + " to: " + String.join(", ", reduced) + ".",
+                        "this limits the payload of a message to " + maxPayload
+                                + " bytes, which also caps these settings: " + String.join(", ", reduced) + ".",
                         false));
     }
 
-    /** Says that less goes in pieces than is allowed to, since messages may not be so large. */
-    static Optional<Finding> reviewPieces(Config config) {
+    /** Reports if the maximum message size caps the size of chunked messages. */
+    static Optional<Finding> reviewChunking(Config config) {
         long largest = config.getBytes(LargeMessages.MAX_BYTES);
-        long room = config.getBytes(MessageRoom.MESSAGE_SIZE) - MessageRoom.HEADER_BYTES;
-        return largest <= room
+        long maxPayload = config.getBytes(MessageRoom.MESSAGE_SIZE) - MessageRoom.HEADER_BYTES;
+        return largest <= maxPayload
                 ? Optional.empty()
                 : Optional.of(new Finding(
                         MessageRoom.MESSAGE_SIZE,
-                        "with this no more than " + room + " bytes go in pieces, though " + LargeMessages.MAX_BYTES
+                        "this limits chunked messages to " + maxPayload + " bytes, although " + LargeMessages.MAX_BYTES
                                 + " is " + largest
-                                + ". A node can't follow a group whose others send more: set it to the same on all, "
+                                + ". A node cannot follow a group whose other members send larger messages: set it to the same value on all nodes, "
                                 + (largest + MessageRoom.HEADER_BYTES) + " bytes or more.",
                         false));
     }

@@ -23,83 +23,86 @@ import org.uitto.node.Contact;
 import org.uitto.replicated.ReplicaStatus;
 
 /**
- * Finds out, before the members of a group change, whether other nodes are where the new ones are said to be. Of a node that does not
- * answer nothing is known: it may be yet to start.
+ * Checks, before a membership change, that the addresses of the new members do not belong to other nodes. An address
+ * that does not reply passes, because its node may not have started yet.
  */
 final class NewMemberCheck {
-    private final AdminClient inquiry;
+    private final AdminClient adminClient;
     private final GroupId group;
-    private final Duration patience;
+    private final Duration timeout;
 
     /** Runs DNS look-ups, which block. */
     private final Executor resolver;
 
-    NewMemberCheck(AdminClient inquiry, GroupId group, Duration patience, Executor resolver) {
-        this.inquiry = inquiry;
+    NewMemberCheck(AdminClient adminClient, GroupId group, Duration timeout, Executor resolver) {
+        this.adminClient = adminClient;
         this.group = group;
-        this.patience = patience;
+        this.timeout = timeout;
         this.resolver = resolver;
     }
 
-    /** Why {@code change} of {@code present} can't be meant, in words for the operator; empty if nothing speaks against it. */
-    CompletionStage<Optional<String>> objectionTo(MembershipChange change, Configuration present) {
+    /** Returns why {@code change} must be a mistake, as text for an operator; empty if no problem was found. */
+    CompletionStage<Optional<String>> findProblem(MembershipChange change, Configuration current) {
         Map<NodeId, Member> named = new TreeMap<>(change.voters());
         named.putAll(change.learners());
-        Map<NodeId, Member> others = change.membersAfter(present);
-        Map<NodeId, CompletableFuture<Optional<String>>> objections = new LinkedHashMap<>();
+        Map<NodeId, Member> others = change.membersAfter(current);
+        Map<NodeId, CompletableFuture<Optional<String>>> problems = new LinkedHashMap<>();
         named.forEach((node, member) -> member.contact()
                 .ifPresent(contact ->
-                        objections.put(node, objectionTo(node, contact, others).toCompletableFuture())));
-        return CompletableFuture.allOf(objections.values().toArray(CompletableFuture[]::new))
-                .thenApply(done -> objections.values().stream()
-                        .flatMap(objection -> objection.join().stream())
+                        problems.put(node, findProblem(node, contact, others).toCompletableFuture())));
+        return CompletableFuture.allOf(problems.values().toArray(CompletableFuture[]::new))
+                .thenApply(done -> problems.values().stream()
+                        .flatMap(problem -> problem.join().stream())
                         .findFirst());
     }
 
-    private CompletionStage<Optional<String>> objectionTo(NodeId node, String contact, Map<NodeId, Member> others) {
+    private CompletionStage<Optional<String>> findProblem(NodeId node, String contact, Map<NodeId, Member> others) {
         return nodeAt(contact)
                 .thenCombine(
-                        namesake(node, contact, others),
-                        (there, namesake) -> there.filter(found -> !found.equals(node))
+                        memberAtSameAddress(node, contact, others),
+                        (there, memberAtSameAddress) -> there.filter(found -> !found.equals(node))
                                 .map(found -> "The node at " + contact + " is " + found + ", not " + node
-                                        + ". Give the address of " + node + ", or name " + found + " if that is meant.")
-                                .or(() -> namesake.map(other -> contact + " is the address of " + other + ", so " + node
-                                        + " can't be there. Give the address of " + node + ".")));
+                                        + ". Specify the address of " + node + ", or use the name " + found
+                                        + " if you meant that node.")
+                                .or(() -> memberAtSameAddress.map(other -> contact + " is the address of " + other
+                                        + ", so " + node + " cannot use it. Specify the address of " + node + ".")));
     }
 
-    /** Who answers at {@code contact}, for this group or for any other. */
+    /** Returns the id of the node at {@code contact}, as reported by this group or any other. */
     private CompletionStage<Optional<NodeId>> nodeAt(String contact) {
-        CompletableFuture<Optional<NodeId>> here = node(inquiry.status(group, contact, false, patience));
-        CompletableFuture<Optional<NodeId>> elsewhere = node(inquiry.groups(contact, patience)
+        CompletableFuture<Optional<NodeId>> here = node(adminClient.status(group, contact, false, timeout));
+        CompletableFuture<Optional<NodeId>> elsewhere = node(adminClient
+                .groups(contact, timeout)
                 .thenCompose(groups -> groups.isEmpty()
                         ? CompletableFuture.<ReplicaStatus>failedFuture(new IllegalStateException("no groups"))
-                        : inquiry.status(groups.get(0), contact, false, patience)));
+                        : adminClient.status(groups.get(0), contact, false, timeout)));
         return here.thenCompose(found -> found.isPresent() ? here : elsewhere);
     }
 
     private static CompletableFuture<Optional<NodeId>> node(CompletionStage<ReplicaStatus> status) {
-        return status.handle((answer, failure) ->
-                        Optional.ofNullable(answer).map(known -> known.group().node()))
+        return status.handle((reply, failure) ->
+                        Optional.ofNullable(reply).map(known -> known.group().node()))
                 .toCompletableFuture();
     }
 
-    /** The other member whose address has another name and is the same all the same. */
-    private CompletionStage<Optional<NodeId>> namesake(NodeId node, String contact, Map<NodeId, Member> others) {
+    /** Returns another member whose address resolves to the same IP address and port. */
+    private CompletionStage<Optional<NodeId>> memberAtSameAddress(
+            NodeId node, String contact, Map<NodeId, Member> others) {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    Set<String> places = places(contact);
+                    Set<String> socketAddresses = socketAddresses(contact);
                     return others.entrySet().stream()
                             .filter(other -> !other.getKey().equals(node))
                             .filter(other -> other.getValue().contact().stream()
-                                    .flatMap(known -> places(known).stream())
-                                    .anyMatch(places::contains))
+                                    .flatMap(known -> socketAddresses(known).stream())
+                                    .anyMatch(socketAddresses::contains))
                             .map(Map.Entry::getKey)
                             .findFirst();
                 },
                 resolver);
     }
 
-    private static Set<String> places(String contact) {
+    private static Set<String> socketAddresses(String contact) {
         return Contact.parse(contact).stream()
                 .flatMap(parsed -> addresses(parsed.host()).map(address -> address + ":" + parsed.port()))
                 .collect(Collectors.toSet());
@@ -109,7 +112,7 @@ final class NewMemberCheck {
         try {
             return Arrays.stream(InetAddress.getAllByName(host)).map(InetAddress::getHostAddress);
         } catch (UnknownHostException e) {
-            return Stream.empty(); // This system need not know the names that the nodes have for each other.
+            return Stream.empty(); // The host names that the nodes use for each other need not resolve here.
         }
     }
 }

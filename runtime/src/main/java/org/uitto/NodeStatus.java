@@ -5,10 +5,10 @@ import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicaStatus;
 
 /**
- * How the replicas of one node stand, in the order of their groups' names.
+ * The status of all replicas of one node, sorted by group name.
  *
- * @param groups those that have answered, without a checksum of their states
- * @param silent the groups of which the node has a replica that did not answer in time
+ * @param groups the status of each replica that replied, without state checksums
+ * @param silent the unresponsive groups: those whose replica did not reply in time
  */
 public record NodeStatus(List<ReplicaStatus> groups, List<GroupId> silent) {
     public NodeStatus {

@@ -32,64 +32,70 @@ import org.uitto.replicated.internal.ReplicaInput.TakeSnapshot;
 import org.uitto.tls.Certificates;
 
 /**
- * What whoever operates a cluster asks of it and has it do, from any actor system that reaches it: {@link Raft#operations()}. The
- * commands for operators are made of this. Nodes with {@code uitto.remoting.require-operator-certificate} refuse backups, membership changes
- * and recovery unless this system's TLS certificate is an operator's. Thread-safe.
+ * The admin API of a cluster, usable from any actor system that can reach it; obtained from {@link Raft#operations()}.
+ * The command-line tool is built on it. Nodes with {@code uitto.remoting.require-operator-certificate} refuse backups,
+ * membership changes and recovery unless this system has an operator's TLS certificate. Thread-safe.
  */
 public final class Operations {
     private final ActorSystem<?> system;
     private final UittoSettings settings;
     private final Hosting hosting;
     private final ProtocolTap tap;
-    private final AdminClient inquiry;
+    private final AdminClient adminClient;
     private final LeaderSearch search;
     private final AtomicLong watches = new AtomicLong();
-    private final BackupAdapter reach;
+    private final BackupAdapter backupAdapter;
 
     Operations(
             ActorSystem<?> system,
             UittoSettings settings,
             Hosting hosting,
             ProtocolTap tap,
-            AdminClient inquiry,
+            AdminClient adminClient,
             LeaderSearch search,
-            BackupAdapter reach) {
+            BackupAdapter backupAdapter) {
         this.system = system;
         this.settings = settings;
         this.hosting = hosting;
         this.tap = tap;
-        this.inquiry = inquiry;
+        this.adminClient = adminClient;
         this.search = search;
-        this.reach = reach;
+        this.backupAdapter = backupAdapter;
     }
 
-    /** Backups of replicated actors, made while they go on. */
+    /** Returns the API for online backups of replicated actors. */
     public Backups backups() {
-        return new Backups(system, reach);
+        return new Backups(system, backupAdapter);
     }
 
-    /** What to do when more than half of a group's nodes were lost for good. */
+    /** Returns the API for disaster recovery after a group has permanently lost its quorum. */
     public Recovery recovery() {
-        return new Recovery(system, reach);
+        return new Recovery(system, backupAdapter);
     }
 
-    /** Has replicas and leaders move until each node carries its share, such as when nodes have come or are to go. */
+    /**
+     * Returns the API that rebalances replicas and leaders across nodes, for example after adding nodes or before
+     * removing them.
+     */
     public Balancing balancing() {
         return new Balancing(system, new BalancingAdapter(this));
     }
 
     /**
-     * The groups of which the node at {@code contact} runs a replica, in the order of their names.
+     * Lists the groups of which the node at {@code contact} runs a replica, sorted by name.
      *
-     * @param contact as in the settings, {@code host:port}
-     * @return fails with a {@link java.util.concurrent.TimeoutException} if the node does not answer in time
-     * @throws IllegalArgumentException if {@code contact} is of another form
+     * @param contact the node's address, {@code host:port}
+     * @return fails with a {@link java.util.concurrent.TimeoutException} if the node does not reply in time
+     * @throws IllegalArgumentException if {@code contact} is not a valid address
      */
     public CompletionStage<List<GroupId>> groups(String contact, Duration timeout) {
-        return inquiry.groups(contact, timeout);
+        return adminClient.groups(contact, timeout);
     }
 
-    /** The addresses of all members and contact points in the settings, and that of this node if it has one, {@code host:port}. */
+    /**
+     * Returns the addresses ({@code host:port}) of all configured members and contact points, and of this node if it
+     * has one.
+     */
     public List<String> contacts() {
         return settings.contacts();
     }
@@ -99,67 +105,72 @@ public final class Operations {
         return settings.expectedVoters().orElse(Math.min(3, contacts().size()));
     }
 
-    /** How this actor system talks to nodes and clients, and whom it believes. Who talks to it does so in the same way. */
+    /**
+     * Returns this actor system's connection security settings: encryption and authentication. Its peers must use the
+     * same.
+     */
     public Connections connections() {
         return Connections.of(system.settings().config());
     }
 
-    /** The certificates with which this actor system and the nodes talk over TLS: when they end, and why one was refused. */
+    /**
+     * Returns the state of this actor system's TLS certificates: when they expire, and why a certificate was rejected.
+     */
     public Certificates certificates() {
         return Certificates.of(Adapter.toClassic(system));
     }
 
     /**
-     * How the replica of {@code name} at {@code contact} stands, with a checksum of its state: that takes as long as turning
-     * all of the state to bytes, though the replica goes on meanwhile.
+     * Requests the status of the replica of {@code name} at {@code contact}, including a checksum of its state.
+     * Computing the checksum takes as long as serializing the whole state; the replica keeps running meanwhile.
      *
-     * @param contact as in the settings, {@code host:port}
-     * @return fails with a {@link java.util.concurrent.TimeoutException} if it does not answer in time
-     * @throws IllegalArgumentException if {@code contact} is of another form
+     * @param contact the node's address, {@code host:port}
+     * @return fails with a {@link java.util.concurrent.TimeoutException} if the replica does not reply in time
+     * @throws IllegalArgumentException if {@code contact} is not a valid address
      */
     public CompletionStage<ReplicaStatus> status(String name, String contact, Duration timeout) {
-        return inquiry.status(new GroupId(name), contact, true, timeout);
+        return adminClient.status(new GroupId(name), contact, true, timeout);
     }
 
     /**
-     * How this node stands in each of its groups.
+     * Requests the status of this node in each of its groups.
      *
-     * @param timeout how long to wait for each of them
+     * @param timeout the timeout for each group
      */
     public CompletionStage<NodeStatus> statuses(Duration timeout) {
-        return inquiry.local(hosting.running(), timeout);
+        return adminClient.local(hosting.running(), timeout);
     }
 
     /**
-     * How the node at {@code contact} stands in each of its groups.
+     * Requests the status of the node at {@code contact} in each of its groups.
      *
-     * @param contact as in the settings, {@code host:port}
-     * @param timeout how long to wait for the names of the groups, and then for each group
-     * @return fails with a {@link java.util.concurrent.TimeoutException} if the node does not answer in time
-     * @throws IllegalArgumentException if {@code contact} is of another form
+     * @param contact the node's address, {@code host:port}
+     * @param timeout the timeout for listing the groups, and then for each group
+     * @return fails with a {@link java.util.concurrent.TimeoutException} if the node does not reply in time
+     * @throws IllegalArgumentException if {@code contact} is not a valid address
      */
     public CompletionStage<NodeStatus> statuses(String contact, Duration timeout) {
-        return inquiry.node(contact, timeout);
+        return adminClient.node(contact, timeout);
     }
 
     /**
-     * How many commands this actor system has refused for overload since it began, by the names of the replicated actors: its leaders,
-     * and who sends from here.
+     * Returns, by replicated actor name, how many commands this actor system has rejected because of overload since it
+     * started. Counts rejections by both its leaders and its proxies.
      */
     public Map<String, Long> overloads() {
         return Overloads.in(system);
     }
 
     /**
-     * Whether this node can be relied on: for a check that an orchestrator makes before it restarts the next one. Asks the leaders of
-     * this node's groups how far it is behind.
+     * Checks whether this node is ready, as an orchestrator does before it restarts the next node. Queries the leaders
+     * of this node's groups for its replication lag.
      *
-     * @param timeout how long to wait for each of two answers; who does not answer in time is an obstacle
+     * @param timeout the timeout of each of two requests; a missing reply makes the node not ready
      */
     public CompletionStage<Readiness> readiness(Duration timeout) {
         ReadyCheck check = new ReadyCheck(
-                inquiry,
-                reach::contactsOf,
+                adminClient,
+                backupAdapter::contactsOf,
                 node -> Optional.ofNullable(settings.members().contacts().get(node))
                         .map(Contact::toString),
                 () -> hosting.running().keySet(),
@@ -168,10 +179,10 @@ public final class Operations {
     }
 
     /**
-     * Tells {@code listener} how this node stands in each of its groups: now, and whenever it has changed. Lasts as long as
-     * the listener does.
+     * Sends {@code listener} the status of this node in each of its groups, now and after every change, until the
+     * listener terminates.
      *
-     * @param interval how often to look whether an index has moved; roles, terms and leaders are looked at when they change
+     * @param interval how often to poll for index changes; changes of role, term and leader are reported immediately
      */
     public void watch(Duration interval, ActorRef<? super StatusChange> listener) {
         system.systemActorOf(
@@ -181,33 +192,33 @@ public final class Operations {
     }
 
     /**
-     * Tells {@code listener} what happens to this node in its groups: roles, votes, indexes, and each message of Raft. For
-     * pages and tools that show the protocol at work; it costs nothing while nobody listens.
+     * Subscribes {@code listener} to this node's protocol events: roles, votes, indexes and every Raft message.
+     * Intended for tools that visualize the protocol; has no cost without listeners.
      *
-     * @param listener is called by the threads of the groups, several at a time, in the midst of their work: it must be quick
-     *     and must not block; if it throws, it is told nothing more
-     * @return ends it
+     * @param listener called synchronously and concurrently on the groups' threads, so it must be quick and must not
+     *     block; it is unsubscribed if it throws
+     * @return an action that unsubscribes the listener
      */
     public Runnable tap(Consumer<? super ProtocolEvent> listener) {
         return tap.add(listener);
     }
 
     /**
-     * As {@link #tap}, but tells only of roles and indexes, {@link RoleChanged} and {@link ProtocolEvent.LogMoved}: so it costs nothing for
-     * each message.
+     * Like {@link #tap}, but reports only roles and indexes ({@link RoleChanged} and {@link ProtocolEvent.LogMoved}),
+     * so it has no per-message cost.
      *
-     * @return ends it
+     * @return an action that unsubscribes the listener
      */
     public Runnable tapProgress(Consumer<? super ProtocolEvent> listener) {
         return tap.addToProgress(listener);
     }
 
     /**
-     * Has {@code tracer} follow the commands that callers send from this actor system, and those that its leaders handle: what {@code
-     * org.uitto.tracing.UittoTracing} begins.
+     * Installs {@code tracer} for the commands that this actor system sends and that its leaders handle. Called by
+     * {@code org.uitto.tracing.UittoTracing}.
      *
-     * @return ends it
-     * @throws IllegalStateException if another does
+     * @return an action that uninstalls the tracer
+     * @throws IllegalStateException if another tracer is installed
      */
     @InternalApi
     public Runnable follow(CommandTracer tracer) {
@@ -215,53 +226,56 @@ public final class Operations {
     }
 
     /**
-     * Has whoever leads {@code name} hand leadership over, such as before its machine is worked on (thesis §3.10). Commands
-     * wait meanwhile, for a few round trips; none is lost. A node that stops by Pekko's coordinated shutdown does so by
-     * itself. Whoever asks while leadership is handed over already hears what comes of that; if it goes to another node than {@code
-     * target}, that is refused. So however often this is asked for, commands wait no longer than for one attempt.
+     * Transfers leadership of {@code name} to another node, for example before maintenance (thesis §3.10). Commands are
+     * delayed by a few round trips; none is lost. A node does this automatically during Pekko's coordinated shutdown.
      *
-     * @param target who is to lead; empty for the one that can take over soonest
-     * @param timeout for each of the two questions that this takes
-     * @return what came of it, within at most the longest election timeout once it was begun; {@link
-     *     TransferOutcome.Result#NOT_LEADER} if no replica says that it leads; fails with a {@link
-     *     java.util.concurrent.TimeoutException} if the leader does not answer in time
+     * <p>If a transfer is already in progress, the call returns its outcome, or is refused if that transfer has a
+     * different target. Repeated calls therefore never delay commands for longer than one attempt.
+     *
+     * @param target the new leader; empty for the node that can take over soonest
+     * @param timeout the timeout of each of two requests: finding the leader, and the transfer
+     * @return the outcome, at most the maximum election timeout after the transfer started;
+     *     {@link TransferOutcome.Result#NOT_LEADER} if no leader is found; fails with a
+     *     {@link java.util.concurrent.TimeoutException} if the leader does not reply in time
      */
     public CompletionStage<TransferOutcome> transferLeadership(String name, Optional<NodeId> target, Duration timeout) {
-        return new TransferOperation(inquiry, search, new GroupId(name), target, timeout).run();
+        return new TransferOperation(adminClient, search, new GroupId(name), target, timeout).run();
     }
 
     /**
-     * Has whoever leads {@code name} change who takes part: any number of nodes at once (paper §6). A node that is to come must
-     * be up and have started the actor; it needs nothing but contact points, and gets the log before it has a say. The actor goes
-     * on meanwhile. What was begun the group brings to its end by itself.
+     * Changes the members of {@code name}, any number of nodes at once, using joint consensus (paper §6). A new node
+     * must be running and must have started the actor; it needs only contact points, and catches up with the log before
+     * it can vote. The actor stays available, and the group completes a started change on its own.
      *
-     * @param change such as {@code MembershipChange.NONE.adding(new NodeId("d"), Member.at("10.0.0.4:7351")).removing(a)}
-     * @param timeout how long to wait until it is done; while another change is under way it is not begun, and asked again
-     * @return never fails for a reason that there is a word for in {@link MembershipOutcome.Result}. Once it is {@link
-     *     MembershipOutcome.Result#DONE}, nodes that were removed may be stopped for good
+     * @param change for example {@code MembershipChange.NONE.adding(new NodeId("d"),
+     *     Member.at("10.0.0.4:7351")).removing(a)}
+     * @param timeout how long to wait for completion; while another change is in progress, this one is retried
+     * @return the outcome; the cases in {@link MembershipOutcome.Result} never complete it exceptionally. After
+     *     {@link MembershipOutcome.Result#DONE}, removed nodes may be stopped permanently
      * @throws IllegalArgumentException if an address in {@code change} is not of the form {@code host:port}
      */
     public CompletionStage<MembershipOutcome> changeMembers(String name, MembershipChange change, Duration timeout) {
-        return MembershipOperation.run(system, inquiry, search, new GroupId(name), Optional.empty(), change, timeout);
+        return MembershipOperation.run(
+                system, adminClient, search, new GroupId(name), Optional.empty(), change, timeout);
     }
 
-    /** The same for a change that was planned when {@code voters} decided: refused if somebody else has changed them since. */
+    /** Changes the members only if the voters are still {@code voters}, for which the change was planned. */
     CompletionStage<MembershipOutcome> changeMembers(
             String name, Set<NodeId> voters, MembershipChange change, Duration timeout) {
         return MembershipOperation.run(
-                system, inquiry, search, new GroupId(name), Optional.of(voters), change, timeout);
+                system, adminClient, search, new GroupId(name), Optional.of(voters), change, timeout);
     }
 
     /**
-     * Has the replica of {@code name} at {@code contact} take a snapshot of its state now, after which its log is cut as far
-     * as it need not be kept. Replicas do so by themselves as their logs grow.
+     * Makes the replica of {@code name} at {@code contact} take a snapshot now and compact its log as far as retention
+     * allows. Replicas also do this automatically as their logs grow.
      *
-     * @param contact as in the settings, {@code host:port}
-     * @param timeout until the snapshot is durable; it is taken even if that takes longer
-     * @return fails with a {@link java.util.concurrent.TimeoutException} if there is no answer in time
-     * @throws IllegalArgumentException if {@code contact} is of another form
+     * @param contact the node's address, {@code host:port}
+     * @param timeout how long to wait until the snapshot is durable; the snapshot continues after a timeout
+     * @return fails with a {@link java.util.concurrent.TimeoutException} if the replica does not reply in time
+     * @throws IllegalArgumentException if {@code contact} is not a valid address
      */
     public CompletionStage<SnapshotOutcome> takeSnapshot(String name, String contact, Duration timeout) {
-        return inquiry.ask(new GroupId(name), contact, SnapshotOutcome.class, TakeSnapshot::new, timeout);
+        return adminClient.ask(new GroupId(name), contact, SnapshotOutcome.class, TakeSnapshot::new, timeout);
     }
 }

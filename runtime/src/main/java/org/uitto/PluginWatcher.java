@@ -7,23 +7,23 @@ import org.uitto.log.internal.LogView;
 import org.uitto.role.internal.RoleObserver;
 
 /**
- * Has the plugins that keep a node's data watched once a group has its log back: from then on they last, while before they may
- * refuse to begin, with words of their own.
+ * Starts watching the persistence plugins once the first group has recovered its log. Before that, a plugin may fail to
+ * start and report its own error.
  */
 final class PluginWatcher implements RoleObserver {
     private final ActorSystem<?> system;
-    private final CriticalActorWatcher lasting;
-    private final AtomicBoolean hasBegun = new AtomicBoolean();
+    private final CriticalActorWatcher criticalActors;
+    private final AtomicBoolean isWatching = new AtomicBoolean();
 
-    PluginWatcher(ActorSystem<?> system, CriticalActorWatcher lasting) {
+    PluginWatcher(ActorSystem<?> system, CriticalActorWatcher criticalActors) {
         this.system = system;
-        this.lasting = lasting;
+        this.criticalActors = criticalActors;
     }
 
     @Override
     public void onStarted(RoleState initial, LogView log) {
-        if (!hasBegun.getAndSet(true)) {
-            DataPlugins.actors(system).forEach(lasting::add);
+        if (!isWatching.getAndSet(true)) {
+            DataPlugins.actors(system).forEach(criticalActors::add);
         }
     }
 }

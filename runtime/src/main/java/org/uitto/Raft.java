@@ -64,7 +64,7 @@ public final class Raft implements Extension {
         ProtocolTap tap = new ProtocolTap();
         this.proxies = new Proxies(system, settings, lasting, inquiry);
         this.hosting = new Hosting(system, settings, lasting, proxies::contactsOf, tap);
-        proxies.watchContacts(hosting::hasToAskForMembers);
+        proxies.watchContacts(hosting::needsMemberRefresh);
         this.operations = new Operations(
                 system,
                 settings,
@@ -77,7 +77,7 @@ public final class Raft implements Extension {
                 .addTask(
                         CoordinatedShutdown.PhaseBeforeServiceUnbind(),
                         "uitto-hand-leadership-over",
-                        hosting::handAllOver);
+                        hosting::transferAllLeaderships);
     }
 
     /**

@@ -92,7 +92,7 @@ final class ReadyCheck {
             return obstacle(own, own.trouble().get());
         } else if (!hasLeader || !own.configuration().isMember(own.node())) {
             return new MemberSearch(inquiry, own, timeout)
-                    .isWithout(contacts.apply(own.group()))
+                    .isRemoved(contacts.apply(own.group()))
                     .thenApply(isWithout -> isWithout
                             ? leftOut(own)
                             : hasLeader

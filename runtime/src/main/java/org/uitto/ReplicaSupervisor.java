@@ -139,13 +139,13 @@ final class ReplicaSupervisor {
                                 Adapter.toClassic(system)
                                         .actorSelection(raft + part)
                                         .resolveOne(LONGEST_PAUSE))
-                        .thenAccept(found -> lasting.whenEnded(Adapter.toTyped(found), () -> partEnded(found)));
+                        .thenAccept(found -> lasting.whenTerminated(Adapter.toTyped(found), () -> partEnded(found)));
             }
         }
 
         /** The end of the whole replica, and a failure that it knows of, go along with this: what they are is clear a moment later. */
         private void partEnded(org.apache.pekko.actor.ActorRef part) {
-            if (lasting.isSystemEnding()) {
+            if (lasting.isSystemTerminating()) {
                 return;
             }
             system.scheduler()

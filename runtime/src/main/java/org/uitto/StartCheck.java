@@ -49,7 +49,7 @@ final class StartCheck {
         List<Finding> findings = new ArrayList<>(SettingsReview.of(config, defaults));
         findings.addAll(TlsReview.of(Adapter.toClassic(system)));
         MessageSizes.review(config).ifPresent(findings::add);
-        MessageSizes.reviewPieces(config).ifPresent(findings::add);
+        MessageSizes.reviewChunking(config).ifPresent(findings::add);
         if (!settings.contacts().isEmpty()) {
             findings.addAll(SecurityConfigCheck.of(config));
         }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.uitto.LeaderSearch.Leading;
+import org.uitto.LeaderSearch.Leader;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -42,7 +42,7 @@ final class TransferOperation {
                                 Result.NOT_LEADER, Optional.empty(), "Nobody that answers leads " + group + ".")));
     }
 
-    private CompletionStage<TransferOutcome> handOver(Leading leader) {
+    private CompletionStage<TransferOutcome> handOver(Leader leader) {
         return inquiry.ask(
                         group, leader.contact(), TransferOutcome.class, asker -> new HandOver(target, asker), timeout)
                 .thenCompose(outcome -> {

@@ -86,7 +86,7 @@ record UittoSettings(
                             + "\": nobody would reach it. Give the actor systems of all members the same name, and that"
                             + " here.");
         }
-        MessageSizes.requireRoomForPieces(config, bytes(config, LargeMessages.MAX_BYTES));
+        MessageSizes.requireValidChunkedSize(config, bytes(config, LargeMessages.MAX_BYTES));
         return new UittoSettings(
                 node,
                 node.map(id -> Optional.ofNullable(contacts.get(id)).orElseGet(() -> ownContact(config))),
@@ -343,7 +343,7 @@ record UittoSettings(
     }
 
     private static int framed(Config config, String path) {
-        return MessageSizes.fitting(config, path, bytes(config, path));
+        return MessageSizes.effectiveSize(config, path, bytes(config, path));
     }
 
     /** The duration at {@code path}, which has to be one. */

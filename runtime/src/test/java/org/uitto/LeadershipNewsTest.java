@@ -27,7 +27,7 @@ class LeadershipNewsTest {
     }
 
     private void becomes(Role role, long term, String leader) {
-        news.tell(new RoleChanged(
+        news.onRoleChanged(new RoleChanged(
                 new GroupId("g"),
                 new NodeId("b"),
                 role,

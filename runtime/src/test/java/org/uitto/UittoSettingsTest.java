@@ -263,11 +263,11 @@ class UittoSettingsTest {
 
     @Test
     void saysThatMessagesHaveNoRoomForWhatMayGoInPieces() throws IOException {
-        assertEquals(Optional.empty(), MessageSizes.reviewPieces(config("")));
+        assertEquals(Optional.empty(), MessageSizes.reviewChunking(config("")));
         assertEquals(
                 "with this no more than 8372224 bytes go in pieces, though uitto.pieces.max-bytes is 9437184. A node can't"
                         + " follow a group whose others send more: set it to the same on all, 9453568 bytes or more.",
-                MessageSizes.reviewPieces(config("uitto.kryo.limits.max-message-bytes = 8 MiB"))
+                MessageSizes.reviewChunking(config("uitto.kryo.limits.max-message-bytes = 8 MiB"))
                         .orElseThrow()
                         .text());
     }

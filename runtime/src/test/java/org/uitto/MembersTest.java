@@ -160,7 +160,7 @@ class MembersTest {
     void whatCantBeIsRefusedWithTheReason() throws Exception {
         MembershipOutcome nobody = change(MembershipChange.NONE.removing(D), PATIENCE);
         assertEquals(Result.REFUSED, nobody.result());
-        assertTrue(nobody.reason().startsWith("[d] are no members of the group"), nobody.reason());
+        assertTrue(nobody.reason().startsWith("[d] are not members of the group"), nobody.reason());
 
         MembershipOutcome all =
                 change(MembershipChange.NONE.removing(A).removing(B).removing(C), PATIENCE);

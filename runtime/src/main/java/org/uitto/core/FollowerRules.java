@@ -29,7 +29,7 @@ public final class FollowerRules extends Rules<Follower> {
     }
 
     @Override
-    Optional<NodeId> loyalTo() {
+    Optional<NodeId> liveLeader() {
         return state.contact()
                 .filter(contact -> contact.quiescent()
                         || nowNanos - contact.heardAtNanos() < node.limits().electionTimeoutMinNanos())
@@ -161,7 +161,7 @@ public final class FollowerRules extends Rules<Follower> {
         if (!known) {
             return Transition.to(following)
                     .timer(ElectionTimer.RESTART)
-                    .following(new SnapshotNeeded(offer.snapshot(), offer.from()));
+                    .withConsequence(new SnapshotNeeded(offer.snapshot(), offer.from()));
         }
         // A snapshot contains only committed entries, so this log is committed up to its position.
         return Transition.to(following.withCommitIndex(position.index()))
@@ -173,12 +173,12 @@ public final class FollowerRules extends Rules<Follower> {
     @Override
     public Transition onTimeoutNow(TimeoutNow order) {
         boolean follows = state.leader().filter(order.from()::equals).isPresent();
-        return follows && node.isVoter() ? standForElection(true) : Transition.to(state);
+        return follows && node.isVoter() ? startElection(true) : Transition.to(state);
     }
 
     @Override
     public Transition onSnapshotFetched(StoredSnapshot snapshot) {
-        return snapshots().fetched(snapshot, state.contact());
+        return snapshots().onFetched(snapshot, state.contact());
     }
 
     @Override

@@ -71,10 +71,10 @@ public final class LeaderRules extends Rules<Leader> {
         progress.replaceAll((peer, each) -> each.isOverdue(node.limits(), nowNanos) ? each.resetForResend() : each);
         boolean idle = state.durableIndex() == node.log().last().index();
         Leader withDiskChecked = idle ? state.withDisk(state.durableIndex(), nowNanos) : state;
-        Leader next = transfers(withDiskChecked.withProgress(progress)).unlessInVain();
+        Leader next = transfers(withDiskChecked.withProgress(progress)).abortIfFailed();
         Transition ticked = membership(next).isLeaving()
                 ? leaveGroup(next)
-                : members().continueChange(transfers(next).told(Transition.to(next)));
+                : members().continueChange(transfers(next).sendTimeoutNowIfReady(Transition.to(next)));
         return members().dropRemovedMembers(appendIdentityIfMissing(ticked).sendNow(heartbeats(next, false)));
     }
 
@@ -82,7 +82,8 @@ public final class LeaderRules extends Rules<Leader> {
     private Transition stepDown() {
         Transition follower = Transition.to(asFollower()).timer(ElectionTimer.RESTART);
         return hasStalledDisk()
-                ? follower.following(new DiskStalled(nowNanos - state.disk().atNanos(), state.durableIndex()))
+                ? follower.withConsequence(
+                        new DiskStalled(nowNanos - state.disk().atNanos(), state.durableIndex()))
                 : follower;
     }
 
@@ -263,7 +264,7 @@ public final class LeaderRules extends Rules<Leader> {
         Leader committed = leader.withCommitIndex(quorumCommitIndex(leader));
         ReadRules.ReadResult result = new ReadRules(node, committed, nowNanos).checkPending();
         Leader next = committed.withReads(result.reads());
-        Transition transition = transfers(next).told(confirmed(Transition.to(next), result.ready()));
+        Transition transition = transfers(next).sendTimeoutNowIfReady(confirmed(Transition.to(next), result.ready()));
         if (!result.startsRound()) {
             return transition;
         }
@@ -336,7 +337,7 @@ public final class LeaderRules extends Rules<Leader> {
         boolean transferAborted =
                 state.transfer().isPresent() && leader.transfer().isEmpty();
         Optional<Transition> handingOver =
-                transferAborted ? Optional.empty() : transfers(leader).handingOver();
+                transferAborted ? Optional.empty() : transfers(leader).transferBeforeLeaving();
         return handingOver.orElseGet(() -> Transition.to(asFollower()).timer(ElectionTimer.RESTART));
     }
 
@@ -353,12 +354,12 @@ public final class LeaderRules extends Rules<Leader> {
      * {@link TransferRules#start}.
      */
     public Transition onTransfer(Optional<NodeId> wanted) {
-        return transfers(state).begun(wanted);
+        return transfers(state).start(wanted);
     }
 
     /** Handles the proposer's acknowledgement of a leadership transfer: it holds back further proposals. */
     public Transition onProposalsHeld() {
-        return advance(state.withTransfers(state.transfers().withNothingToCome()));
+        return advance(state.withTransfers(state.transfers().withProposalsHeld()));
     }
 
     private TransferRules transfers(Leader leader) {
@@ -439,7 +440,7 @@ public final class LeaderRules extends Rules<Leader> {
     }
 
     @Override
-    Optional<NodeId> loyalTo() {
+    Optional<NodeId> liveLeader() {
         return Optional.of(node.self()); // While a quorum replies; otherwise it steps down.
     }
 

@@ -49,12 +49,12 @@ public final class NewcomerRules extends Rules<Newcomer> {
     @Override
     Transition started() {
         boolean isAlone = node.isVoter() && peers().findAny().isEmpty();
-        return isAlone ? storages().admitted(Transition.to(state), Admission.FIRST) : super.started();
+        return isAlone ? storages().admit(Transition.to(state), Admission.FIRST) : super.started();
     }
 
     @Override
     public Transition onElectionTimeout() {
-        return judged(started().timer(ElectionTimer.RESTART)); // Repeats the hello for peers that were down.
+        return checkStorage(started().timer(ElectionTimer.RESTART)); // Repeats the hello for peers that were down.
     }
 
     @Override

@@ -40,7 +40,7 @@ public final class PreCandidateRules extends Rules<PreCandidate> {
         Set<NodeId> granted = new TreeSet<>(state.granted());
         granted.add(reply.from());
         return node.configuration().isQuorum(granted)
-                ? standForElection(false)
+                ? startElection(false)
                 : Transition.to(new PreCandidate(state.current(), state.commitIndex(), granted));
     }
 

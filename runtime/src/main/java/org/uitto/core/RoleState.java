@@ -10,11 +10,11 @@ import org.uitto.log.NodeId;
 import org.uitto.log.internal.TermAndVote;
 
 /**
- * Everything a node knows in its present role, beside its log. Immutable; nothing of it outlives the role except what the
- * next role is given.
+ * The state of a node in its current role, apart from the log. Immutable; a role change carries over only what is
+ * passed to the next role.
  */
 public sealed interface RoleState {
-    /** Persistent: the node's term and vote; what is here has been written or is being written. */
+    /** Persistent: the node's term and vote, which have been written or are being written. */
     TermAndVote current();
 
     /** Volatile: the index of the last entry known to be committed; never decreases while the node runs. */
@@ -23,10 +23,10 @@ public sealed interface RoleState {
     /** The leader of the current term, if known. */
     Optional<NodeId> leader();
 
-    /** Calls the method of {@code handler} that is for this role. */
+    /** Calls the method of {@code handler} for this role. */
     <R> R accept(Handler<R> handler);
 
-    /** One method per role: whoever forgets one does not compile. */
+    /** A visitor with one method per role, so that an unhandled role is a compile error. */
     interface Handler<R> {
         R onNewcomer(Newcomer newcomer);
 
@@ -44,19 +44,19 @@ public sealed interface RoleState {
         return current().term();
     }
 
-    /** Whether nothing happens in the group until something wakes this node, see {@link Quiescent}. */
+    /** Returns whether this replica is quiescent, see {@link Quiescent}. */
     default boolean isQuiescent() {
         return false;
     }
 
     /**
-     * A sign of life from the leader of the current term.
+     * The latest contact with the leader of the current term.
      *
      * @param heardAtNanos on the node's monotonic clock
-     * @param quiescent whether it says nothing any more until there is something to say, see {@link Quiescent}
+     * @param quiescent whether the leader has stopped sending heartbeats, see {@link Quiescent}
      */
     record LeaderContact(NodeId leader, long heardAtNanos, boolean quiescent) {
-        /** It has just been heard. */
+        /** Creates a contact with a leader that is not quiescent. */
         public LeaderContact(NodeId leader, long heardAtNanos) {
             this(leader, heardAtNanos, false);
         }
@@ -67,9 +67,9 @@ public sealed interface RoleState {
     }
 
     /**
-     * Follows whoever leads (paper §5.2).
+     * The state of a follower (paper §5.2).
      *
-     * @param contact the last sign of life from the leader of this term; empty while no leader of it is known
+     * @param contact the latest contact with the leader of this term; empty while no leader is known
      */
     record Follower(TermAndVote current, long commitIndex, Optional<LeaderContact> contact) implements RoleState {
         @Override
@@ -97,9 +97,9 @@ public sealed interface RoleState {
     }
 
     /**
-     * Follows whoever leads, but its word does not count: see {@link NewcomerRules}.
+     * The state of a rejoining node, which follows the leader but counts toward no quorum, see {@link NewcomerRules}.
      *
-     * @param contact the last sign of life from the leader of this term; empty while no leader of it is known
+     * @param contact the latest contact with the leader of this term; empty while no leader is known
      * @param confirmedBy the peers that have seen no earlier storage of this node
      */
     record Newcomer(TermAndVote current, long commitIndex, Optional<LeaderContact> contact, Set<NodeId> confirmedBy)
@@ -120,7 +120,7 @@ public sealed interface RoleState {
     }
 
     /**
-     * Asks whether it would be elected, without changing anybody's term (thesis §9.6).
+     * The state of a node that requests pre-votes, which changes no node's term (thesis §9.6).
      *
      * @param granted the nodes that would vote for it, itself included
      */
@@ -141,9 +141,9 @@ public sealed interface RoleState {
     }
 
     /**
-     * Stands for election in its current term (paper §5.2).
+     * The state of a candidate (paper §5.2).
      *
-     * @param granted the nodes whose vote it has; itself once its own vote is durable
+     * @param granted the nodes that have voted for it; includes itself once its own vote is durable
      */
     record Candidate(TermAndVote current, long commitIndex, Set<NodeId> granted) implements RoleState {
         public Candidate {
@@ -162,15 +162,16 @@ public sealed interface RoleState {
     }
 
     /**
-     * Leads its current term (paper §5.3).
+     * The state of a leader (paper §5.3).
      *
      * @param self this node
-     * @param noOpIndex the index of the entry that began this term (paper §8); nothing is read or counted before it is
-     *     committed
-     * @param disk how far its own disk is; counts towards the quorum like a peer's matchIndex
-     * @param progress of everybody who is sent the log: the other members, and those who are leaving but have yet to hear so
-     * @param reads what waits for a confirmation of leadership
-     * @param transfers what has become of handing over in this term
+     * @param noOpIndex the index of the first entry of this term (paper §8); no read is served and no earlier entry is
+     *     committed before it is committed
+     * @param disk the progress of its own disk; counts toward the quorum like a peer's matchIndex
+     * @param progress the state of every replication target: the other members, and removed members that do not know of
+     *     their removal yet
+     * @param reads the reads that wait for a confirmation of leadership
+     * @param transfers the leadership transfers of this term
      * @param quiescent see {@link Quiescent}
      */
     record Leader(
@@ -208,12 +209,12 @@ public sealed interface RoleState {
             return disk.durableIndex();
         }
 
-        /** To whom it is handing over, if it is. */
+        /** Returns the leadership transfer in progress, if any. */
         public Optional<Transfer> transfer() {
             return transfers.underWay();
         }
 
-        /** What it knows of {@code voter}'s log; only of somebody who is sent it. */
+        /** Returns the progress of {@code voter}; empty if the leader does not replicate to it. */
         Optional<Progress> progressOf(NodeId voter) {
             return Optional.ofNullable(progress.get(voter));
         }
@@ -251,61 +252,61 @@ public sealed interface RoleState {
     }
 
     /**
-     * How far a leader's own disk is.
+     * The progress of a leader's own disk.
      *
-     * @param durableIndex the last index that it has
-     * @param atNanos when it last finished a write or had none to do, on the leader's monotonic clock
+     * @param durableIndex the last durable index
+     * @param atNanos when it last completed a write or was idle, on the leader's monotonic clock
      */
     record OwnDisk(long durableIndex, long atNanos) {}
 
     /**
-     * What has become of handing over in a leader's term.
+     * The leadership transfers of one term.
      *
-     * @param underWay to whom it is handing over, if it is
-     * @param everBegun whether it has begun to in this term: the order to stand for election may be late, and is obeyed whoever leads
-     * @param abandoned the last attempt of which nothing has come, if any
+     * @param underWay the transfer in progress, if any
+     * @param everBegun whether any transfer has started in this term: a delayed TimeoutNow can still start an election
+     * @param abandoned the last aborted transfer, if any
      */
     record Transfers(Optional<Transfer> underWay, boolean everBegun, Optional<Transfer> abandoned) {
-        /** Nothing was begun. */
+        /** No transfer has started. */
         static final Transfers NONE = new Transfers(Optional.empty(), false, Optional.empty());
 
-        Transfers begun(Transfer transfer) {
+        Transfers start(Transfer transfer) {
             return new Transfers(Optional.of(transfer), true, abandoned);
         }
 
-        /** Whoever proposes has been told of what is under way. */
-        Transfers withNothingToCome() {
-            return new Transfers(underWay.map(Transfer::withNothingToCome), everBegun, abandoned);
+        /** Records that the proposer has acknowledged the transfer in progress. */
+        Transfers withProposalsHeld() {
+            return new Transfers(underWay.map(Transfer::withProposalsHeld), everBegun, abandoned);
         }
 
-        /** Nothing has come of what was under way. */
-        Transfers givenUp() {
+        /** Aborts the transfer in progress. */
+        Transfers abort() {
             return new Transfers(Optional.empty(), everBegun, underWay);
         }
     }
 
     /**
-     * Leadership is being handed over (thesis §3.10).
+     * A leadership transfer in progress (thesis §3.10).
      *
-     * @param target who is to lead
-     * @param untilNanos when this node goes on leading instead, on its monotonic clock
-     * @param nothingComes whether whoever proposes has been told, and proposes nothing any more
+     * @param target the intended leader
+     * @param untilNanos when the transfer times out, on the leader's monotonic clock
+     * @param proposalsHeld whether the proposer has acknowledged the transfer and stopped proposing
      */
-    record Transfer(NodeId target, long untilNanos, boolean nothingComes) {
-        Transfer withNothingToCome() {
+    record Transfer(NodeId target, long untilNanos, boolean proposalsHeld) {
+        Transfer withProposalsHeld() {
             return new Transfer(target, untilNanos, true);
         }
     }
 
     /**
-     * The confirmations of leadership that reads wait for (thesis §6.4), one round under way at a time: reads that come
-     * meanwhile wait for the next.
+     * The heartbeat rounds that confirm leadership for reads (thesis §6.4). One round is in flight at a time; reads
+     * that arrive meanwhile wait for the next.
      *
      * @param started the number of the newest round sent
-     * @param confirmed the number of the newest round that a quorum has answered; at most {@code started}
-     * @param waiting in the order in which they came
+     * @param confirmed the number of the newest round that a quorum has acknowledged; at most {@code started}
+     * @param waiting the pending reads, in order of arrival
      * @param startedAtNanos when the newest round was sent, on the leader's monotonic clock
-     * @param lease since when a quorum follows nobody else; nothing is known of it if it is empty
+     * @param lease the start of the leader lease, on the same clock; empty if no round has been confirmed
      */
     record ReadRounds(
             long started, long confirmed, List<WaitingRead> waiting, long startedAtNanos, Optional<Long> lease) {
@@ -326,7 +327,7 @@ public sealed interface RoleState {
             return new ReadRounds(started, confirmed, newWaiting, startedAtNanos, lease);
         }
 
-        /** A quorum has answered up to {@code round}. */
+        /** Records that a quorum has acknowledged the rounds up to {@code round}. */
         ReadRounds confirmed(long round) {
             boolean isNewest = round == started && round > confirmed;
             return new ReadRounds(
@@ -339,10 +340,10 @@ public sealed interface RoleState {
     }
 
     /**
-     * A read that waits.
+     * A pending read.
      *
-     * @param ticket names it to the one who asked
-     * @param round the first round whose confirmation comes after the read did
+     * @param ticket identifies the read to the requester
+     * @param round the first round that starts after the read arrived
      */
     record WaitingRead(long ticket, long round) {}
 }

@@ -29,10 +29,10 @@ import org.uitto.log.internal.StoredSnapshot;
 import org.uitto.log.internal.TermAndVote;
 
 /**
- * What the rules of all roles have in common (paper Figure 2, "All Servers" and "RequestVote RPC"), and what most of them ignore. An instance is made
- * for one decision and then forgotten.
+ * The rules that all roles share (paper Figure 2, "All Servers" and "RequestVote RPC"), and the defaults for messages
+ * that most roles ignore. An instance is used for a single decision.
  *
- * @param <S> the state of the role whose rules these are
+ * @param <S> the state of the role
  */
 public abstract sealed class Rules<S extends RoleState> implements PeerMessage.Handler<Transition>
         permits NewcomerRules, FollowerRules, PreCandidateRules, CandidateRules, LeaderRules {
@@ -46,7 +46,7 @@ public abstract sealed class Rules<S extends RoleState> implements PeerMessage.H
         this.nowNanos = nowNanos;
     }
 
-    /** The rules of the role that {@code state} is of. */
+    /** Returns the rules for the role of {@code state}. */
     public static Rules<?> of(NodeView node, RoleState state, long nowNanos) {
         return state.accept(new RoleState.Handler<Rules<?>>() {
             @Override
@@ -76,21 +76,21 @@ public abstract sealed class Rules<S extends RoleState> implements PeerMessage.H
         });
     }
 
-    /** What the node knows as it decides. */
+    /** Returns the state before the decision. */
     public final S state() {
         return state;
     }
 
     /**
-     * Has one of these rules decide. The door that every decision passes: what holds for all of them is added here, so that no rule can forget
-     * it. A new term or vote is written (Figure 2, persistent state), whoever leads no more hears an election timer, and what follows for others
-     * than the peers is said.
+     * Evaluates {@code rule} and completes its transition. Every decision goes through this method, so no rule can
+     * forget the common steps: writing a new term or vote (Figure 2, persistent state), restarting the election timer
+     * of a leader that steps down, and deriving the {@linkplain Consequence events}.
      */
     public static <R extends Rules<?>> Transition decide(R rules, Function<R, Transition> rule) {
-        return ((Rules<?>) rules).whole(rule.apply(rules));
+        return ((Rules<?>) rules).complete(rule.apply(rules));
     }
 
-    private Transition whole(Transition transition) {
+    private Transition complete(Transition transition) {
         TermAndVote next = transition.next().current();
         Transition saved =
                 next.equals(state.current()) ? transition : transition.writeFirst(new TermAndVoteSaved(next));
@@ -100,44 +100,44 @@ public abstract sealed class Rules<S extends RoleState> implements PeerMessage.H
         return timed.withConsequences(new TransitionEvents(node, state, timed, nowNanos).all());
     }
 
-    /** A message of a peer arrived. */
+    /** Handles a message from a peer. */
     public final Transition onMessage(PeerMessage message) {
         if (message.from().equals(node.self())) {
-            return Transition.to(state); // Its own words, sent to another that is said to be here: they are for nobody.
+            return Transition.to(state); // Its own message, sent to a peer that is configured with this node's address.
         }
         if (message.term() > state.term() && raisesTerm(message)) {
             // Figure 2, All Servers 2: a later term in any RPC or reply makes its receiver a follower in that term.
-            return judged(message.accept(inTerm(state.current().atLeast(message.term()))));
+            return checkStorage(message.accept(inTerm(state.current().atLeast(message.term()))));
         }
         if (message.term() < state.term()) {
             return message.accept(new StaleTermRules(this));
         }
-        return judged(message.accept(this));
+        return checkStorage(message.accept(this));
     }
 
-    /** The rules of what this node is in a later term, as a follower of nobody yet. */
+    /** Returns the rules of this node after it has moved to a later term, whose leader is not known yet. */
     Rules<?> inTerm(TermAndVote later) {
         return new FollowerRules(node, new Follower(later, state.commitIndex(), Optional.empty()), nowNanos);
     }
 
     private boolean raisesTerm(PeerMessage message) {
         if (message instanceof RequestPreVote || message instanceof Hello || message instanceof HelloReply) {
-            return false; // A pre-vote changes nobody's term (thesis §9.6), and no more does a greeting.
+            return false; // Neither a pre-vote (thesis §9.6) nor a hello changes the term.
         }
-        if (isLateAnswer(message) && state instanceof Follower && loyalTo().isPresent()) {
+        if (isLateReply(message) && state instanceof Follower && liveLeader().isPresent()) {
             return false;
         }
-        // Thesis §4.2.3: a node that hears from a leader does not let a candidate disturb it.
+        // Thesis §4.2.3: a node in contact with a leader ignores disruptive candidates.
         return !(message instanceof RequestVote request)
                 || request.handedOver()
-                || loyalTo().isEmpty();
+                || liveLeader().isEmpty();
     }
 
     /**
-     * Where clocks count, a follower must not be led to forget its leader, and vote for another too soon, by an answer to what it
-     * asked in an earlier role (thesis §6.4.1).
+     * Returns whether leases are enabled and {@code message} replies to a request from an earlier role. Such a reply
+     * must not make a follower forget its leader and vote for another node too soon (thesis §6.4.1).
      */
-    private boolean isLateAnswer(PeerMessage message) {
+    private boolean isLateReply(PeerMessage message) {
         return node.limits().leaseNanos() > 0
                 && (message instanceof RequestVoteReply
                         || message instanceof RequestPreVoteReply
@@ -145,16 +145,16 @@ public abstract sealed class Rules<S extends RoleState> implements PeerMessage.H
                         || message instanceof HeartbeatReply);
     }
 
-    /** The leader of this term that this node has heard of so recently that it helps nobody to depose it. */
-    Optional<NodeId> loyalTo() {
+    /** Returns the leader of this term if its last contact is so recent that this node votes for no other. */
+    Optional<NodeId> liveLeader() {
         return Optional.empty();
     }
 
-    /** Figure 2, RequestVote: one vote a term, for a log that lacks nothing. */
+    /** Figure 2, RequestVote: grants one vote per term, to a candidate whose log is up to date. */
     @Override
     public final Transition onRequestVote(RequestVote request) {
         if (request.term() > state.term()) {
-            return Transition.to(state); // Loyal to its leader: the candidate's term is none of its business.
+            return Transition.to(state); // The leader is alive, so the candidate's term is ignored.
         }
         boolean granted = mayVote() && state.current().mayVoteFor(request.from()) && isUpToDate(request.lastLog());
         RequestVoteReply reply = new RequestVoteReply(state.term(), node.self(), granted);
@@ -166,71 +166,75 @@ public abstract sealed class Rules<S extends RoleState> implements PeerMessage.H
                 .timer(ElectionTimer.RESTART_ONCE_DURABLE);
     }
 
-    /** §5.4.1: whether a log that ends with {@code theirLast} lacks nothing that this one has. */
+    /** §5.4.1: returns whether a log that ends with {@code theirLast} is at least as up to date as this one. */
     private boolean isUpToDate(LogPosition theirLast) {
         return theirLast.compareTo(node.log().last()) >= 0;
     }
 
-    /** Whether this node's vote counts. */
+    /** Returns whether this node may vote. */
     boolean mayVote() {
         return !mayBeBoundByLease();
     }
 
-    /** Whether it may have answered a leader before it started, which counts on that for a while (thesis §6.4.1). */
+    /**
+     * Returns whether a leader may still hold a lease based on a reply that this node sent before its restart (thesis
+     * §6.4.1).
+     */
     private boolean mayBeBoundByLease() {
         return node.limits().leaseNanos() > 0
                 && nowNanos - node.startedAtNanos() < node.limits().electionTimeoutMinNanos();
     }
 
-    /** This node as a follower that has given its vote of this term to {@code candidate}. */
+    /** Returns this node's state as a follower that has voted for {@code candidate} in this term. */
     Follower votingFor(NodeId candidate) {
         return new Follower(state.current().votingFor(candidate), state.commitIndex(), Optional.empty());
     }
 
-    /** Thesis §9.6: whether this node would vote for the one that asks. Promises nothing. */
+    /** Thesis §9.6: replies whether this node would vote for the requester. Promises nothing. */
     @Override
     public Transition onRequestPreVote(RequestPreVote request) {
-        boolean undisturbed =
-                loyalTo().filter(leader -> !leader.equals(request.from())).isEmpty();
-        boolean granted = mayVote() && request.term() >= state.term() && undisturbed && isUpToDate(request.lastLog());
-        // One that is encouraged gets a moment's start: two that find their leader gone together would else split the
-        // votes.
+        boolean hasNoOtherLeader =
+                liveLeader().filter(leader -> !leader.equals(request.from())).isEmpty();
+        boolean granted =
+                mayVote() && request.term() >= state.term() && hasNoOtherLeader && isUpToDate(request.lastLog());
+        // Give the requester a head start: two nodes that time out together would otherwise split the vote.
         return Transition.to(state)
                 .sendNow(request.from(), new RequestPreVoteReply(state.term(), node.self(), request.term(), granted))
                 .timer(granted ? ElectionTimer.POSTPONE : afterRefusal(request));
     }
 
     /**
-     * Whoever misses a leader too, and refuses only since it knows more, would be elected by the one that asks. If it has asked in
-     * vain before the other missed the leader, both would wait for another whole timeout; so it soon asks again.
+     * Returns the timer action after a refused pre-vote. A node that has no leader either, and refuses only because its
+     * log is newer, would get the requester's vote. If its own pre-vote failed while the requester still had a leader,
+     * both would wait for another full timeout, so it retries soon.
      */
     private ElectionTimer afterRefusal(RequestPreVote request) {
         boolean awaitsVotes = state instanceof Candidate;
-        boolean wouldBeElected = mayVote() && loyalTo().isEmpty() && !isUpToDate(request.lastLog());
+        boolean wouldBeElected = mayVote() && liveLeader().isEmpty() && !isUpToDate(request.lastLog());
         return wouldBeElected && !awaitsVotes ? ElectionTimer.HASTEN : ElectionTimer.KEEP;
     }
 
-    /** Figure 2, Followers 2 and Candidates 4: the election timer ran out. */
+    /** Figure 2, Followers 2 and Candidates 4: handles the election timeout. */
     public Transition onElectionTimeout() {
         boolean mayBeNeeded = node.isVoter() || node.isBecomingVoter() || node.wasVoterBefore(state.commitIndex());
-        return judged(mayBeNeeded ? askForPreVotes() : waitForLeader());
+        return checkStorage(mayBeNeeded ? askForPreVotes() : waitForLeader());
     }
 
-    /** A node that is no voter leaves it to others to be elected, and waits for whoever leads. */
+    /** A non-voter starts no election and waits for a leader. */
     private Transition waitForLeader() {
         return Transition.to(asFollower()).timer(ElectionTimer.RESTART);
     }
 
-    /** This node as a follower of nobody in particular, in the same term and with the same vote. */
+    /** Returns this node's state as a follower without a known leader, with the same term and vote. */
     final Follower asFollower() {
         return new Follower(state.current(), state.commitIndex(), Optional.empty());
     }
 
-    /** Asks all whether it would be elected, in whatever role it is now (thesis §9.6). */
+    /** Becomes a pre-candidate and requests pre-votes from all peers (thesis §9.6). */
     final Transition askForPreVotes() {
         PreCandidate preCandidate = new PreCandidate(state.current(), state.commitIndex(), Set.of(node.self()));
         if (node.isQuorumAlone()) {
-            return standForElection(false);
+            return startElection(false);
         }
         PeerMessage request =
                 new RequestPreVote(state.term(), node.self(), node.log().last());
@@ -238,11 +242,11 @@ public abstract sealed class Rules<S extends RoleState> implements PeerMessage.H
     }
 
     /**
-     * Figure 2, Candidates 1: begins a term, votes for itself and asks for votes, once its own is durable.
+     * Figure 2, Candidates 1: starts a new term, votes for itself, and requests votes once its own is durable.
      *
-     * @param handedOver whether the leader has asked it to
+     * @param handedOver whether the election is part of a leadership transfer
      */
-    final Transition standForElection(boolean handedOver) {
+    final Transition startElection(boolean handedOver) {
         TermAndVote own = state.current().atLeast(state.term() + 1).votingFor(node.self());
         PeerMessage vote = new RequestVote(own.term(), node.self(), node.log().last(), handedOver);
         return Transition.to(new Candidate(own, state.commitIndex(), Set.of()))
@@ -259,13 +263,13 @@ public abstract sealed class Rules<S extends RoleState> implements PeerMessage.H
     }
 
     /**
-     * Writes became durable.
+     * Handles the completion of writes.
      *
-     * @param last the position that the durable log ends with
+     * @param last the last position of the durable log
      * @param saved the durable term and vote
      */
     public final Transition onPersisted(LogPosition last, TermAndVote saved) {
-        return judged(persisted(last, saved));
+        return checkStorage(persisted(last, saved));
     }
 
     Transition persisted(LogPosition last, TermAndVote saved) {
@@ -273,43 +277,44 @@ public abstract sealed class Rules<S extends RoleState> implements PeerMessage.H
     }
 
     /**
-     * The process of {@code peer} is said to be gone. Of interest to whoever follows it only.
+     * Handles a report that the process of {@code peer} has crashed. Only its followers react.
      *
-     * <p>Differs from the paper, which knows of a lost leader by its silence alone: a follower need not wait for that. If the news
-     * is wrong, the others stay loyal and refuse the pre-vote, so nothing comes of it (thesis §4.2.3, §9.6).
+     * <p>Differs from the paper, which detects a failed leader only by timeout: here a follower need not wait for that.
+     * A false report is harmless, because the other nodes still have a leader and refuse the pre-vote (thesis §4.2.3,
+     * §9.6).
      */
     public final Transition onPeerCrashed(NodeId peer) {
-        return judged(peerCrashed(peer));
+        return checkStorage(peerCrashed(peer));
     }
 
     Transition peerCrashed(NodeId peer) {
         return Transition.to(state);
     }
 
-    /** A snapshot of this node's own state is stored (§7). */
+    /** Handles a stored snapshot of this node's own state (§7). */
     public final Transition onSnapshotSaved(StoredSnapshot snapshot) {
-        return snapshots().saved(snapshot);
+        return snapshots().onSaved(snapshot);
     }
 
-    /** A snapshot that is to take the place of this node's own, whose state has gone wrong, is here, and stored. */
+    /** Handles a snapshot that was fetched and stored to replace this node's diverged state. */
     public final Transition onStateFetched(StoredSnapshot snapshot) {
         return snapshot.position().index() > state.commitIndex()
                 ? onSnapshotFetched(snapshot) // It is ahead of this node, like any that a leader offers.
-                : snapshots().stateFetched(snapshot);
+                : snapshots().onStateFetched(snapshot);
     }
 
-    /** A snapshot that a leader has offered is here, and stored (Figure 13). */
+    /** Handles a snapshot that a leader offered, once it has been fetched and stored (Figure 13). */
     public Transition onSnapshotFetched(StoredSnapshot snapshot) {
-        return snapshots().fetched(snapshot, Optional.empty());
+        return snapshots().onFetched(snapshot, Optional.empty());
     }
 
     final SnapshotRules snapshots() {
         return new SnapshotRules(node, state);
     }
 
-    /** The node has started, in this state. */
+    /** Handles the start of the node. */
     public final Transition onStarted() {
-        return judged(started());
+        return checkStorage(started());
     }
 
     Transition started() {
@@ -326,19 +331,22 @@ public abstract sealed class Rules<S extends RoleState> implements PeerMessage.H
         return storages().onHelloReply(reply);
     }
 
-    /** {@code peer} has said something in {@code start}, which does not count, for another came later. */
+    /** Handles a message from {@code start}, an incarnation of {@code peer} that a later one has superseded. */
     public final Transition onBygone(NodeId peer, NodeIncarnation start) {
-        return storages().onBygone(peer, start);
+        return storages().onStaleIncarnation(peer, start);
     }
 
-    /** {@code peer} is of another group, of the same name, or can't know yet whether this node understands of which group it is. */
+    /**
+     * Handles a message from a {@code peer} of another group with the same name, or from one that does not know yet
+     * whether this node supports group identities.
+     */
     public Transition onStranger(NodeId peer) {
         return Transition.to(state).sendNow(peer, storages().hello());
     }
 
-    /** After {@code transition}, having asked the one room that knows whether this node's disk has lost something. */
-    final Transition judged(Transition transition) {
-        return storages().judged(transition);
+    /** Applies the checks of {@link StorageRules} to {@code transition}. */
+    final Transition checkStorage(Transition transition) {
+        return storages().check(transition);
     }
 
     final StorageRules storages() {
@@ -346,14 +354,14 @@ public abstract sealed class Rules<S extends RoleState> implements PeerMessage.H
     }
 
     /**
-     * {@code leader} is still there, as its node says, and says nothing by itself. Only its follower, if all is as it believes, goes
-     * along with that; any other wakes it.
+     * Handles the notice that {@code leader} is alive and quiescent. A follower with the same view of the group
+     * quiesces too; any other node wakes the leader.
      */
     public Transition onLeaderQuiescent(Quiescent leader) {
         return Transition.to(state).sendNow(leader.leader(), storages().hello());
     }
 
-    /** Nothing was heard in time from the other side of a group in which nothing happens. Of interest to the quiescent only. */
+    /** Handles a timeout of the other side of a quiescent group. Only quiescent replicas react. */
     public Transition onWake() {
         return Transition.to(state);
     }
@@ -369,21 +377,21 @@ public abstract sealed class Rules<S extends RoleState> implements PeerMessage.H
 
     @Override
     public Transition onRequestPreVoteReply(RequestPreVoteReply reply) {
-        return Transition.to(state); // Late answer to a question that this node no longer asks.
+        return Transition.to(state); // A late reply to a finished pre-vote.
     }
 
     @Override
     public Transition onRequestVoteReply(RequestVoteReply reply) {
-        return Transition.to(state); // Late answer to an election that is over.
+        return Transition.to(state); // A late reply to a finished election.
     }
 
     @Override
     public Transition onAppendEntriesReply(AppendEntriesReply reply) {
-        return Transition.to(state); // Meant for the leader that this node was.
+        return Transition.to(state); // A late reply from when this node was leader.
     }
 
     @Override
     public Transition onHeartbeatReply(HeartbeatReply reply) {
-        return Transition.to(state); // Meant for the leader that this node was.
+        return Transition.to(state); // A late reply from when this node was leader.
     }
 }

@@ -12,26 +12,28 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.internal.StoredSnapshot;
 
 /**
- * What a node does with a snapshot that is stored, whole, on its disk (paper §7 and Figure 13).
+ * Handles snapshots that are completely stored on this node's disk (paper §7 and Figure 13).
  *
- * @param node what a node may look at
- * @param state what it knows as it decides
+ * @param node the view of this node
+ * @param state the state before the decision
  */
 record SnapshotRules(NodeView node, RoleState state) {
     /**
-     * A snapshot of this node's own state is stored: the log need not begin at the beginning any more. A part of what the snapshot has is kept
-     * for followers that lag a little.
+     * Compacts the log after a snapshot of this node's own state. Some entries that the snapshot covers are retained
+     * for lagging followers.
      */
-    Transition saved(StoredSnapshot snapshot) {
+    Transition onSaved(StoredSnapshot snapshot) {
         long index = snapshot.position().index();
-        if (!isNews(snapshot) || index > state.commitIndex() || !node.log().contains(snapshot.position())) {
-            return Transition.to(state); // A newer one came from a leader meanwhile.
+        if (!isNewer(snapshot) || index > state.commitIndex() || !node.log().contains(snapshot.position())) {
+            return Transition.to(state); // A newer snapshot arrived from a leader meanwhile.
         }
-        return compacted(snapshot);
+        return compact(snapshot);
     }
 
-    /** A snapshot that takes the place of this node's own, whose state has gone wrong. The log is right and goes on behind it. */
-    Transition stateFetched(StoredSnapshot snapshot) {
+    /**
+     * Adopts a snapshot that replaces this node's diverged state. The log is correct, so the entries after it are kept.
+     */
+    Transition onStateFetched(StoredSnapshot snapshot) {
         LogPosition position = snapshot.position();
         boolean isOlder = node.log()
                 .snapshot()
@@ -40,42 +42,42 @@ record SnapshotRules(NodeView node, RoleState state) {
         if (state instanceof Leader || isOlder || !node.log().contains(position)) {
             return Transition.to(state);
         }
-        return compacted(snapshot);
+        return compact(snapshot);
     }
 
-    private Transition compacted(StoredSnapshot snapshot) {
+    private Transition compact(StoredSnapshot snapshot) {
         long index = snapshot.position().index();
         long baseIndex = node.log().indexBeforeBytes(index, node.limits().retainedLogBytes());
-        // Whose log this is may be said in what goes now.
+        // The compacted entries may contain the group identity.
         return new GroupIdentityRules(node)
                 .recordIdentity(state, Transition.to(state))
                 .write(new PrefixCompacted(snapshot, node.log().positionAt(baseIndex)));
     }
 
     /**
-     * A snapshot that a leader has offered is here (Figure 13).
+     * Installs a snapshot that a leader offered (Figure 13).
      *
      * @param contact the leader that this node follows, if it is a follower
      */
-    Transition fetched(StoredSnapshot snapshot, Optional<LeaderContact> contact) {
+    Transition onFetched(StoredSnapshot snapshot, Optional<LeaderContact> contact) {
         LogPosition position = snapshot.position();
         if (position.index() <= state.commitIndex()) {
-            return Transition.to(state); // Entries have come faster.
+            return Transition.to(state); // Log replication was faster.
         }
-        // Whoever still asked for votes with the log that goes now had better not get them.
+        // Become a follower: votes that were requested with the replaced log must not count.
         Follower next = new Follower(state.current(), position.index(), contact);
         Transition transition = Transition.to(next)
                 .write(
                         node.log().contains(position)
-                                ? new PrefixCompacted(snapshot, position) // Rule 6: what follows is kept.
-                                : new SnapshotInstalled(snapshot)); // Rule 7: nothing of this log is.
+                                ? new PrefixCompacted(snapshot, position) // Rule 6: the following entries are kept.
+                                : new SnapshotInstalled(snapshot)); // Rule 7: the whole log is discarded.
         return next.leader()
                 .map(leader -> transition.sendOnceDurable(
                         leader, new AppendEntriesReply(state.term(), node.self(), new Matched(position.index()))))
                 .orElse(transition);
     }
 
-    private boolean isNews(StoredSnapshot snapshot) {
+    private boolean isNewer(StoredSnapshot snapshot) {
         return node.log()
                 .snapshot()
                 .filter(known -> known.position().index() >= snapshot.position().index())

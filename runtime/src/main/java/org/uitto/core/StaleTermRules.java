@@ -17,15 +17,15 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 
 /**
- * Answers to what was sent in an earlier term (paper §5.1): whoever asks learns of the later one, replies are ignored. Messages that belong to
- * no term are for the role's own rules.
+ * Handles messages from an earlier term (paper §5.1): requests are rejected with the current term, and replies are
+ * ignored. Messages that are independent of the term go to the rules of the role.
  */
 record StaleTermRules(Rules<?> rules) implements PeerMessage.Handler<Transition> {
     private Transition ignored() {
         return Transition.to(rules.state());
     }
 
-    private Transition told(NodeId from, PeerMessage reply) {
+    private Transition replyTo(NodeId from, PeerMessage reply) {
         return ignored().sendNow(from, reply);
     }
 
@@ -39,7 +39,7 @@ record StaleTermRules(Rules<?> rules) implements PeerMessage.Handler<Transition>
 
     @Override
     public Transition onRequestVote(RequestVote request) {
-        return told(request.from(), new RequestVoteReply(term(), self(), false));
+        return replyTo(request.from(), new RequestVoteReply(term(), self(), false));
     }
 
     @Override
@@ -49,7 +49,7 @@ record StaleTermRules(Rules<?> rules) implements PeerMessage.Handler<Transition>
 
     @Override
     public Transition onAppendEntries(AppendEntries request) {
-        return told(request.from(), refusing(request.prev().index()));
+        return replyTo(request.from(), rejection(request.prev().index()));
     }
 
     @Override
@@ -59,16 +59,16 @@ record StaleTermRules(Rules<?> rules) implements PeerMessage.Handler<Transition>
 
     @Override
     public Transition onInstallSnapshot(InstallSnapshot offer) {
-        return told(offer.from(), refusing(offer.snapshot().position().index()));
+        return replyTo(offer.from(), rejection(offer.snapshot().position().index()));
     }
 
-    private AppendEntriesReply refusing(long prevIndex) {
+    private AppendEntriesReply rejection(long prevIndex) {
         return new AppendEntriesReply(term(), self(), new Conflict(prevIndex, LogPosition.ZERO));
     }
 
     @Override
     public Transition onHeartbeat(Heartbeat heartbeat) {
-        return told(heartbeat.from(), new HeartbeatReply(term(), self(), heartbeat.round(), heartbeat.awaited()));
+        return replyTo(heartbeat.from(), new HeartbeatReply(term(), self(), heartbeat.round(), heartbeat.awaited()));
     }
 
     @Override
@@ -86,19 +86,19 @@ record StaleTermRules(Rules<?> rules) implements PeerMessage.Handler<Transition>
         return rules.onRequestPreVote(request);
     }
 
-    /** The sender's term is older than ours, and yet it may well have answered what we ask now. */
+    /** The sender's term is older, but it may still be replying to the current pre-vote. */
     @Override
     public Transition onRequestPreVoteReply(RequestPreVoteReply reply) {
-        return rules.judged(rules.onRequestPreVoteReply(reply));
+        return rules.checkStorage(rules.onRequestPreVoteReply(reply));
     }
 
     @Override
     public Transition onHello(Hello hello) {
-        return rules.judged(rules.onHello(hello));
+        return rules.checkStorage(rules.onHello(hello));
     }
 
     @Override
     public Transition onHelloReply(HelloReply reply) {
-        return rules.judged(rules.onHelloReply(reply));
+        return rules.checkStorage(rules.onHelloReply(reply));
     }
 }

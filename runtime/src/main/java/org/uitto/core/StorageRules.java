@@ -20,50 +20,53 @@ import org.uitto.log.internal.StorageRecord;
 import org.uitto.log.internal.StorageRecord.Admission;
 
 /**
- * Lost, replaced and set back disks. Not in the paper, where what is on a disk stays there. A node whose disk comes back empty, or old, would vote
- * and acknowledge as if it had never promised anything. So each storage has a name; a node greets its peers with it, and has a say only if they
- * know it by that name: else it is a newcomer, see {@link NewcomerRules}. What a leader makes of its followers' storages is in {@link
- * LeaderRejoinRules}.
+ * Detects lost, replaced and rolled-back disks. Not in the paper, which assumes stable storage. A node whose disk comes
+ * back empty or stale would vote and acknowledge in violation of its earlier promises. So each storage has an id, which
+ * a node announces to its peers in a hello. The node votes only if they know it by that id; otherwise it must rejoin,
+ * see {@link NewcomerRules}. The leader's side is in {@link LeaderRejoinRules}.
  *
- * @param node what a node may look at
- * @param state what it knows as it decides
+ * @param node the view of this node
+ * @param state the state before the decision
  */
 record StorageRules(NodeView node, RoleState state) {
     /**
-     * After {@code transition}, going by what was known to be committed before it, for what it writes is not in the log yet: whether this node's
-     * own word counts, and whose log this is.
+     * Adds to {@code transition} any change of this node's voting status, and the group identity once it is known. Uses
+     * the commit index from before the transition, whose writes are not in the log yet.
      */
-    Transition judged(Transition transition) {
-        return new GroupIdentityRules(node).recordIdentity(state, withOrWithoutSay(transition));
+    Transition check(Transition transition) {
+        return new GroupIdentityRules(node).recordIdentity(state, updateVotingStatus(transition));
     }
 
-    private Transition withOrWithoutSay(Transition transition) {
-        Optional<StorageId> counts =
+    private Transition updateVotingStatus(Transition transition) {
+        Optional<StorageId> expected =
                 node.log().configurationAt(state.commitIndex()).flatMap(known -> known.storageOf(node.self()));
-        if (counts.isEmpty()) {
+        if (expected.isEmpty()) {
             return transition;
         }
         Optional<StorageId> own = Optional.of(recordAfter(transition).own());
         if (transition.next() instanceof Newcomer) {
-            return counts.equals(own) ? admitted(transition, Admission.BY_THE_LOG) : transition;
+            return expected.equals(own) ? admit(transition, Admission.BY_THE_LOG) : transition;
         }
-        // After a start little is known to be committed: what admitted this storage may come later in the log.
-        boolean named = counts.equals(own)
+        // The commit index is low after a restart: the entry that admitted this storage may come later in the log.
+        boolean named = expected.equals(own)
                 || node.configuration().storageOf(node.self()).equals(own);
-        // If not, another of the same node was admitted since: this is of old, perhaps a copy that was put back.
-        return named ? transition : asNewcomer(transition);
+        // Otherwise another storage of this node was admitted since: this one is stale, perhaps a restored copy.
+        return named ? transition : startRejoining(transition);
     }
 
-    /** After {@code transition}, which leaves this node a newcomer, as one whose word counts. */
-    Transition admitted(Transition transition, Admission admission) {
+    /** Changes {@code transition}, which ends in the rejoining role, so that this node becomes a regular follower. */
+    Transition admit(Transition transition, Admission admission) {
         Newcomer newcomer = (Newcomer) transition.next();
         return transition
                 .next(new Follower(newcomer.current(), newcomer.commitIndex(), newcomer.contact()))
                 .write(new StorageSaved(recordAfter(transition).as(admission)));
     }
 
-    /** After {@code transition}, as one whose word does not count, under a new name: the old one stands for more. */
-    private Transition asNewcomer(Transition transition) {
+    /**
+     * Changes {@code transition} so that this node rejoins with a new storage id, since the old id stands for data that
+     * it no longer has.
+     */
+    private Transition startRejoining(Transition transition) {
         RoleState next = transition.next();
         StorageRecord renamed = recordAfter(transition).renamed(node.storages().unusedName());
         return transition
@@ -72,7 +75,7 @@ record StorageRules(NodeView node, RoleState state) {
                 .timer(ElectionTimer.RESTART);
     }
 
-    /** What this node will remember of storages once {@code transition} is done. */
+    /** Returns the storage record as it will be after {@code transition}. */
     StorageRecord recordAfter(Transition transition) {
         StorageRecord record = node.storages().record();
         for (LogMutation mutation : transition.writes()) {
@@ -81,47 +84,48 @@ record StorageRules(NodeView node, RoleState state) {
         return record;
     }
 
-    /** Shows this start of this node. */
+    /** Returns the hello that announces this incarnation. */
     PeerMessage hello() {
         return new Hello(state.term(), node.self(), node.storages().ownStart());
     }
 
     /**
-     * Tells a peer whether it shows its first storage. Other storages of it may be known from any configuration in the log: the
-     * newest, which may not be committed, may name the one that it shows in the place of another. Nothing is confirmed to one
-     * that takes no part as far as this node knows, be it by its settings: those whom only some settings name could else be a majority beside
-     * that of the others. Nor is it by one whose own storage has come later: what an earlier one has seen it does not know.
+     * Tells a peer whether its storage is the first that this node has seen of it. All configurations in the log are
+     * searched for other storages, because the newest, which may be uncommitted, may already name the announced one. A
+     * peer that is not a member in this node's configuration, even the initial one, gets no confirmation: nodes that
+     * only some settings name could otherwise form a second majority. A node that has itself rejoined confirms nothing
+     * either, since it does not know what its earlier storage has seen.
      */
     Transition onHello(Hello hello) {
         NodeId peer = hello.from();
-        StorageId shown = hello.start().storage();
-        StorageRecord record = node.storages().record().knowing(peer, shown);
+        StorageId announced = hello.start().storage();
+        StorageRecord record = node.storages().record().knowing(peer, announced);
         StorageId first = requireNonNull(record.peers().get(peer));
         StorageId known = node.log()
                 .configurations()
                 .flatMap(configuration -> configuration.storageOf(peer).stream())
-                .filter(named -> !named.equals(shown))
+                .filter(named -> !named.equals(announced))
                 .findFirst()
                 .orElse(first);
         boolean forgotten = node.storages().hasForgotten(hello.start());
-        Transition noted = record.equals(node.storages().record())
+        Transition recorded = record.equals(node.storages().record())
                 ? Transition.to(state)
                 : Transition.to(state).write(new StorageSaved(record));
         Configuration members = node.configuration();
-        boolean takesNoPart = !members.members().isEmpty() && !members.isMember(peer);
-        boolean mayKnowTooLittle = record.admission() == Admission.BY_THE_LOG && known.equals(shown);
-        return (!takesNoPart && !mayKnowTooLittle) || forgotten
-                ? noted.sendOnceDurable(
+        boolean isNonMember = !members.members().isEmpty() && !members.isMember(peer);
+        boolean hasIncompleteRecord = record.admission() == Admission.BY_THE_LOG && known.equals(announced);
+        return (!isNonMember && !hasIncompleteRecord) || forgotten
+                ? recorded.sendOnceDurable(
                         peer, new HelloReply(state.term(), node.self(), hello.start(), known, forgotten))
-                : noted;
+                : recorded;
     }
 
-    /** A peer has said by which name it knows this node's storage. */
+    /** Handles a peer's report of the storage id that it has on record for this node. */
     Transition onHelloReply(HelloReply reply) {
         if (!reply.start().equals(node.storages().ownStart())) {
-            return Transition.to(state); // About an earlier start, or another name of this storage.
+            return Transition.to(state); // Refers to an earlier incarnation or an earlier id of this storage.
         } else if (reply.forgotten()) {
-            return asNewcomer(Transition.to(state));
+            return startRejoining(Transition.to(state));
         }
         boolean isFirst = reply.known().equals(reply.start().storage());
         return isFirst && state instanceof Newcomer newcomer
@@ -129,24 +133,27 @@ record StorageRules(NodeView node, RoleState state) {
                 : Transition.to(state);
     }
 
-    /** {@code peer} has seen no earlier storage of this node. Once no peer has, there was none that has taken part. */
+    /**
+     * Records that {@code peer} has seen no earlier storage of this node. Once all peers confirm that, no earlier
+     * storage has participated.
+     */
     private Transition firstSeenBy(NodeId peer, Newcomer newcomer) {
         Set<NodeId> confirmedBy = new TreeSet<>(newcomer.confirmedBy());
         confirmedBy.add(peer);
         Transition transition = Transition.to(
                 new Newcomer(newcomer.current(), newcomer.commitIndex(), newcomer.contact(), confirmedBy));
-        // One that was added later is let in by the leader alone: nobody has seen it before.
+        // A member that was added later is admitted only by the leader: no peer has seen it before.
         return node.initial().isVoter(node.self())
                         && confirmedBy.containsAll(node.configuration().peersOf(node.self()))
-                ? admitted(transition, Admission.FIRST)
+                ? admit(transition, Admission.FIRST)
                 : transition;
     }
 
     /**
-     * {@code peer} has said something in {@code start}, which does not count, for another came later. If that is since its disk was set
-     * back, it does not know it.
+     * Handles a message from {@code start}, a superseded incarnation of {@code peer}. If the cause is a rolled-back
+     * disk, the peer is notified, because it cannot detect that itself.
      */
-    Transition onBygone(NodeId peer, NodeIncarnation start) {
+    Transition onStaleIncarnation(NodeId peer, NodeIncarnation start) {
         return node.storages().hasForgotten(start)
                 ? Transition.to(state)
                         .sendNow(peer, new HelloReply(state.term(), node.self(), start, start.storage(), true))

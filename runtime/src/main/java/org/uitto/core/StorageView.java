@@ -7,29 +7,35 @@ import org.uitto.log.internal.GroupIdentity;
 import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.StorageRecord;
 
-/** What a node knows of storages: its own, and those on which its peers have started. */
+/** A node's knowledge of its own storage and of the storages and incarnations of its peers. */
 public interface StorageView {
-    /** What the node remembers; what is here has been written or is being written. */
+    /** Returns the persistent record, which has been written or is being written. */
     StorageRecord record();
 
-    /** This start of this node. */
+    /** Returns this node's current incarnation. */
     NodeIncarnation ownStart();
 
-    /** The start of {@code peer} that was heard of last; empty if this start of this node has heard of none. */
+    /** Returns the latest known incarnation of {@code peer}; empty if none has been seen since this node started. */
     Optional<NodeIncarnation> latestStart(NodeId peer);
 
-    /** Whether {@code start}, of a peer, is on data that had a later start, of which this start of this node has heard, or another of that number. */
+    /**
+     * Returns whether a peer's incarnation {@code start} runs on rolled-back data: since this node started, it has seen
+     * a later incarnation on that data, or another with the same number.
+     */
     boolean hasForgotten(NodeIncarnation start);
 
-    /** The group that {@code peer} has said its log is of, in what was heard of it last; empty if it has not. */
+    /** Returns the group identity in the latest message from {@code peer}; empty if it had none. */
     Optional<GroupIdentity> groupOf(NodeId peer);
 
-    /** Whether {@code peer} has said all that it knows of its group, in what was heard of it last. */
+    /** Returns whether the latest message from {@code peer} reported its group identity, or that it knows of none. */
     boolean tellsItsGroup(NodeId peer);
 
-    /** The {@link org.uitto.log.internal.ProtocolVersion} that {@code peer} speaks, in what was heard of it last; 0 if it has not said it yet. */
+    /**
+     * Returns the {@link org.uitto.log.internal.ProtocolVersion} in the latest message from {@code peer}; 0 if it has
+     * not reported one.
+     */
     int versionOf(NodeId peer);
 
-    /** A name that no storage has, for one that needs another. */
+    /** Returns an unused storage id, for a storage that needs a new one. */
     StorageId unusedName();
 }

@@ -9,85 +9,93 @@ import org.uitto.core.Transition.Refusal;
 import org.uitto.log.NodeId;
 
 /**
- * How a leader hands leadership over (thesis §3.10): as soon as nothing more is proposed, the target has all of the log and all of that is
- * committed, it is told to stand for election: so nothing is left in doubt. If nothing has come of it after the longest election timeout, the
- * leader leads on.
+ * The rules of a leadership transfer (thesis §3.10). The leader sends TimeoutNow once proposals have stopped, the
+ * target has the whole log, and all of it is committed, so no proposal has an unknown outcome. If the transfer does not
+ * complete within the maximum election timeout, it is aborted.
  *
- * @param node what the leader may look at
- * @param leader what it knows
- * @param nowNanos on its monotonic clock
+ * @param node the leader's view of its node
+ * @param leader the leader's state
+ * @param nowNanos the leader's monotonic clock
  */
 record TransferRules(NodeView node, Leader leader, long nowNanos) {
     private static final Refusal NO_SUCCESSOR =
-            new Refusal(true, "No other member whose word counts, and that answers, can take over now.");
+            new Refusal(true, "No other reachable voter can take over leadership now.");
 
     private Membership membership() {
         return new Membership(node, leader, nowNanos);
     }
 
     /**
-     * Begins to hand over.
+     * Starts a leadership transfer.
      *
-     * @param wanted who is to lead; empty for whoever can take over soonest
-     * @return refused if nobody is to be handed leadership now, see {@link #successor}; changes nothing if that is under way: however often it
-     *     is asked for, commands wait no longer than for one attempt
+     * @param wanted the intended leader; empty for the voter that can take over soonest
+     * @return a refusal if there is no {@link #successor} now; a transition without changes if the transfer is already
+     *     in progress, so that repeated requests delay commands by one attempt at most
      */
-    Transition begun(Optional<NodeId> wanted) {
+    Transition start(Optional<NodeId> wanted) {
         Optional<NodeId> target = successor(wanted);
         if (target.isEmpty()) {
             return Transition.to(leader).refused(NO_SUCCESSOR);
         }
-        return Transition.to(leader.transfer().isPresent() ? leader : handingOverTo(target.get()));
+        return Transition.to(leader.transfer().isPresent() ? leader : withTransferTo(target.get()));
     }
 
-    private Leader handingOverTo(NodeId target) {
+    private Leader withTransferTo(NodeId target) {
         Transfer transfer = new Transfer(target, nowNanos + node.limits().electionTimeoutMaxNanos(), false);
-        return leader.withTransfers(leader.transfers().begun(transfer));
+        return leader.withTransfers(leader.transfers().start(transfer));
     }
 
     /**
-     * Who is to lead if {@code wanted}, or just anybody else, is asked for: whoever is being handed leadership already, if that will do.
+     * Returns the target of a transfer to {@code wanted}, or to any voter if that is empty. The target of a transfer in
+     * progress is used if it matches.
      *
-     * @return empty if {@code wanted} can't take over now, see {@link #canTakeOver}; if another is being handed leadership; or if somebody
-     *     is named and an attempt has just come to nothing, since then what has waited for that goes first
+     * @return empty if {@code wanted} fails {@link #canTakeOver}, if a transfer to another node is in progress, or if a
+     *     target is named just after an aborted transfer, because the commands that waited for that one go first
      */
     Optional<NodeId> successor(Optional<NodeId> wanted) {
         if (leader.transfer().isPresent()) {
             NodeId target = leader.transfer().get().target();
             return Optional.of(target).filter(wanted.orElse(target)::equals);
         } else if (wanted.isEmpty()) {
-            return likeliestSuccessor();
+            return bestSuccessor();
         }
-        return wanted.filter(this::canTakeOver).filter(target -> lastFailure().isEmpty());
+        return wanted.filter(this::canTakeOver)
+                .filter(target -> recentlyFailedTarget().isEmpty());
     }
 
-    /** Who has not taken over of late, though it was to. */
-    private Optional<NodeId> lastFailure() {
+    /** Returns the target of a recently aborted transfer. */
+    private Optional<NodeId> recentlyFailedTarget() {
         return leader.transfers()
                 .abandoned()
                 .filter(last -> nowNanos - last.untilNanos() < node.limits().electionTimeoutMaxNanos())
                 .map(Transfer::target);
     }
 
-    /** Whether {@code target} is another voter, and stays one, whose word counts and that has answered of late. */
+    /**
+     * Returns whether {@code target} is another voter that remains one, counts toward a quorum and has replied
+     * recently.
+     */
     private boolean canTakeOver(NodeId target) {
-        return isVoterThatCounts(target)
+        return isActiveVoter(target)
                 && leader.progressOf(target)
                         .filter(known ->
                                 nowNanos - known.heardAtNanos() < node.limits().electionTimeoutMinNanos())
                         .isPresent();
     }
 
-    private boolean isVoterThatCounts(NodeId target) {
+    private boolean isActiveVoter(NodeId target) {
         return node.configuration().voters().contains(target)
                 && leader.progressOf(target)
                         .filter(known -> membership().counts(target, known))
                         .isPresent();
     }
 
-    /** The one that can take over soonest: with the most of the log, and none that was to lately and did not if there is another. */
-    Optional<NodeId> likeliestSuccessor() {
-        Optional<NodeId> failed = lastFailure();
+    /**
+     * Returns the voter that can take over soonest: the one with the longest log, avoiding the target of a recently
+     * aborted transfer if possible.
+     */
+    Optional<NodeId> bestSuccessor() {
+        Optional<NodeId> failed = recentlyFailedTarget();
         return leader.progress().keySet().stream()
                 .filter(this::canTakeOver)
                 .max(Comparator.<NodeId, Boolean>comparing(
@@ -96,40 +104,43 @@ record TransferRules(NodeView node, Leader leader, long nowNanos) {
                         .thenComparing(Comparator.reverseOrder()));
     }
 
-    /** After {@code transition}, telling the one who is to take over to do so, if it can. */
-    Transition told(Transition transition) {
+    /** Adds a TimeoutNow for the target to {@code transition}, if the target is ready. */
+    Transition sendTimeoutNowIfReady(Transition transition) {
         long lastIndex = node.log().last().index();
         return leader.transfer()
-                .filter(Transfer::nothingComes)
+                .filter(Transfer::proposalsHeld)
                 .map(Transfer::target)
-                .filter(target -> leader.commitIndex() == lastIndex && hasAll(target))
+                .filter(target -> leader.commitIndex() == lastIndex && hasWholeLog(target))
                 .map(target -> transition.sendNow(target, new TimeoutNow(leader.term(), node.self())))
                 .orElse(transition);
     }
 
-    /** What a target that has started anew once had its disk may have lost: it shows first that it has it still. */
-    private boolean hasAll(NodeId target) {
+    /**
+     * Returns whether {@code target} has the whole log. After a restart it must first prove that it has lost nothing.
+     */
+    private boolean hasWholeLog(NodeId target) {
         return leader.progressOf(target)
                         .filter(known -> known.trust() == Progress.Trust.COUNTS)
                         .isPresent()
                 && membership().matchIndex(target) == node.log().last().index();
     }
 
-    /** Leads on if nothing will come of what is under way: there was time enough, or the target has ceased to be one whose word counts. */
-    Leader unlessInVain() {
-        boolean isVain = leader.transfer().filter(this::isVain).isPresent();
-        return isVain ? leader.withTransfers(leader.transfers().givenUp()) : leader;
+    /** Aborts the transfer in progress if it has timed out or its target is no longer a voter that counts. */
+    Leader abortIfFailed() {
+        boolean hasFailed = leader.transfer().filter(this::hasFailed).isPresent();
+        return hasFailed ? leader.withTransfers(leader.transfers().abort()) : leader;
     }
 
-    private boolean isVain(Transfer transfer) {
-        return nowNanos - transfer.untilNanos() >= 0 || !isVoterThatCounts(transfer.target());
+    private boolean hasFailed(Transfer transfer) {
+        return nowNanos - transfer.untilNanos() >= 0 || !isActiveVoter(transfer.target());
     }
 
-    /** Hands over, or goes on with it, since this node is no voter any more and is to make way; empty if there is nobody to hand over to. */
-    Optional<Transition> handingOver() {
+    /** Starts or continues a transfer because this node is no longer a voter; empty if there is no successor. */
+    Optional<Transition> transferBeforeLeaving() {
         Optional<Leader> next = leader.transfer().isPresent()
                 ? Optional.of(leader)
-                : likeliestSuccessor().map(this::handingOverTo);
-        return next.map(leading -> new TransferRules(node, leading, nowNanos).told(Transition.to(leading)));
+                : bestSuccessor().map(this::withTransferTo);
+        return next.map(
+                leading -> new TransferRules(node, leading, nowNanos).sendTimeoutNowIfReady(Transition.to(leading)));
     }
 }

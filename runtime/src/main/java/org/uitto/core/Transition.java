@@ -8,16 +8,16 @@ import org.uitto.log.LogMutation;
 import org.uitto.log.NodeId;
 
 /**
- * One decision, whole: what to know from now on, what to write, what to say and when, and what follows from it.
+ * The result of one decision: the next state, the writes, the messages to send and the resulting events.
  *
- * @param next the role's state from now on; of another type when the role changes
- * @param writes in this order; the log in memory changes at once, the disk when it can
- * @param sendNow may leave before the writes are durable, though not before the term that they tell of is
- * @param sendOnceDurable leaves when these and all earlier writes are durable (paper Figure 2: "updated on stable storage
- *     before responding to RPCs")
- * @param timer what happens to the election timer
- * @param consequences in the order in which they are to be told
- * @param refusal why an operator's request is not begun; empty if it is, or if this is no answer to one
+ * @param next the next state; of another type when the role changes
+ * @param writes the log mutations, in order; applied to the in-memory log immediately and to the disk asynchronously
+ * @param sendNow messages that may be sent before the writes are durable, but not before their term is
+ * @param sendOnceDurable messages to send when these and all earlier writes are durable (paper Figure 2: "updated on
+ *     stable storage before responding to RPCs")
+ * @param timer the action on the election timer
+ * @param consequences the events, in the order in which they must be handled
+ * @param refusal why an operator's request was refused; empty if it was accepted or there was none
  */
 public record Transition(
         RoleState next,
@@ -27,28 +27,31 @@ public record Transition(
         ElectionTimer timer,
         List<Consequence> consequences,
         Optional<Refusal> refusal) {
-    /** A message and whom it is for. */
+    /** A message and its recipient. */
     public record Outbound(NodeId to, PeerMessage message) {}
 
     /**
-     * Why something that an operator has asked for is not begun.
+     * The refusal of an operator's request.
      *
-     * @param maySucceedLater whether the same may be begun a moment later
-     * @param reason in words for the operator
+     * @param maySucceedLater whether a retry a moment later may succeed
+     * @param reason the explanation for the operator
      */
     public record Refusal(boolean maySucceedLater, String reason) {}
 
-    /** What happens to the election timer. */
+    /** An action on the election timer. */
     public enum ElectionTimer {
-        /** Goes on as it is. */
+        /** Leaves the timer unchanged. */
         KEEP,
-        /** Ends within a moment, of which each node draws its own. */
+        /** Makes the timer fire after a short random delay. */
         HASTEN,
-        /** Goes on, but not so soon that this node would stand against one that it has just encouraged. */
+        /** Delays the timer enough that this node does not compete with one whose pre-vote it has just granted. */
         POSTPONE,
-        /** Starts over with a newly drawn timeout. */
+        /** Restarts the timer with a new random timeout. */
         RESTART,
-        /** Starts over now, and again when the writes are durable: a slow disk must not cost the election. */
+        /**
+         * Restarts the timer now, and again when the writes are durable, so that a slow disk does not lose the
+         * election.
+         */
         RESTART_ONCE_DURABLE
     }
 
@@ -59,17 +62,17 @@ public record Transition(
         consequences = List.copyOf(consequences);
     }
 
-    /** Nothing to do but to know {@code next}. */
+    /** Returns a transition that only changes the state to {@code next}. */
     public static Transition to(RoleState next) {
         return new Transition(next, List.of(), List.of(), List.of(), ElectionTimer.KEEP, List.of(), Optional.empty());
     }
 
-    /** What follows from this of one kind, if anything does. */
+    /** Returns the first event of type {@code kind}, if any. */
     public <C extends Consequence> Optional<C> consequence(Class<C> kind) {
         return consequences.stream().filter(kind::isInstance).map(kind::cast).findFirst();
     }
 
-    /** The tickets of the reads that may be answered now. */
+    /** Returns the tickets of the reads that may be served now. */
     public List<Long> readsReady() {
         return consequence(ReadsConfirmed.class).map(ReadsConfirmed::tickets).orElse(List.of());
     }
@@ -118,7 +121,7 @@ public record Transition(
         return new Transition(next, writes, sendNow, sendOnceDurable, timer, newConsequences, refusal);
     }
 
-    Transition following(Consequence consequence) {
+    Transition withConsequence(Consequence consequence) {
         return withConsequences(with(consequences, consequence));
     }
 

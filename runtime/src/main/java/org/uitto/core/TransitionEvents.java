@@ -23,30 +23,30 @@ import org.uitto.log.LogMutation.SnapshotInstalled;
 import org.uitto.log.NodeId;
 
 /**
- * What a decision changes for others than this node's peers. Read off the states before and after it, so that no rule has to remember to say
- * it.
+ * Derives the events of a transition by comparing the states before and after it, so that no rule has to remember to
+ * emit them.
  *
- * @param before what the node knew when it decided; its log is as it was then
+ * @param before the state before the decision; the log is also as it was then
  */
 record TransitionEvents(NodeView node, RoleState before, Transition decision, long nowNanos) {
-    /** In the order in which it is to be told, what the rule has said itself last. */
+    /** Returns the events in handling order, with those that the rule emitted itself last. */
     List<Consequence> all() {
         RoleState next = decision.next();
         if (next == before) {
             return decision.consequences();
         }
         List<Consequence> all = new ArrayList<>(decision.consequences().size() + 2);
-        quiescence(next, all);
-        say(next, all);
+        addQuiescenceEvents(next, all);
+        addRejoinEvents(next, all);
         if (next.commitIndex() > before.commitIndex() && !comesWithSnapshot()) {
             all.add(new EntriesCommitted(before.commitIndex() + 1, next.commitIndex()));
         }
-        leadership(next, all);
+        addLeadershipEvents(next, all);
         all.addAll(decision.consequences());
         return all;
     }
 
-    private void quiescence(RoleState next, List<Consequence> all) {
+    private void addQuiescenceEvents(RoleState next, List<Consequence> all) {
         if (next.isQuiescent() && !before.isQuiescent()) {
             Quiescent quiescent = new Quiescent(
                     next.leader().orElseThrow(), next.term(), node.log().last().index());
@@ -60,15 +60,15 @@ record TransitionEvents(NodeView node, RoleState before, Transition decision, lo
         }
     }
 
-    private void say(RoleState next, List<Consequence> all) {
-        boolean hadNone = before instanceof Newcomer;
-        boolean hasNone = next instanceof Newcomer;
-        if (hadNone != hasNone) {
-            all.add(hasNone ? new SayLost() : new SayWon());
+    private void addRejoinEvents(RoleState next, List<Consequence> all) {
+        boolean wasRejoining = before instanceof Newcomer;
+        boolean isRejoining = next instanceof Newcomer;
+        if (wasRejoining != isRejoining) {
+            all.add(isRejoining ? new SayLost() : new SayWon());
         }
     }
 
-    private void leadership(RoleState next, List<Consequence> all) {
+    private void addLeadershipEvents(RoleState next, List<Consequence> all) {
         if (before instanceof Candidate && next instanceof PreCandidate) {
             all.add(new ElectionFailed());
         }
@@ -83,7 +83,7 @@ record TransitionEvents(NodeView node, RoleState before, Transition decision, lo
         }
     }
 
-    /** Whether what is committed anew is in a snapshot that takes the place of the log up to there. */
+    /** Returns whether the newly committed entries arrive in a snapshot that replaces the log up to there. */
     private boolean comesWithSnapshot() {
         for (LogMutation write : decision.writes()) {
             boolean replaces = write instanceof SnapshotInstalled

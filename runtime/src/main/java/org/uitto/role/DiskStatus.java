@@ -1,11 +1,11 @@
 package org.uitto.role;
 
 /**
- * How far one node's disk is with what the node writes in one group at one moment.
+ * The status of one replica's writes to disk.
  *
- * @param writesUnderWay how many writes are not yet durable; 0 if all is
- * @param underWayMillis how long the disk has finished none of them; 0 if all is durable
- * @param writeCount how many writes have become durable since the node began; each has waited for an fsync, which it may have
- *     shared with writes of other groups
+ * @param writesUnderWay the number of writes in flight, that is, not yet durable
+ * @param underWayMillis how long the disk has completed none of them; 0 if there are none
+ * @param writeCount the number of writes that have become durable since the node started; each waited for an fsync,
+ *     which it may have shared with writes of other groups
  */
 public record DiskStatus(long writesUnderWay, long underWayMillis, long writeCount) {}

@@ -12,20 +12,21 @@ import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.role.internal.RoleObserver;
 
 /**
- * How one node stands in one group at one moment.
+ * The status of one node's replica of a group.
  *
- * @param incarnation the number of the node's start; 0 while it recovers
- * @param votedFor whom it has voted for in {@code term}, itself included
+ * @param incarnation the number of times that the node has started; 0 during recovery
+ * @param votedFor the node that it voted for in {@code term}, possibly itself
  * @param leader the leader of {@code term}, if known
- * @param log how far its log reaches
- * @param disk how far its disk is
- * @param configuration who takes part, as its log says, committed or not
- * @param configurationIndex the index of the entry that says so; 0 as long as only the settings do
- * @param peers what it knows of the others while it leads, in the order of their ids; empty otherwise
- * @param transferTarget to whom it is handing leadership over, if it is
- * @param quiescent whether nothing happens in the group and its nodes say nothing, see {@link org.uitto.core.Quiescent}
- * @param trouble why it takes no part, if it does not, or what else is wrong with it; for the operator
- * @param version the {@link ProtocolVersion} that the node speaks; that on which the group has agreed is in {@code configuration}
+ * @param log the status of its log
+ * @param disk the status of its writes
+ * @param configuration the newest configuration in its log, committed or not
+ * @param configurationIndex the index of that configuration; 0 while it comes from the settings
+ * @param peers on the leader, the status of the other members, ordered by id; otherwise empty
+ * @param transferTarget the target of the leadership transfer in progress, if any
+ * @param quiescent whether the group is idle and has stopped sending heartbeats, see {@link org.uitto.core.Quiescent}
+ * @param trouble an error message for the operator: why the replica does not participate, or what else is wrong with it
+ * @param version the protocol version that the node supports; the version that the group has agreed on is in
+ *     {@code configuration}
  */
 public record GroupStatus(
         GroupId group,
@@ -45,7 +46,10 @@ public record GroupStatus(
         Optional<String> trouble,
         int version)
         implements NoSerializationVerificationNeeded {
-    /** What a node can be in a group. */
+    /**
+     * The role of a node in a group. {@code NEWCOMER} is a node that is bootstrapping or rejoining and does not vote
+     * yet.
+     */
     public enum Role {
         RECOVERING,
         NEWCOMER,
@@ -56,12 +60,12 @@ public record GroupStatus(
         HALTED;
 
         /**
-         * The role of a node that takes part.
+         * Returns the role for {@code state}.
          *
-         * @deprecated for Uitto alone
+         * @deprecated for internal use only
          */
         @Deprecated
-        @SuppressWarnings("InlineMeSuggester") // It is for nobody to call.
+        @SuppressWarnings("InlineMeSuggester") // Not meant to be called.
         public static Role of(RoleState state) {
             return RoleObserver.roleIn(state);
         }
@@ -71,7 +75,7 @@ public record GroupStatus(
         peers = List.copyOf(peers);
     }
 
-    /** That of a node of version 0.1. */
+    /** Creates the status of a node of release 0.1. */
     public GroupStatus(
             GroupId group,
             NodeId node,
@@ -107,17 +111,17 @@ public record GroupStatus(
                 ProtocolVersion.FIRST);
     }
 
-    /** The position of the last entry in its log. */
+    /** Returns the position of the last log entry. */
     public LogPosition lastLog() {
         return log.last();
     }
 
-    /** The last index that it knows to be committed. */
+    /** Returns the last index known to be committed. */
     public long commitIndex() {
         return log.commitIndex();
     }
 
-    /** The same of a node that takes part and with which something is wrong all the same. */
+    /** Returns a copy with an error message, for a replica that participates despite the error. */
     public GroupStatus withTrouble(String words) {
         return new GroupStatus(
                 group,
@@ -138,7 +142,7 @@ public record GroupStatus(
                 version);
     }
 
-    /** The same with all durations 0, so that what differs between two is what has happened, not how long ago. */
+    /** Returns a copy with all durations set to 0, so that two statuses differ only if something has happened. */
     public GroupStatus withoutTimes() {
         return new GroupStatus(
                 group,

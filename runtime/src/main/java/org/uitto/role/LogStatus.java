@@ -4,15 +4,15 @@ import java.util.Optional;
 import org.uitto.log.LogPosition;
 
 /**
- * How far one node's log of one group reaches at one moment.
+ * The status of one replica's log.
  *
- * @param base the position before the first entry that it holds; all up to there is in the snapshot
- * @param last the position of its last entry, durable or not
+ * @param base the position before the first retained entry; the snapshot covers everything up to it
+ * @param last the position of the last entry, durable or not
  * @param commitIndex the last index that the node knows to be committed
- * @param durableIndex the last index up to which the log is on its disk
- * @param snapshot the last position that its snapshot includes; empty if it has none
- * @param snapshotBytes the size of that snapshot; 0 if it has none
- * @param lengthBytes the size of the entries that it holds, headers included
+ * @param durableIndex the last index that is on disk
+ * @param snapshot the last position that the snapshot includes; empty if there is none
+ * @param snapshotBytes the size of the snapshot; 0 if there is none
+ * @param lengthBytes the size of the retained entries, including headers
  */
 public record LogStatus(
         LogPosition base,
@@ -22,7 +22,7 @@ public record LogStatus(
         Optional<LogPosition> snapshot,
         long snapshotBytes,
         long lengthBytes) {
-    /** The index of the first entry that it holds, or would hold if it had one. */
+    /** Returns the index of the first retained entry, or of the next entry if the log is empty. */
     public long firstIndex() {
         return base.index() + 1;
     }

@@ -3,16 +3,16 @@ package org.uitto.role;
 import org.uitto.log.NodeId;
 
 /**
- * What the leader of a group knows of another node in it at one moment.
+ * The leader's view of another member of its group.
  *
- * @param matchIndex the last index known to be durable there and equal to the leader's
- * @param nextIndex the next that the leader sends
- * @param mode how the leader sends
- * @param standing how far the node's word goes
- * @param lagEntries how many entries of the leader's log it is not known to have
- * @param heardMillisAgo how long ago it last answered in this term
- * @param inFlightMessages how many messages with entries were sent to it and not answered
- * @param inFlightBytes the size of the entries in them
+ * @param matchIndex the last index known to be durable on the peer and to match the leader's log
+ * @param nextIndex the next index that the leader sends
+ * @param mode the replication mode
+ * @param standing the peer's voting status
+ * @param lagEntries the number of entries of the leader's log that the peer is not known to have
+ * @param heardMillisAgo the time since the peer's last reply in this term
+ * @param inFlightMessages the number of unacknowledged messages with entries
+ * @param inFlightBytes the size of the entries in these messages
  */
 public record PeerStatus(
         NodeId node,
@@ -24,31 +24,31 @@ public record PeerStatus(
         long heardMillisAgo,
         int inFlightMessages,
         long inFlightBytes) {
-    /** How a leader sends to another node. */
+    /** The mode of replication to a peer. */
     public enum Mode {
-        /** It looks for where the logs agree, one message at a time. */
+        /** The leader searches for the last matching entry, one message at a time. */
         PROBE,
-        /** It sends entries ahead. */
+        /** The leader pipelines entries. */
         REPLICATE,
-        /** It has the node fetch a snapshot, for what the node needs next is not in the log any more. */
+        /** The peer must fetch a snapshot, because the entries that it needs have been compacted. */
         SNAPSHOT
     }
 
-    /** How far a node's word goes. */
+    /** The voting status of a peer: whether its votes and acknowledgements count toward a quorum. */
     public enum Standing {
-        /** It counts. */
+        /** Voting: the peer counts. */
         COUNTS,
-        /** It counts; but the node has started anew, and may turn out to have lost what it acknowledged. */
+        /** Restarted: the peer counts, but may turn out to have lost acknowledged entries. */
         RESTARTED,
-        /** It does not: the node says itself that it is a newcomer. */
+        /** Rejoining: the peer does not count until it has been admitted. */
         NEWCOMER,
-        /** It does not: the node has lost what it acknowledged, and does not know it. */
+        /** Has lost acknowledged data without knowing it: the peer does not count. */
         FORGETFUL
     }
 
     /**
-     * Whether the leader has found out how far the node's log agrees with its own. A new leader knows it of nobody until they answer, and {@code
-     * lagEntries} is all of its log until then.
+     * Returns whether the leader knows how far the peer's log matches its own. A new leader does not know until the
+     * peer replies; until then {@code lagEntries} is the length of its whole log.
      */
     public boolean isMatchKnown() {
         return matchIndex > 0 || mode != Mode.PROBE;

@@ -1,9 +1,9 @@
 package org.uitto.role;
 
 /**
- * For settings that name a part of it. No message is one.
+ * A placeholder for configurations that still name this type. No message implements it.
  *
- * @deprecated take it out of {@code pekko.actor.serialization-bindings} in your settings
+ * @deprecated remove it from {@code pekko.actor.serialization-bindings} in your configuration
  */
 @Deprecated
 public interface RaftInput {

@@ -69,7 +69,7 @@ class AgreementRulesTest {
         Refusal refusal = refusal(AGREEMENT);
 
         assertFalse(refusal.maySucceedLater());
-        assertEquals("[c] do not speak version 2 yet. Update them first.", refusal.reason());
+        assertEquals("[c] do not support protocol version 2 yet. Update them first.", refusal.reason());
         refusal(AGREEMENT.byForce());
     }
 

@@ -116,7 +116,7 @@ class TransferRulesTest {
             transfer(node, nobody);
             assertEquals(Optional.empty(), node.leader().transfer());
         }
-        assertEquals(Optional.of(B), rules(node).likeliestSuccessor());
+        assertEquals(Optional.of(B), rules(node).bestSuccessor());
     }
 
     @Test
@@ -125,7 +125,7 @@ class TransferRulesTest {
         node.on(matched(B, 1));
         node.on(matched(C, 2));
 
-        assertEquals(Optional.of(C), rules(node).likeliestSuccessor());
+        assertEquals(Optional.of(C), rules(node).bestSuccessor());
     }
 
     @Test

@@ -131,7 +131,7 @@ class AgreementTest extends ScriptedGroup {
         await("the refusal that names it", () -> {
             ask();
             return replies.get(replies.size() - 1) instanceof Refused refused
-                    && refused.reason().startsWith("[" + last + "] do not speak version 3 yet.");
+                    && refused.reason().startsWith("[" + last + "] do not support protocol version 3 yet.");
         });
 
         assertEquals(1, agreed());

@@ -243,12 +243,12 @@ class OperationsTest {
         CommandRun unknown = runUntil(OperationsTest::isRefused, "members", "remove", "counter", "z");
         assertEquals(1, unknown.exitCode());
         assertEquals(
-                "Refused, and nothing has changed: [z] are no members of the group, which has [a, b, c].",
+                "Refused, and nothing has changed: [z] are not members of the group, whose configuration is [a, b, c].",
                 unknown.err().strip());
 
         CommandRun nobody = runUntil(OperationsTest::isRefused, "members", "remove", "counter", "a", "b", "c");
         assertEquals(1, nobody.exitCode());
-        assertTrue(nobody.err().contains("Nobody would be left to decide."), nobody.err());
+        assertTrue(nobody.err().contains("The change would leave no voters."), nobody.err());
 
         CommandRun noGroup = run("members", "remove", "none-such", "a", "--wait", "1");
         assertEquals(4, noGroup.exitCode());

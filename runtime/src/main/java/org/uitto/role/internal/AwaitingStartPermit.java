@@ -18,36 +18,42 @@ import org.uitto.role.internal.RaftInput.TransferLeadership;
 import org.uitto.role.internal.RaftInput.TransferReply;
 import org.uitto.role.internal.RaftInput.Turn;
 
-/** A node that is to begin in a group while many others begin; followed by {@link Recovering}. What peers say meanwhile they say again. */
+/**
+ * The first phase of a replica when many start at once: it waits for a permit from the {@link StartPermitter}. Followed
+ * by {@link Recovering}. Peer messages are dropped meanwhile; the peers resend them.
+ */
 final class AwaitingStartPermit extends AbstractBehavior<RaftInput> {
-    private final RaftSetup given;
-    private final ActorRef<StartPermitter.Message> turns;
-    private final Runnable onTurn;
-    private boolean isCalled;
+    private final RaftSetup setup;
+    private final ActorRef<StartPermitter.Message> permitter;
+    private final Runnable onPermit;
+    private boolean isContacted;
 
     AwaitingStartPermit(
-            ActorContext<RaftInput> context, RaftSetup given, ActorRef<StartPermitter.Message> turns, Runnable onTurn) {
+            ActorContext<RaftInput> context,
+            RaftSetup setup,
+            ActorRef<StartPermitter.Message> permitter,
+            Runnable onPermit) {
         super(context);
-        this.given = given;
-        this.turns = turns;
-        this.onTurn = onTurn;
-        turns.tell(new StartPermitter.Waits(context.getSelf()));
+        this.setup = setup;
+        this.permitter = permitter;
+        this.onPermit = onPermit;
+        permitter.tell(new StartPermitter.Waits(context.getSelf()));
     }
 
     @Override
     public Receive<RaftInput> createReceive() {
         return newReceiveBuilder()
                 .onMessageEquals(Turn.INSTANCE, this::begin)
-                .onMessage(PeerEnvelope.class, called -> {
-                    if (!isCalled) {
-                        isCalled = true;
-                        turns.tell(new StartPermitter.Called(getContext().getSelf()));
+                .onMessage(PeerEnvelope.class, envelope -> {
+                    if (!isContacted) {
+                        isContacted = true;
+                        permitter.tell(new StartPermitter.Called(getContext().getSelf()));
                     }
                     return this;
                 })
                 .onMessage(GetStatus.class, request -> {
                     request.replyTo()
-                            .tell(StatusReport.withoutLog(given, GroupStatus.Role.RECOVERING, Optional.empty()));
+                            .tell(StatusReport.withoutLog(setup, GroupStatus.Role.RECOVERING, Optional.empty()));
                     return this;
                 })
                 .onMessage(TransferLeadership.class, request -> {
@@ -63,42 +69,44 @@ final class AwaitingStartPermit extends AbstractBehavior<RaftInput> {
     }
 
     private Behavior<RaftInput> begin() {
-        onTurn.run();
-        StartPermitter.Message through = new StartPermitter.Through(getContext().getSelf());
-        return given.watchedBy(new FirstLeader(() -> turns.tell(through))).behavior();
+        onPermit.run();
+        StartPermitter.Message finished =
+                new StartPermitter.Through(getContext().getSelf());
+        return setup.watchedBy(new StartupObserver(() -> permitter.tell(finished)))
+                .behavior();
     }
 
-    /** Tells once that the node has found a leader, or takes no part. */
-    private static final class FirstLeader implements RoleObserver {
-        private final Runnable found;
-        private boolean isFound;
+    /** Runs a callback once, when the replica finds a leader, is refused or halts. */
+    private static final class StartupObserver implements RoleObserver {
+        private final Runnable onFinished;
+        private boolean isFinished;
 
-        FirstLeader(Runnable found) {
-            this.found = found;
+        StartupObserver(Runnable onFinished) {
+            this.onFinished = onFinished;
         }
 
-        private void find() {
-            if (!isFound) {
-                isFound = true;
-                found.run();
+        private void finish() {
+            if (!isFinished) {
+                isFinished = true;
+                onFinished.run();
             }
         }
 
         @Override
         public void onTransition(RoleState before, Transition transition, LogView log) {
-            if (!isFound && transition.next().leader().isPresent()) {
-                find();
+            if (!isFinished && transition.next().leader().isPresent()) {
+                finish();
             }
         }
 
         @Override
         public void onRefused(String reason, Throwable cause) {
-            find();
+            finish();
         }
 
         @Override
         public void onHalted(RoleState state, String reason, Throwable cause) {
-            find();
+            finish();
         }
     }
 }

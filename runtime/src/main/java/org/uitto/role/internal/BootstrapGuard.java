@@ -12,10 +12,11 @@ import org.uitto.role.internal.RaftInput.PeerEnvelope;
 /**
  * Keeps a node with an empty log from bootstrapping a group that already exists on other nodes.
  *
- * <p>To its first members, a group that has moved away from them looks like a new one once their disks are empty. So the node first asks the other
- * nodes whether they know the group, see {@link PeerTransport#discover}. During the discovery, and permanently once a node outside the first
- * members has shown that it has the group, this node delays the greetings that confirm a first start and starts no election. A bootstrap needs the
- * confirmation of every first member, so one such node is enough. The rules already tolerate any delay. Owned by one actor; not thread-safe.
+ * <p>To its initial members, a group that has moved away from them looks like a new one once their disks are empty. So
+ * the node first asks the other nodes whether they know the group, see {@link PeerTransport#discover}. During the
+ * discovery, and permanently once a node outside the initial members has shown that it has the group, this node delays
+ * the hellos that confirm a first start and starts no election. A bootstrap needs the confirmation of every initial
+ * member, so one such node is enough. The rules already tolerate any delay. Owned by one actor; not thread-safe.
  */
 final class BootstrapGuard {
     private record Kind(NodeId from, Class<?> message) {}
@@ -56,7 +57,7 @@ final class BootstrapGuard {
                 && !node.given.configuration().isMember(message.from())) {
             onExistingGroup(envelope);
         }
-        if (!ForeignGroupFilter.isGreeting(message) || !isClosed()) {
+        if (!ForeignGroupFilter.isHelloOrReply(message) || !isClosed()) {
             return false;
         }
         if (!ForeignNodes.isNotice(envelope)) {

@@ -4,9 +4,9 @@ import org.uitto.core.CandidateRules;
 import org.uitto.core.RoleState;
 
 /**
- * A node while it stands for election (paper §5.2). Its election timer ends an election that nobody wins. Entered from {@link
- * PreCandidateBehavior}; left for {@link LeaderBehavior} with the votes of a quorum, for {@link FollowerBehavior} when a leader or a later term
- * shows, back to {@link PreCandidateBehavior} when the election comes to nothing.
+ * The behavior of a candidate (paper §5.2). Entered from {@link PreCandidateBehavior}. Followed by
+ * {@link LeaderBehavior} on the votes of a quorum, by {@link FollowerBehavior} on a message from a leader or a later
+ * term, and by {@link PreCandidateBehavior} on an election timeout.
  */
 final class CandidateBehavior extends NotLeading<RoleState.Candidate, CandidateRules> {
     CandidateBehavior(RoleContext node, RoleState.Candidate state) {

@@ -6,36 +6,39 @@ import org.uitto.log.internal.LogView;
 import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.role.DiskStatus;
 
-/** How far the disk has come with what one node writes in one group. Owned by one actor; not thread-safe. */
+/** Tracks which of one replica's writes are durable. Owned by one actor; not thread-safe. */
 final class DiskProgress {
     private long lastWrite;
     private long durableWrite;
     private long durableIndex;
     private long writeCount;
 
-    /** When the disk last finished a write or had none to do. */
+    /** The time when the disk last completed a write or was idle. */
     private long sinceNanos;
 
-    /** Of a log that was just read from disk and ends with {@code last}. */
+    /** Creates the progress of a log that was just recovered and ends with {@code last}. */
     DiskProgress(LogPosition last) {
         this.durableIndex = last.index();
     }
 
-    /** The log in memory is about to be replaced behind {@code index}: the disk does not have what comes there. */
+    /** Records that the entries after {@code index} are about to be replaced, and so are no longer durable. */
     void replacedAfter(long index) {
         durableIndex = Math.min(durableIndex, index);
     }
 
-    /** The write of this number was begun. */
-    void begun(long writeNumber, long nowNanos) {
+    /** Records the start of a write. */
+    void onWriteStarted(long writeNumber, long nowNanos) {
         if (durableWrite == lastWrite) {
             sinceNanos = nowNanos;
         }
         lastWrite = writeNumber;
     }
 
-    /** A write, and all before it, is durable; {@code log} is the one in memory, which may have been changed since. */
-    void finished(Persisted persisted, LogView log, long nowNanos) {
+    /**
+     * Records that a write and all earlier ones are durable. {@code log} is the in-memory log, which may have changed
+     * since.
+     */
+    void onWriteCompleted(Persisted persisted, LogView log, long nowNanos) {
         durableWrite = Math.max(durableWrite, persisted.writeNumber());
         sinceNanos = nowNanos;
         writeCount++;
@@ -49,8 +52,8 @@ final class DiskProgress {
     }
 
     DiskStatus status(long nowNanos) {
-        long underWay = lastWrite - durableWrite;
+        long inFlight = lastWrite - durableWrite;
         return new DiskStatus(
-                underWay, underWay == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(nowNanos - sinceNanos), writeCount);
+                inFlight, inFlight == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(nowNanos - sinceNanos), writeCount);
     }
 }

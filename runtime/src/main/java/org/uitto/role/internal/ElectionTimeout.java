@@ -6,17 +6,17 @@ import java.util.random.RandomGenerator;
 import org.uitto.core.Transition.ElectionTimer;
 
 /**
- * How long one node in one group hears no leader before it stands itself: drawn anew each time, and put off by signs of life (paper §5.2).
- * Owned by one actor; not thread-safe.
+ * The randomized election timeout of one replica, which restarts on each contact with the leader (paper §5.2). Owned by
+ * one actor; not thread-safe.
  */
 final class ElectionTimeout {
     private static final int MAX_DOUBLINGS = 3;
 
-    /** A node so much later than its timer grants as many times its own delay. */
-    private static final int GRANTED_DELAYS = 3;
+    /** The grace period after a local pause, as a multiple of that pause. */
+    private static final int GRACE_FACTOR = 3;
 
-    /** Has the node look at its timeout after a while. One that is set takes the place of the one before. */
-    interface Alarm {
+    /** The timer that triggers a check of the timeout. Setting it replaces the previous one. */
+    interface Timer {
         void set(Duration after);
 
         void cancel();
@@ -26,24 +26,24 @@ final class ElectionTimeout {
     private final long maxNanos;
     private final LongSupplier clock;
     private final RandomGenerator random;
-    private final Alarm alarm;
+    private final Timer timer;
 
     private long deadlineNanos;
-    private boolean runs;
-    private boolean hasGranted;
-    private int vainElections;
+    private boolean isRunning;
+    private boolean isExtended;
+    private int failedElections;
 
-    /** Does not run yet. */
-    ElectionTimeout(Duration min, Duration max, LongSupplier clock, RandomGenerator random, Alarm alarm) {
+    /** Creates a timeout that is not running yet. */
+    ElectionTimeout(Duration min, Duration max, LongSupplier clock, RandomGenerator random, Timer timer) {
         this.minNanos = min.toNanos();
         this.maxNanos = max.toNanos();
         this.clock = clock;
         this.random = random;
-        this.alarm = alarm;
+        this.timer = timer;
     }
 
-    /** Does what a decision wants of the timer. */
-    void follow(ElectionTimer decided) {
+    /** Applies the timer action of a transition. */
+    void apply(ElectionTimer decided) {
         switch (decided) {
             case KEEP -> {}
             case HASTEN -> hasten();
@@ -52,73 +52,73 @@ final class ElectionTimeout {
         }
     }
 
-    /** An election has ended without a leader. */
-    void electionWasVain() {
-        vainElections++;
+    /** Records an election that ended without a leader. */
+    void onElectionFailed() {
+        failedElections++;
     }
 
-    /** There is a leader. */
-    void leaderIsKnown() {
-        vainElections = 0;
+    /** Resets the backoff, because a leader is known. */
+    void onLeaderKnown() {
+        failedElections = 0;
     }
 
     /**
-     * Draws a new timeout, from now. Longer, if the latest attempts to be elected came to nothing: if that was since machines
-     * are too busy to answer in time, to ask more often would make them busier.
+     * Restarts with a new random timeout. It backs off after failed elections: if they failed because the machines are
+     * overloaded, more frequent attempts would add to the load.
      */
     void restart() {
-        int doublings = Math.max(0, Math.min(vainElections - 1, MAX_DOUBLINGS));
+        int doublings = Math.max(0, Math.min(failedElections - 1, MAX_DOUBLINGS));
         deadlineNanos = now() + random.nextLong(minNanos << doublings, (maxNanos << doublings) + 1);
-        hasGranted = false;
-        if (!runs) {
-            run();
+        isExtended = false;
+        if (!isRunning) {
+            schedule();
         }
     }
 
     /**
-     * Waits a little before the node stands itself: long enough for the votes of one that asks now to be on disk, and so much
-     * shorter than a timeout that one which asks again and again for nothing keeps nobody from standing.
+     * Delays the timeout long enough for the votes of a current pre-candidate to reach the disk, but much less than a
+     * full timeout, so that a node with repeatedly failing pre-votes cannot block other candidates.
      */
     void postpone() {
         deadlineNanos = Math.max(deadlineNanos, now() + minNanos / 3);
     }
 
-    /** Ends soon, if nothing else happens: at another moment than on the other nodes, so that they don't split the votes. */
+    /** Shortens the timeout to a small random delay, which differs between nodes to avoid a split vote. */
     void hasten() {
         deadlineNanos = Math.min(deadlineNanos, now() + random.nextLong(minNanos / 5 + 1));
-        run();
+        schedule();
     }
 
-    /** Does not end until it is restarted. */
+    /** Stops the timeout until it is restarted. */
     void stop() {
-        alarm.cancel();
-        runs = false;
+        timer.cancel();
+        isRunning = false;
     }
 
     /**
-     * Whether the timeout is over, now that the alarm has gone off; otherwise it runs on for the rest.
+     * Returns whether the timeout has expired when the timer fires; otherwise sets the timer for the remaining time.
      *
-     * <p>A node that is itself late, being busy or having stood still, may have signs of life waiting that it has not looked at. It
-     * grants some time for them, once.
+     * <p>A node that was overloaded or paused may have unprocessed heartbeats in its mailbox, so it extends the timeout
+     * once.
      */
-    boolean isOver() {
-        runs = false;
+    boolean hasExpired() {
+        isRunning = false;
         long lateNanos = now() - deadlineNanos;
-        if (lateNanos > minNanos / 10 && !hasGranted) {
-            hasGranted = true;
-            deadlineNanos = now() + Math.min(minNanos, GRANTED_DELAYS * lateNanos);
+        if (lateNanos > minNanos / 10 && !isExtended) {
+            isExtended = true;
+            deadlineNanos = now() + Math.min(minNanos, GRACE_FACTOR * lateNanos);
         }
-        boolean isOver = now() - deadlineNanos >= 0;
-        if (!isOver) {
-            run();
+        boolean hasExpired = now() - deadlineNanos >= 0;
+        if (!hasExpired) {
+            schedule();
         }
-        return isOver;
+        return hasExpired;
     }
 
-    // A sign of life only moves the deadline: setting an alarm at every message would cost more than the message.
-    private void run() {
-        runs = true;
-        alarm.set(Duration.ofNanos(Math.max(1, deadlineNanos - now())));
+    // A heartbeat only moves the deadline: setting a timer for every message would cost more than the message.
+    private void schedule() {
+        isRunning = true;
+        timer.set(Duration.ofNanos(Math.max(1, deadlineNanos - now())));
     }
 
     private long now() {

@@ -4,9 +4,9 @@ import org.uitto.core.FollowerRules;
 import org.uitto.core.RoleState;
 
 /**
- * A node while it follows whoever leads (paper §5.2). Its election timer, which each sign of life of the leader puts off, has it ask for an election;
- * in a group at rest it runs none, and waits to be told or woken. Entered from {@link Recovering} and from every other role; left for {@link
- * PreCandidateBehavior} when no leader is heard of, or for {@link CandidateBehavior} when the leader hands over.
+ * The behavior of a follower (paper §5.2). Each message from the leader restarts its election timer; no timer runs
+ * while the group is quiescent. Entered from {@link Recovering} and from every other role. Followed by
+ * {@link PreCandidateBehavior} on an election timeout, or by {@link CandidateBehavior} on a leadership transfer.
  */
 final class FollowerBehavior extends NotLeading<RoleState.Follower, FollowerRules> {
     FollowerBehavior(RoleContext node, RoleState.Follower state) {

@@ -10,52 +10,55 @@ import org.uitto.log.internal.GroupIdentity;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
 /**
- * Tells the peers of this node's group from those of another that has the same name: an earlier one, given up and begun anew, of which a
- * node or a disk is left. What strangers say reaches no rule. Owned by one actor; not thread-safe.
+ * Distinguishes this node's peers from the nodes of a foreign group with the same name, such as an earlier group of
+ * which a node or a disk is left. Foreign messages never reach the rules. Owned by one actor; not thread-safe.
  */
 final class ForeignGroupFilter {
-    /** Whose a message is. */
-    enum Speaker {
-        /** A peer's. */
+    /** The origin of a message. */
+    enum Origin {
+        /** A peer in this group. */
         PEER,
-        /** That of somebody who can't know yet whether this node understands of which group it is. */
+        /**
+         * A node that has not declared its group, because it does not know yet whether this node supports group
+         * identities.
+         */
         UNDECLARED,
-        /** Another group's. */
-        STRANGER
+        /** A node of another group. */
+        FOREIGN
     }
 
-    private final Map<NodeId, SenderInfo> heard = new HashMap<>();
-    private final Map<NodeId, StorageId> givenUp = new HashMap<>();
+    private final Map<NodeId, SenderInfo> senders = new HashMap<>();
+    private final Map<NodeId, StorageId> lostStorages = new HashMap<>();
     private Optional<NodeId> successor = Optional.empty();
 
-    /** Whose {@code envelope} is, going by the identity of this node's group, if that is known. */
-    Speaker speakerOf(PeerEnvelope envelope, Optional<GroupIdentity> own) {
+    /** Classifies the sender of {@code envelope}, given the identity of this node's group if it is known. */
+    Origin originOf(PeerEnvelope envelope, Optional<GroupIdentity> own) {
         NodeId from = envelope.message().from();
-        SenderInfo allegiance = envelope.allegiance();
-        heard.put(from, allegiance);
-        if (own.isEmpty() || allegiance.kind() == SenderInfo.Kind.UNAWARE) {
-            return Speaker.PEER;
-        } else if (allegiance.kind() == SenderInfo.Kind.SILENT) {
-            return isGreeting(envelope.message()) ? Speaker.PEER : Speaker.UNDECLARED;
-        } else if (allegiance.group().isEmpty()) {
-            return Speaker.PEER; // It has yet to learn it, from this group like everything else.
+        SenderInfo sender = envelope.allegiance();
+        senders.put(from, sender);
+        if (own.isEmpty() || sender.kind() == SenderInfo.Kind.UNAWARE) {
+            return Origin.PEER;
+        } else if (sender.kind() == SenderInfo.Kind.SILENT) {
+            return isHelloOrReply(envelope.message()) ? Origin.PEER : Origin.UNDECLARED;
+        } else if (sender.group().isEmpty()) {
+            return Origin.PEER; // It has yet to learn the identity from this group.
         }
-        return allegiance.group().equals(own) ? Speaker.PEER : Speaker.STRANGER;
+        return sender.group().equals(own) ? Origin.PEER : Origin.FOREIGN;
     }
 
     /**
-     * Whose {@code envelope} is if it comes from a node without which this group goes on. It is told so, and ends then, whether it acts or only
-     * asks who is there: a node whose word does not count yet does nothing else.
+     * Classifies a message from a node that a forced recovery has declared lost. The result makes this node notify the
+     * sender, which then halts. That includes hellos, because a rejoining node sends nothing else.
      */
-    static Speaker ofLost(PeerEnvelope envelope) {
-        boolean asks = envelope.message() instanceof PeerMessage.Hello
+    static Origin originOfLostNode(PeerEnvelope envelope) {
+        boolean isHelloRequest = envelope.message() instanceof PeerMessage.Hello
                 && envelope.allegiance().kind()
-                        != SenderInfo.Kind.UNAWARE; // Version 0.1 would greet back without an end.
-        return asks || !isGreeting(envelope.message()) ? Speaker.UNDECLARED : Speaker.STRANGER;
+                        != SenderInfo.Kind.UNAWARE; // Release 0.1 would exchange hellos endlessly.
+        return isHelloRequest || !isHelloOrReply(envelope.message()) ? Origin.UNDECLARED : Origin.FOREIGN;
     }
 
-    /** Whether {@code envelope} comes from the group of which this node's has taken the place. */
-    static boolean isPredecessors(PeerEnvelope envelope, Optional<GroupIdentity> own) {
+    /** Returns whether {@code envelope} comes from the group that this node's group has replaced. */
+    static boolean isFromPredecessor(PeerEnvelope envelope, Optional<GroupIdentity> own) {
         return envelope.allegiance()
                 .group()
                 .filter(former -> own.filter(mine -> !mine.equals(former) && mine.succeeds(former))
@@ -64,73 +67,74 @@ final class ForeignGroupFilter {
     }
 
     /** Returns whether {@code message} is a hello or the reply to one. */
-    static boolean isGreeting(PeerMessage message) {
+    static boolean isHelloOrReply(PeerMessage message) {
         return message instanceof PeerMessage.Hello || message instanceof PeerMessage.HelloReply;
     }
 
     /** Returns whether only a leader sends {@code message}. */
-    static boolean isLeaders(PeerMessage message) {
+    static boolean isLeaderMessage(PeerMessage message) {
         return message instanceof PeerMessage.Heartbeat
                 || message instanceof PeerMessage.AppendEntries
                 || message instanceof PeerMessage.InstallSnapshot;
     }
 
     /**
-     * Whether {@code envelope} comes from the group that has taken the place of this node's; if so, it is kept in mind.
+     * Returns whether {@code envelope} comes from the group that has replaced this node's, and records it if so.
      *
-     * @param known of which group this node is, or will turn out to be: no commit has to be known for that
-     * @param own where this node has its data
+     * @param known the identity of this node's group, even if it is not known to be committed
+     * @param own this node's storage id
      */
-    boolean isSuccessors(PeerEnvelope envelope, Optional<GroupIdentity> known, StorageId own) {
+    boolean isFromSuccessor(PeerEnvelope envelope, Optional<GroupIdentity> known, StorageId own) {
         Optional<GroupIdentity> other =
                 envelope.allegiance().group().filter(group -> !known.equals(Optional.of(group)));
-        boolean isSo = other.filter(group ->
+        boolean isSuccessor = other.filter(group ->
                         group.isWithout(own) || known.filter(group::succeeds).isPresent())
                 .isPresent();
-        if (isSo) {
+        if (isSuccessor) {
             successor = Optional.of(envelope.message().from());
         }
-        return isSo;
+        return isSuccessor;
     }
 
     /**
-     * A node of the group that has taken the place of this node's: an operator has given up this node, and most others, for lost, and let the
-     * rest go on without them. So this one must not go on, whoever else of its group is there.
+     * Returns a node of the group that has replaced this node's: an operator has declared this node and most others
+     * lost, and forced a recovery on the rest. This node must then halt, even if other members of its old group are
+     * reachable.
      */
     Optional<NodeId> succeededBy() {
         return successor;
     }
 
-    /** Records whether {@code peer} is to be told that the group has given up its storage, which halts it. */
-    void noteStorage(NodeId peer, StorageId storage, boolean isGivenUp) {
-        if (isGivenUp) {
-            givenUp.put(peer, storage);
+    /** Records whether {@code peer} must be told that the group has declared its storage lost, which halts it. */
+    void recordStorage(NodeId peer, StorageId storage, boolean isLost) {
+        if (isLost) {
+            lostStorages.put(peer, storage);
         } else {
-            givenUp.remove(peer);
+            lostStorages.remove(peer);
         }
     }
 
-    /** What to say to {@code peer} of this node's group. */
-    SenderInfo towards(NodeId peer, Optional<GroupIdentity> own) {
-        boolean understands = heard.getOrDefault(peer, SenderInfo.UNAWARE).kind() != SenderInfo.Kind.UNAWARE;
-        StorageId lost = givenUp.get(peer);
+    /** Returns the sender info for messages to {@code peer}. */
+    SenderInfo senderInfoFor(NodeId peer, Optional<GroupIdentity> own) {
+        boolean understands = senders.getOrDefault(peer, SenderInfo.UNAWARE).kind() != SenderInfo.Kind.UNAWARE;
+        StorageId lost = lostStorages.get(peer);
         return !understands
                 ? SenderInfo.SILENT
                 : SenderInfo.told(lost == null ? own : Optional.of(GroupIdentity.without(lost)));
     }
 
-    /** Whether {@code peer} has said all that it knows of its group. */
+    /** Returns whether {@code peer} has reported its group identity, or that it knows of none. */
     boolean tellsItsGroup(NodeId peer) {
-        return heard.getOrDefault(peer, SenderInfo.UNAWARE).kind() == SenderInfo.Kind.TOLD;
+        return senders.getOrDefault(peer, SenderInfo.UNAWARE).kind() == SenderInfo.Kind.TOLD;
     }
 
-    /** The version that {@code peer} has said to speak; {@link SenderInfo#UNSAID} if it has said nothing of it. */
+    /** Returns the protocol version that {@code peer} has reported; {@link SenderInfo#UNSAID} if none. */
     int versionOf(NodeId peer) {
-        return heard.getOrDefault(peer, SenderInfo.SILENT).version();
+        return senders.getOrDefault(peer, SenderInfo.SILENT).version();
     }
 
-    /** The group that {@code peer} has said to be of; empty if it has said nothing of it. */
+    /** Returns the group identity that {@code peer} has reported, if any. */
     Optional<GroupIdentity> groupOf(NodeId peer) {
-        return heard.getOrDefault(peer, SenderInfo.UNAWARE).group();
+        return senders.getOrDefault(peer, SenderInfo.UNAWARE).group();
     }
 }

@@ -44,8 +44,8 @@ public final class ForeignNodes {
     }
 
     /**
-     * Creates a notice. It is a {@link HelloReply} about the sender's own start, which the rules of every version ignore. The field for a
-     * storage carries the weight plus one.
+     * Creates a notice. It is a {@link HelloReply} about the sender's own incarnation, which the rules of every version
+     * ignore. The storage field carries the weight plus one.
      */
     static PeerMessage notice(NodeId self, NodeIncarnation ownStart, int weight) {
         return new HelloReply(0, self, ownStart, new StorageId(weight + 1L), false);
@@ -56,7 +56,7 @@ public final class ForeignNodes {
         return envelope.message() instanceof HelloReply reply && reply.start().equals(envelope.start());
     }
 
-    /** Returns the {@code host:port} of the sender, without the suffix that names its start. */
+    /** Returns the {@code host:port} of the sender, without the suffix that identifies its incarnation. */
     static String addressOf(PeerEnvelope envelope) {
         int suffix = envelope.contact().indexOf('~');
         return suffix < 0 ? envelope.contact() : envelope.contact().substring(0, suffix);
@@ -73,7 +73,7 @@ public final class ForeignNodes {
         int weight = before == null ? 0 : before.weight();
         if (isNotice(envelope)) {
             weight = (int) (((HelloReply) envelope.message()).known().value() - 1);
-        } else if (ForeignGroupFilter.isLeaders(envelope.message())
+        } else if (ForeignGroupFilter.isLeaderMessage(envelope.message())
                 && envelope.allegiance().version() < ProtocolVersion.THIRD) {
             weight = UNKNOWN_WEIGHT;
         }
@@ -103,6 +103,6 @@ public final class ForeignNodes {
                 .map(other -> CONFLICT + " on node " + other.node() + " at " + other.address() + " (identity "
                         + other.group() + " there, " + own + " here). Was a backup restored on some nodes only, or is"
                         + " data left from an earlier cluster? Stop the nodes of the group that you do not want and move"
-                        + " their data folders away: see \"Two groups of one name\" in docs/operate/runbook.md.");
+                        + " their data folders away: see docs/operate/runbook.md.");
     }
 }

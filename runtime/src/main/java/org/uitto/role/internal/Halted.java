@@ -10,8 +10,8 @@ import org.uitto.role.internal.RaftInput.TransferLeadership;
 import org.uitto.role.internal.RaftInput.TransferReply;
 
 /**
- * A node whose log failed or that saw an invariant broken: it votes no more and acknowledges nothing, so that it can do no
- * harm, and says why to whoever asks. The end of this start.
+ * The final behavior of a replica whose log has failed or that has detected an invariant violation. It neither votes
+ * nor acknowledges, so it can do no harm, and reports the reason in its status.
  */
 final class Halted {
     private Halted() {}

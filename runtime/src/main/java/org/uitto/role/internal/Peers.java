@@ -54,7 +54,7 @@ final class Peers {
     void send(Outbound outbound) {
         given.observer().onSent(outbound.to(), outbound.message());
         SenderInfo allegiance = strangers
-                .towards(outbound.to(), group())
+                .senderInfoFor(outbound.to(), group())
                 .speaking(given.settings().version());
         given.transport()
                 .send(
@@ -64,24 +64,24 @@ final class Peers {
     }
 
     /** Whose {@code envelope}, which has come now, is. */
-    ForeignGroupFilter.Speaker speakerOf(PeerEnvelope envelope) {
+    ForeignGroupFilter.Origin speakerOf(PeerEnvelope envelope) {
         NodeId peer = envelope.message().from();
         StorageId storage = envelope.start().storage();
         boolean isGivenUp = storages.record().hasGivenUp(storage);
         // After a restore the former cluster may still be running, and only a node without an identity could mistake
         // this group for its own.
         boolean isFenced = isGivenUp && (storages.record().hasFenced(storage) || hasNoIdentity(envelope));
-        strangers.noteStorage(peer, storage, isFenced);
-        ForeignGroupFilter.Speaker origin =
-                strangers.speakerOf(envelope, group().isPresent() ? group() : follow(envelope));
+        strangers.recordStorage(peer, storage, isFenced);
+        ForeignGroupFilter.Origin origin =
+                strangers.originOf(envelope, group().isPresent() ? group() : follow(envelope));
         Optional<GroupIdentity> known = group().or(() -> log.identityAt(Long.MAX_VALUE));
-        if (strangers.isSuccessors(envelope, known, storages.ownStart().storage())) {
-            return ForeignGroupFilter.Speaker.STRANGER;
+        if (strangers.isFromSuccessor(envelope, known, storages.ownStart().storage())) {
+            return ForeignGroupFilter.Origin.FOREIGN;
         }
         boolean isLost = isFenced
-                || ForeignGroupFilter.isPredecessors(envelope, group())
-                || (isGivenUp && origin != ForeignGroupFilter.Speaker.STRANGER);
-        return isLost ? ForeignGroupFilter.ofLost(envelope) : origin;
+                || ForeignGroupFilter.isFromPredecessor(envelope, group())
+                || (isGivenUp && origin != ForeignGroupFilter.Origin.FOREIGN);
+        return isLost ? ForeignGroupFilter.originOfLostNode(envelope) : origin;
     }
 
     private static boolean hasNoIdentity(PeerEnvelope envelope) {
@@ -94,7 +94,7 @@ final class Peers {
         Optional<GroupIdentity> sender = envelope.allegiance().group();
         boolean isFree = followed.isEmpty() || (log.last().index() == 0 && nowNanos() - followedAtNanos >= expiryNanos);
         if (sender.isPresent()
-                && ForeignGroupFilter.isLeaders(envelope.message())
+                && ForeignGroupFilter.isLeaderMessage(envelope.message())
                 && (isFree || sender.equals(followed))) {
             followed = sender;
             followedAtNanos = nowNanos();
@@ -113,7 +113,7 @@ final class Peers {
                 || group().isEmpty()
                 || other.equals(group())
                 || storages.record().hasFenced(envelope.start().storage())
-                || ForeignGroupFilter.isPredecessors(envelope, group())
+                || ForeignGroupFilter.isFromPredecessor(envelope, group())
                 || !foreignNodes.add(envelope, other.get(), nowNanos())) {
             return false;
         }

@@ -166,8 +166,8 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
                     && node.view().configuration().isMember(message.from());
             return isMissed ? decide(rules -> rules.onStranger(message.from())) : this;
         }
-        ForeignGroupFilter.Speaker origin = node.peers().speakerOf(envelope);
-        if (origin != ForeignGroupFilter.Speaker.PEER) {
+        ForeignGroupFilter.Origin origin = node.peers().speakerOf(envelope);
+        if (origin != ForeignGroupFilter.Origin.PEER) {
             return onStranger(envelope, origin);
         } else if (node.bootstrapGuard().delays(envelope)) {
             return this;
@@ -192,11 +192,11 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
     }
 
     /** Handles a message that must not reach the rules. Only a recovery halts this node; any other group is reported. */
-    private Behavior<RaftInput> onStranger(PeerEnvelope envelope, ForeignGroupFilter.Speaker origin) {
+    private Behavior<RaftInput> onStranger(PeerEnvelope envelope, ForeignGroupFilter.Origin origin) {
         Optional<String> fencing = node.peers().fencing();
         if (fencing.isPresent()) {
             return node.halt(state, fencing.get(), new IllegalStateException(fencing.get()));
-        } else if (origin == ForeignGroupFilter.Speaker.UNDECLARED) {
+        } else if (origin == ForeignGroupFilter.Origin.UNDECLARED) {
             return decide(rules -> rules.onStranger(envelope.message().from()));
         }
         return node.peers().addForeign(envelope) ? onConflictTick() : this;
@@ -256,7 +256,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
     }
 
     private Behavior<RaftInput> onElectionTimer() {
-        if (!node.electionTimeout().isOver()) {
+        if (!node.electionTimeout().hasExpired()) {
             return this;
         }
         // A single first member needs no confirmation, so its election must wait. A newcomer only repeats its hello.

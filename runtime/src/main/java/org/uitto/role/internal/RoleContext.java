@@ -91,7 +91,7 @@ final class RoleContext {
         tellWhoTakesPart();
     }
 
-    private record ElectionAlarm(TimerScheduler<RaftInput> timers) implements ElectionTimeout.Alarm {
+    private record ElectionAlarm(TimerScheduler<RaftInput> timers) implements ElectionTimeout.Timer {
         @Override
         public void set(Duration after) {
             timers.startSingleTimer(ElectionTimerFired.INSTANCE, after);
@@ -189,7 +189,7 @@ final class RoleContext {
         outbox.post(writes.lastTerm(), transition.sendNow(), () -> {});
         outbox.post(writes.last(), transition.sendOnceDurable(), restartsLater ? electionTimeout::restart : () -> {});
         transition.consequences().forEach(consequence -> consequence.accept(aftermath));
-        electionTimeout.follow(transition.timer());
+        electionTimeout.apply(transition.timer());
         return transition.next();
     }
 

@@ -84,7 +84,7 @@ final class TransitionEventHandler implements Consequence.Handler {
 
     @Override
     public void onElectionFailed(ElectionFailed failed) {
-        electionTimeout.electionWasVain();
+        electionTimeout.onElectionFailed();
     }
 
     @Override
@@ -94,7 +94,7 @@ final class TransitionEventHandler implements Consequence.Handler {
 
     @Override
     public void onLeadershipWon(LeadershipWon won) {
-        electionTimeout.leaderIsKnown();
+        electionTimeout.onLeaderKnown();
         stateMachine.tell(new LeadershipGained(
                 won.term(), log.read(won.commitIndex() + 1, log.last().index(), Long.MAX_VALUE)));
     }
@@ -102,7 +102,7 @@ final class TransitionEventHandler implements Consequence.Handler {
     @Override
     public void onOtherLeads(OtherLeads other) {
         if (other.leader().isPresent()) {
-            electionTimeout.leaderIsKnown();
+            electionTimeout.onLeaderKnown();
         }
         stateMachine.tell(new LeaderChanged(other.term(), other.leader()));
     }

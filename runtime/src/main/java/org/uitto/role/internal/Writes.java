@@ -66,7 +66,7 @@ final class Writes implements LogMutation.Handler {
             return;
         }
         last++;
-        disk.begun(last, nowNanos);
+        disk.onWriteStarted(last, nowNanos);
         for (LogMutation mutation : mutations) {
             mutation.accept(this);
         }
@@ -75,7 +75,7 @@ final class Writes implements LogMutation.Handler {
 
     /** A write, and all before it, is durable. */
     void durable(Persisted persisted, long nowNanos) {
-        disk.finished(persisted, log, nowNanos);
+        disk.onWriteCompleted(persisted, log, nowNanos);
     }
 
     @Override

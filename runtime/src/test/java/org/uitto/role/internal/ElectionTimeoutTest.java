@@ -22,7 +22,7 @@ class ElectionTimeoutTest {
             Duration.ofNanos(MAX),
             () -> now,
             new SplittableRandom(7),
-            new ElectionTimeout.Alarm() {
+            new ElectionTimeout.Timer() {
                 @Override
                 public void set(Duration after) {
                     alarmAt = now + after.toNanos();
@@ -38,7 +38,7 @@ class ElectionTimeoutTest {
     private boolean isOverWhenLateBy(long lateNanos) {
         now = alarmAt + lateNanos;
         alarmAt = NEVER;
-        return timeout.isOver();
+        return timeout.hasExpired();
     }
 
     private long nanosUntilItIsOver() {
@@ -94,16 +94,16 @@ class ElectionTimeoutTest {
 
     @Test
     void isLongerAfterElectionsInVain() {
-        timeout.electionWasVain();
+        timeout.onElectionFailed();
         timeout.restart();
         assertTrue(nanosUntilItIsOver() <= MAX);
         for (int i = 0; i < 10; i++) {
-            timeout.electionWasVain();
+            timeout.onElectionFailed();
         }
         timeout.restart();
         long nanos = nanosUntilItIsOver();
         assertTrue(8 * MIN <= nanos && nanos <= 8 * MAX);
-        timeout.leaderIsKnown();
+        timeout.onLeaderKnown();
         timeout.restart();
         assertTrue(nanosUntilItIsOver() <= MAX);
     }

@@ -14,7 +14,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.internal.GroupIdentity;
 import org.uitto.log.internal.NodeIncarnation;
-import org.uitto.role.internal.ForeignGroupFilter.Speaker;
+import org.uitto.role.internal.ForeignGroupFilter.Origin;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
 class StrangersTest {
@@ -27,8 +27,8 @@ class StrangersTest {
 
     private final ForeignGroupFilter strangers = new ForeignGroupFilter();
 
-    private Speaker heard(PeerMessage message, SenderInfo allegiance) {
-        return strangers.speakerOf(new PeerEnvelope(new GroupId("one"), START, "host:7", message, allegiance), OURS);
+    private Origin heard(PeerMessage message, SenderInfo allegiance) {
+        return strangers.originOf(new PeerEnvelope(new GroupId("one"), START, "host:7", message, allegiance), OURS);
     }
 
     private static Heartbeat leads(NodeId node) {
@@ -37,27 +37,27 @@ class StrangersTest {
 
     @Test
     void tellsThePeersOfItsGroupFromOthers() {
-        assertEquals(Speaker.PEER, heard(leads(B), SenderInfo.told(OURS)));
-        assertEquals(Speaker.PEER, heard(leads(B), SenderInfo.told(Optional.empty())), "it has yet to learn it");
-        assertEquals(Speaker.PEER, heard(leads(B), SenderInfo.UNAWARE), "version 0.1 knows only names");
-        assertEquals(Speaker.STRANGER, heard(leads(B), SenderInfo.told(THEIRS)));
+        assertEquals(Origin.PEER, heard(leads(B), SenderInfo.told(OURS)));
+        assertEquals(Origin.PEER, heard(leads(B), SenderInfo.told(Optional.empty())), "it has yet to learn it");
+        assertEquals(Origin.PEER, heard(leads(B), SenderInfo.UNAWARE), "version 0.1 knows only names");
+        assertEquals(Origin.FOREIGN, heard(leads(B), SenderInfo.told(THEIRS)));
     }
 
     @Test
     void believesNobodyWhoCouldSayMoreExceptAGreeting() {
-        assertEquals(Speaker.UNDECLARED, heard(leads(B), SenderInfo.SILENT));
-        assertEquals(Speaker.PEER, heard(new Hello(1, B, START), SenderInfo.SILENT));
+        assertEquals(Origin.UNDECLARED, heard(leads(B), SenderInfo.SILENT));
+        assertEquals(Origin.PEER, heard(new Hello(1, B, START), SenderInfo.SILENT));
     }
 
     @Test
     void saysItsGroupOnlyToThoseWhoUnderstand() {
-        assertEquals(SenderInfo.SILENT, strangers.towards(B, OURS));
+        assertEquals(SenderInfo.SILENT, strangers.senderInfoFor(B, OURS));
         heard(leads(B), SenderInfo.UNAWARE);
-        assertEquals(SenderInfo.SILENT, strangers.towards(B, OURS));
+        assertEquals(SenderInfo.SILENT, strangers.senderInfoFor(B, OURS));
         heard(new Hello(1, B, START), SenderInfo.SILENT);
-        assertEquals(SenderInfo.told(OURS), strangers.towards(B, OURS));
+        assertEquals(SenderInfo.told(OURS), strangers.senderInfoFor(B, OURS));
         heard(leads(B), SenderInfo.UNAWARE);
-        assertEquals(SenderInfo.SILENT, strangers.towards(B, OURS), "it was taken back to version 0.1");
+        assertEquals(SenderInfo.SILENT, strangers.senderInfoFor(B, OURS), "it was taken back to version 0.1");
     }
 
     @Test
@@ -73,7 +73,7 @@ class StrangersTest {
     }
 
     private boolean isSuccessors(Optional<GroupIdentity> told, Optional<GroupIdentity> known) {
-        return strangers.isSuccessors(
+        return strangers.isFromSuccessor(
                 new PeerEnvelope(new GroupId("one"), START, "host:7", new Hello(1, C, START), SenderInfo.told(told)),
                 known,
                 LOST);
@@ -84,15 +84,15 @@ class StrangersTest {
         Optional<GroupIdentity> successor = Optional.of(OURS.get().successor(77));
         Hello hello = new Hello(1, B, START);
 
-        assertTrue(ForeignGroupFilter.isPredecessors(from(hello, SenderInfo.told(OURS)), successor));
-        assertFalse(ForeignGroupFilter.isPredecessors(from(hello, SenderInfo.told(OURS)), OURS));
-        assertFalse(ForeignGroupFilter.isPredecessors(from(hello, SenderInfo.SILENT), successor));
-        assertEquals(Speaker.UNDECLARED, ForeignGroupFilter.ofLost(from(hello, SenderInfo.SILENT)));
+        assertTrue(ForeignGroupFilter.isFromPredecessor(from(hello, SenderInfo.told(OURS)), successor));
+        assertFalse(ForeignGroupFilter.isFromPredecessor(from(hello, SenderInfo.told(OURS)), OURS));
+        assertFalse(ForeignGroupFilter.isFromPredecessor(from(hello, SenderInfo.SILENT), successor));
+        assertEquals(Origin.UNDECLARED, ForeignGroupFilter.originOfLostNode(from(hello, SenderInfo.SILENT)));
         assertEquals(
-                Speaker.STRANGER,
-                ForeignGroupFilter.ofLost(from(hello, SenderInfo.UNAWARE)),
+                Origin.FOREIGN,
+                ForeignGroupFilter.originOfLostNode(from(hello, SenderInfo.UNAWARE)),
                 "it would greet back for ever");
-        assertEquals(Speaker.UNDECLARED, ForeignGroupFilter.ofLost(from(leads(B), SenderInfo.UNAWARE)));
+        assertEquals(Origin.UNDECLARED, ForeignGroupFilter.originOfLostNode(from(leads(B), SenderInfo.UNAWARE)));
     }
 
     private static PeerEnvelope from(PeerMessage message, SenderInfo allegiance) {
@@ -102,11 +102,11 @@ class StrangersTest {
     @Test
     void aNodeThatWasGivenUpBeforeItKnewOfAnyGroupIsToldByWhereItHasItsData() {
         heard(new Hello(1, B, START), SenderInfo.SILENT);
-        strangers.noteStorage(B, LOST, true);
-        SenderInfo told = strangers.towards(B, OURS);
+        strangers.recordStorage(B, LOST, true);
+        SenderInfo told = strangers.senderInfoFor(B, OURS);
 
         assertTrue(isSuccessors(told.group(), Optional.empty()));
-        strangers.noteStorage(B, START.storage(), false);
-        assertEquals(SenderInfo.told(OURS), strangers.towards(B, OURS), "it has other data now");
+        strangers.recordStorage(B, START.storage(), false);
+        assertEquals(SenderInfo.told(OURS), strangers.senderInfoFor(B, OURS), "it has other data now");
     }
 }

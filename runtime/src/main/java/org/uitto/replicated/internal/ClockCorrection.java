@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -21,8 +20,6 @@ import org.uitto.replicated.internal.ReplicaInput.ContinueClockCorrection;
  * this order, the next leader still finds the group's time ahead if the correction is interrupted. Not thread-safe.
  */
 final class ClockCorrection<Command> {
-    /** Larger than the difference between the bounded clocks of two nodes. */
-    static final long TOLERANCE_MILLIS = 3_000;
 
     private static final int TIMERS_PER_STEP = 256;
     private static final Duration PAUSE = Duration.ofMillis(10);
@@ -52,12 +49,6 @@ final class ClockCorrection<Command> {
         this.holdsCommands = holdsCommands;
         this.context = context;
         this.scheduler = scheduler;
-    }
-
-    /** Returns the time to which an entry with this metadata sets the group's time back, if it does. */
-    static Optional<Long> timeIn(EntryMetadata metadata) {
-        return metadata.get(EntryMetadata.TIME_SET_BACK)
-                .map(bytes -> ByteBuffer.wrap(bytes).getLong());
     }
 
     /** Starts a correction if this node leads and the group's time is ahead of its clock. */

@@ -2,6 +2,7 @@ package org.uitto.replicated.internal;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -217,7 +218,7 @@ final class CommittedState<Event, State> {
                     applyDue();
                     shapes = shapes.and(noted(array, offset, length));
                     if (length > 0) {
-                        ClockCorrection.timeIn(remarks(array, offset, length)).ifPresent(sessions::setTimeBack);
+                        correctedTimeIn(remarks(array, offset, length)).ifPresent(sessions::setTimeBack);
                     }
                     lineage = lineageAfter(lineage, batch.term(), index, array, offset, length);
                     noOps.applied(array, offset, length);
@@ -463,5 +464,11 @@ final class CommittedState<Event, State> {
         if (failures != null) {
             state = (State) failures.restored(state);
         }
+    }
+
+    /** Returns the time to which an entry with this metadata sets the group's time back, if it does. */
+    private static Optional<Long> correctedTimeIn(EntryMetadata metadata) {
+        return metadata.get(EntryMetadata.TIME_SET_BACK)
+                .map(bytes -> ByteBuffer.wrap(bytes).getLong());
     }
 }

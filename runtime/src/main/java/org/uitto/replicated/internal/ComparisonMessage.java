@@ -11,7 +11,37 @@ import org.uitto.log.internal.SnapshotInfo;
  */
 public sealed interface ComparisonMessage {
     /** Goes to the one of the two whom it is for. */
-    void reach(StateComparison comparison, StateRepair repair);
+    void reach(ComparisonHandler comparison, RepairHandler repair);
+
+    /** Handles the messages that compare checksums. */
+    interface ComparisonHandler {
+        void onStateIs(StateIs message);
+
+        void onSummed(Summed message);
+
+        void onVerdictOverdue(VerdictOverdue message);
+
+        void onMayBeDue();
+
+        void onHasItsTurn();
+
+        void onCloses(Closes message);
+    }
+
+    /** Handles the messages that verify or replace the state of a replica. */
+    interface RepairHandler {
+        void judged(Judged message);
+
+        void onAskForSnapshot(AskForSnapshot message);
+
+        void onSnapshotIs(SnapshotIs message);
+
+        void onNotComparable();
+
+        void onHoldExpired(int number);
+
+        void onLooksForHelp();
+    }
 
     /** What goes from node to node. */
     sealed interface Sent extends ComparisonMessage {}
@@ -33,7 +63,7 @@ public sealed interface ComparisonMessage {
     /** To the one who proposed the comparison at {@code index}: the state after it. */
     record StateIs(Whereabouts from, long index, StateChecksum state) implements Sent {
         @Override
-        public void reach(StateComparison comparison, StateRepair repair) {
+        public void reach(ComparisonHandler comparison, RepairHandler repair) {
             comparison.onStateIs(this);
         }
     }
@@ -59,7 +89,7 @@ public sealed interface ComparisonMessage {
         }
 
         @Override
-        public void reach(StateComparison comparison, StateRepair repair) {
+        public void reach(ComparisonHandler comparison, RepairHandler repair) {
             repair.judged(this);
         }
     }
@@ -71,7 +101,7 @@ public sealed interface ComparisonMessage {
      */
     record AskForSnapshot(Whereabouts from, long minIndex) implements Sent {
         @Override
-        public void reach(StateComparison comparison, StateRepair repair) {
+        public void reach(ComparisonHandler comparison, RepairHandler repair) {
             repair.onAskForSnapshot(this);
         }
     }
@@ -79,7 +109,7 @@ public sealed interface ComparisonMessage {
     /** The answer to {@link AskForSnapshot}: {@code source} has this one, to be fetched like any. */
     record SnapshotIs(NodeId source, SnapshotInfo snapshot) implements Sent {
         @Override
-        public void reach(StateComparison comparison, StateRepair repair) {
+        public void reach(ComparisonHandler comparison, RepairHandler repair) {
             repair.onSnapshotIs(this);
         }
     }
@@ -94,7 +124,7 @@ public sealed interface ComparisonMessage {
     record Summed(long index, Whereabouts proposer, Optional<StateChecksum> state, long costNanos)
             implements ComparisonMessage {
         @Override
-        public void reach(StateComparison comparison, StateRepair repair) {
+        public void reach(ComparisonHandler comparison, RepairHandler repair) {
             comparison.onSummed(this);
         }
     }
@@ -102,23 +132,23 @@ public sealed interface ComparisonMessage {
     /** No verdict on the restored state is to be expected. */
     record NotComparable() implements ComparisonMessage {
         @Override
-        public void reach(StateComparison comparison, StateRepair repair) {
-            repair.verification().end();
+        public void reach(ComparisonHandler comparison, RepairHandler repair) {
+            repair.onNotComparable();
         }
     }
 
     /** Requests have waited long enough for the verification of the restored state. */
     record HoldExpired(int number) implements ComparisonMessage {
         @Override
-        public void reach(StateComparison comparison, StateRepair repair) {
-            repair.verification().onHoldExpired(number);
+        public void reach(ComparisonHandler comparison, RepairHandler repair) {
+            repair.onHoldExpired(number);
         }
     }
 
     /** The checksum of an unverified state, or the verdict on it, may have been lost. */
     record VerdictOverdue(Whereabouts proposer, StateIs checksum, int attempt) implements ComparisonMessage {
         @Override
-        public void reach(StateComparison comparison, StateRepair repair) {
+        public void reach(ComparisonHandler comparison, RepairHandler repair) {
             comparison.onVerdictOverdue(this);
         }
     }
@@ -126,7 +156,7 @@ public sealed interface ComparisonMessage {
     /** It may be time to compare. */
     record MayBeDue() implements ComparisonMessage {
         @Override
-        public void reach(StateComparison comparison, StateRepair repair) {
+        public void reach(ComparisonHandler comparison, RepairHandler repair) {
             comparison.onMayBeDue();
         }
     }
@@ -134,7 +164,7 @@ public sealed interface ComparisonMessage {
     /** It is this group's turn to compare. */
     record HasItsTurn() implements ComparisonMessage {
         @Override
-        public void reach(StateComparison comparison, StateRepair repair) {
+        public void reach(ComparisonHandler comparison, RepairHandler repair) {
             comparison.onHasItsTurn();
         }
     }
@@ -142,7 +172,7 @@ public sealed interface ComparisonMessage {
     /** Whoever wanted to say something about the comparison at {@code index} has had the time for it. */
     record Closes(long index) implements ComparisonMessage {
         @Override
-        public void reach(StateComparison comparison, StateRepair repair) {
+        public void reach(ComparisonHandler comparison, RepairHandler repair) {
             comparison.onCloses(this);
         }
     }
@@ -150,7 +180,7 @@ public sealed interface ComparisonMessage {
     /** A replica whose state differs looks whether there is something to be done about it. */
     record LooksForHelp() implements ComparisonMessage {
         @Override
-        public void reach(StateComparison comparison, StateRepair repair) {
+        public void reach(ComparisonHandler comparison, RepairHandler repair) {
             repair.onLooksForHelp();
         }
     }

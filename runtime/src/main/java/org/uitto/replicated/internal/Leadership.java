@@ -45,6 +45,9 @@ import org.uitto.replicated.internal.ValueCodec.CodecException;
  * what waits for that. Dropped as a whole when the leadership ends.
  */
 final class Leadership<Command, Event, State> {
+    /** Larger than the difference between the bounded clocks of two nodes. */
+    static final long CLOCK_TOLERANCE_MILLIS = 3_000;
+
     /** Asks for an index; waits for the confirmation of {@code ticket}. */
     private record IndexAsker(ActorRef<ProxyInput> proxy, long theirTicket, long ticket) {}
 
@@ -183,7 +186,7 @@ final class Leadership<Command, Event, State> {
 
     private void advanceTime() {
         long nowMillis = setup.clock().getAsLong();
-        if (timeMillis - nowMillis > ClockCorrection.TOLERANCE_MILLIS) {
+        if (timeMillis - nowMillis > CLOCK_TOLERANCE_MILLIS) {
             setbackMillis += timeMillis - nowMillis;
             timeMillis = nowMillis;
         } else {

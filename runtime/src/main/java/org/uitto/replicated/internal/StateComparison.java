@@ -43,7 +43,7 @@ import org.uitto.role.GroupStatus;
  * understands it makes a checksum of the state that it has right there, aside, and tells the leader, who tells whom it concerns what
  * the majority has. A group in which nothing happens is left alone. Not thread-safe.
  */
-final class StateComparison {
+final class StateComparison implements ComparisonMessage.ComparisonHandler {
     private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(5);
     private static final Duration RESEND_AFTER = Duration.ofSeconds(1);
 
@@ -184,7 +184,8 @@ final class StateComparison {
     }
 
     /** Many groups may want to compare at once: each waits for its turn, and those that have to wait long try again later. */
-    void onMayBeDue() {
+    @Override
+    public void onMayBeDue() {
         isAlarmSet = false;
         if (term == 0 || isProposing) {
             return;
@@ -202,7 +203,8 @@ final class StateComparison {
     }
 
     /** Asks Raft first who takes part. A group that has come to rest meanwhile is woken once more: its last writes are not compared yet. */
-    void onHasItsTurn() {
+    @Override
+    public void onHasItsTurn() {
         setup.askStatus().run();
     }
 
@@ -307,7 +309,8 @@ final class StateComparison {
     }
 
     /** This replica knows its own checksum. */
-    void onSummed(Summed summed) {
+    @Override
+    public void onSummed(Summed summed) {
         isSumming = false;
         budget.spend(summed.costNanos());
         schedule.took(summed.costNanos(), budget.nowNanos());
@@ -330,7 +333,8 @@ final class StateComparison {
     }
 
     /** There is no verdict at all if the majority runs other classes, so the attempts are limited. */
-    void onVerdictOverdue(VerdictOverdue overdue) {
+    @Override
+    public void onVerdictOverdue(VerdictOverdue overdue) {
         if (overdue.attempt() == MAX_ATTEMPTS) {
             setup.verification().end();
         } else if (setup.verification().isPending()) {
@@ -346,7 +350,8 @@ final class StateComparison {
     }
 
     /** A replica says what its state is. It may be ahead of this one. */
-    void onStateIs(StateIs answer) {
+    @Override
+    public void onStateIs(StateIs answer) {
         ComparisonRound open = round;
         if (open != null && answer.index() == open.index()) {
             open.add(answer);
@@ -360,7 +365,8 @@ final class StateComparison {
         }
     }
 
-    void onCloses(Closes closes) {
+    @Override
+    public void onCloses(Closes closes) {
         ComparisonRound open = round;
         if (open != null && open.index() == closes.index()) {
             judge(open, true);

@@ -22,7 +22,7 @@ import org.uitto.role.internal.RaftInput.TransferLeadership;
  * What a replica does about its state when that is not the majority's: it says so, hands leadership over, and has the snapshot of
  * one that is right take its place. It helps others in the same way. Not thread-safe.
  */
-final class StateRepair {
+final class StateRepair implements ComparisonMessage.RepairHandler {
     private static final String CAUSE =
             " Most likely an event handler gives different states for the same events: it must look at nothing but the state"
                     + " and the event, at no clock, no chance, no field, and no order of a hash. ReplicatedTestKit finds"
@@ -115,7 +115,8 @@ final class StateRepair {
     }
 
     /** The states were compared. */
-    void judged(Judged judged) {
+    @Override
+    public void judged(Judged judged) {
         boolean isOfUse =
                 judged.verdict() != Verdict.DIFFERS || !judged.sources().isEmpty();
         if (judged.index() <= replacedUpToIndex || !isOfUse) {
@@ -195,7 +196,8 @@ final class StateRepair {
         }
     }
 
-    void onLooksForHelp() {
+    @Override
+    public void onLooksForHelp() {
         isAlarmSet = false;
         lookForHelp();
     }
@@ -205,7 +207,8 @@ final class StateRepair {
     }
 
     /** Another replica's state is wrong. */
-    void onAskForSnapshot(AskForSnapshot question) {
+    @Override
+    public void onAskForSnapshot(AskForSnapshot question) {
         if (!isAstray()) {
             asker = question;
             raft.accept(new GetSnapshot());
@@ -227,7 +230,8 @@ final class StateRepair {
         }
     }
 
-    void onSnapshotIs(SnapshotIs offer) {
+    @Override
+    public void onSnapshotIs(SnapshotIs offer) {
         if (isAstray() && !isLeader) {
             raft.accept(new ReplaceState(offer.snapshot(), offer.source()));
         }
@@ -259,5 +263,15 @@ final class StateRepair {
                             self.node(),
                             index);
         }
+    }
+
+    @Override
+    public void onNotComparable() {
+        verification().end();
+    }
+
+    @Override
+    public void onHoldExpired(int number) {
+        verification().onHoldExpired(number);
     }
 }

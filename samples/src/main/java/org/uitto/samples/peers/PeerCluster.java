@@ -8,10 +8,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Where the nodes of a measured cluster are, with the settings of {@code config/cluster.conf} as they stand. Their ids are a, b
- * and so on.
+ * The nodes of a benchmarked cluster, which uses the unmodified settings of {@code config/cluster.conf}. Node ids are
+ * a, b and so on.
  *
- * @param contacts of each node, by its number from 0, as {@code host:port}
+ * @param contacts the {@code host:port} of each node, indexed from 0
  */
 public record PeerCluster(List<String> contacts) {
     public PeerCluster {
@@ -22,10 +22,10 @@ public record PeerCluster(List<String> contacts) {
         return String.valueOf((char) ('a' + node));
     }
 
-    /** The settings of the node of this number, whose data is in {@code folder}. */
+    /** Returns the settings of a node whose data is in {@code folder}. */
     Config nodeSettings(int node, Path folder) {
-        String contact = contacts.get(node);
-        int colon = contact.lastIndexOf(':');
+        String address = contacts.get(node);
+        int colon = address.lastIndexOf(':');
         return settings("""
             uitto.node = %s
             uitto.journal.directory = "%s"
@@ -35,8 +35,8 @@ public record PeerCluster(List<String> contacts) {
                         id(node),
                         folder.resolve("journal"),
                         folder.resolve("snapshots"),
-                        contact.substring(0, colon),
-                        contact.substring(colon + 1)));
+                        address.substring(0, colon),
+                        address.substring(colon + 1)));
     }
 
     /** The settings of a client on this machine. */

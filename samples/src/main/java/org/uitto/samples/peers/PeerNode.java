@@ -8,11 +8,13 @@ import org.uitto.Raft;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** A node of a measured cluster. It runs until its process ends. */
+/** A node of a benchmarked cluster. It runs until its process exits. */
 public final class PeerNode {
     private PeerNode() {}
 
-    /** Runs a node: its number from 0, its data folder, then the contact of each node, {@code host:port}. */
+    /**
+     * Runs a node. The arguments are its number (from 0), its data directory, and the {@code host:port} of each node.
+     */
     public static void main(String[] args) {
         start(
                 new PeerCluster(Arrays.asList(args).subList(2, args.length)),
@@ -20,7 +22,7 @@ public final class PeerNode {
                 Path.of(args[1]));
     }
 
-    /** Starts the node of this number in this process, with its data in {@code folder}. */
+    /** Starts a node in this process, with its data in {@code folder}. */
     public static void start(PeerCluster cluster, int node, Path folder) {
         ActorSystem<Void> system = ActorSystems.start(cluster.nodeSettings(node, folder), Behaviors.empty());
         SampleActor.LEDGER.start(Raft.get(system), system.settings().config());

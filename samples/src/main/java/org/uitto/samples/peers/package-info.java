@@ -1,6 +1,6 @@
 /**
- * What a benchmark of several Raft systems needs to run this one beside them: a node with a replicated actor that takes
- * opaque bytes, and a client of it, through the public API alone.
+ * An adapter for benchmarks that compare several Raft implementations: a node whose replicated actor accepts opaque
+ * bytes, and a client. Both use only the public API.
  */
 @NullMarked
 package org.uitto.samples.peers;

@@ -2,13 +2,13 @@ package org.uitto.samples.redis;
 
 import java.util.List;
 
-/** The commands that take a string for bits, the highest of each byte first. */
+/** The bitmap commands. Bits are numbered from the most significant bit of each byte. */
 final class BitCommands {
     private static final long MAX_BITS = StringCommands.MAX_BYTES * 8L;
 
     private BitCommands() {}
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         all.add("setbit", 4, "write denyoom", BitCommands::set);
         all.add("getbit", 3, "readonly fast", call -> {
             long offset = offset(call.arg(2), 1);
@@ -25,7 +25,7 @@ final class BitCommands {
         return offset / 8 < bytes.length() ? bytes.at((int) (offset / 8)) >> (7 - offset % 8) & 1 : 0;
     }
 
-    /** @param unit how many bits the number in {@code text} counts at once */
+    /** @param unit the number of bits per unit of {@code text} */
     static long offset(Bytes text, long unit) {
         long number = Numbers.isInteger(text) ? Numbers.integer(text) : -1;
         if (number < 0 || number >= MAX_BITS / unit) {
@@ -52,14 +52,14 @@ final class BitCommands {
     }
 
     /**
-     * A part of a string, in bits.
+     * A range of a string, in bits.
      *
      * @param first inclusive
      * @param end exclusive
      */
-    private record Part(long first, long end) {
-        /** What the arguments from {@code at} on say: a first and a last, and what they count. */
-        static Part of(Call call, int at, StringValue bytes) {
+    private record BitRange(long first, long end) {
+        /** Parses the optional start, end and {@code BYTE} or {@code BIT} arguments, from index {@code at} on. */
+        static BitRange of(Call call, int at, StringValue bytes) {
             long unit = 8;
             if (call.count() > at + 3
                     || (call.count() == at + 3 && !call.is(at + 2, "BYTE") && !call.is(at + 2, "BIT"))) {
@@ -72,7 +72,7 @@ final class BitCommands {
             long last = call.count() > at + 1 ? call.integer(at + 1) : -1;
             first = Math.min(length, Math.max(0, first < 0 ? length + first : first));
             last = Math.min(length - 1, Math.max(0, last < 0 ? length + last : last));
-            return new Part(first * unit, Math.max(first, last + 1) * unit);
+            return new BitRange(first * unit, Math.max(first, last + 1) * unit);
         }
     }
 
@@ -81,13 +81,13 @@ final class BitCommands {
         if (call.count() == 3) {
             throw RedisError.syntax();
         }
-        Part part = Part.of(call, 2, bytes);
+        BitRange range = BitRange.of(call, 2, bytes);
         if (call.count() > 3 && call.integer(3) < 0 && call.integer(2) < 0 && call.integer(2) > call.integer(3)) {
             return Reply.ZERO;
         }
         long count = 0;
-        for (long i = part.first; i < part.end; ) {
-            boolean isWholeByte = i % 8 == 0 && i + 8 <= part.end;
+        for (long i = range.first; i < range.end; ) {
+            boolean isWholeByte = i % 8 == 0 && i + 8 <= range.end;
             count += isWholeByte ? Integer.bitCount(bytes.at((int) (i / 8))) : bit(bytes, i);
             i += isWholeByte ? 8 : 1;
         }
@@ -104,10 +104,10 @@ final class BitCommands {
             return Reply.of(wanted == 1 ? -1 : 0);
         }
         StringValue bytes = text.parts();
-        Part part = Part.of(call, 3, bytes);
-        int boring = wanted == 1 ? 0 : 0xff;
-        for (long i = part.first; i < part.end; ) {
-            if (i % 8 == 0 && i + 8 <= part.end && bytes.at((int) (i / 8)) == boring) {
+        BitRange range = BitRange.of(call, 3, bytes);
+        int skippedByte = wanted == 1 ? 0 : 0xff;
+        for (long i = range.first; i < range.end; ) {
+            if (i % 8 == 0 && i + 8 <= range.end && bytes.at((int) (i / 8)) == skippedByte) {
                 i += 8;
             } else if (bit(bytes, i) == wanted) {
                 return Reply.of(i);
@@ -115,8 +115,8 @@ final class BitCommands {
                 i++;
             }
         }
-        // Behind the end there are zeros, unless the end was asked for.
-        return Reply.of(wanted == 0 && call.count() < 5 && part.first < part.end ? part.end : -1);
+        // The string is padded with zeros, unless an end was specified.
+        return Reply.of(wanted == 0 && call.count() < 5 && range.first < range.end ? range.end : -1);
     }
 
     private static Reply combine(Call call) {

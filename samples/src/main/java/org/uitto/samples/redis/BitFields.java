@@ -5,20 +5,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code BITFIELD}: numbers of any width, up to 64 bits, that follow each other in a string. */
-@SuppressWarnings("ReferenceEquality") // What has changed is another object.
+/** {@code BITFIELD}: integers of any width up to 64 bits, packed in a string. */
+@SuppressWarnings("ReferenceEquality") // A changed value is a different instance.
 final class BitFields {
     private static final Bytes WRAP = Bytes.of("WRAP");
 
     private BitFields() {}
 
     /**
-     * Where a number is.
+     * The type and position of an integer.
      *
      * @param offset of its first bit
      */
     private record Field(boolean isSigned, int width, long offset) {
-        static Field of(Bytes type, Bytes place) {
+        static Field of(Bytes type, Bytes position) {
             boolean isSigned = type.length() > 0 && type.at(0) == 'i';
             boolean isType = isSigned || (type.length() > 0 && type.at(0) == 'u');
             Bytes digits = isType ? type.slice(1, type.length()) : Bytes.EMPTY;
@@ -28,28 +28,29 @@ final class BitFields {
                         "ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported"
                                 + " but i64 is.");
             }
-            boolean isCounted = place.length() > 0 && place.at(0) == '#';
+            boolean isCounted = position.length() > 0 && position.at(0) == '#';
             return new Field(
                     isSigned,
                     (int) width,
-                    BitCommands.offset(isCounted ? place.slice(1, place.length()) : place, isCounted ? width : 1));
+                    BitCommands.offset(
+                            isCounted ? position.slice(1, position.length()) : position, isCounted ? width : 1));
         }
 
-        /** The lowest bits of {@code number}, as it is read from them. */
-        private long cut(long number) {
+        /** Truncates {@code number} to the field's width, with sign extension if the field is signed. */
+        private long truncate(long number) {
             int others = 64 - width;
             return isSigned ? number << others >> others : number << others >>> others;
         }
 
-        long in(StringValue content) {
+        long read(StringValue content) {
             long number = 0;
             for (int i = 0; i < width; i++) {
                 number = number << 1 | BitCommands.bit(content, offset + i);
             }
-            return cut(number);
+            return truncate(number);
         }
 
-        /** {@code before} with {@code number} in its place. */
+        /** Returns {@code before} with this field set to {@code number}. */
         RedisString with(StringValue before, long number) {
             int first = (int) (offset / 8);
             byte[] part = new byte[(int) ((offset + width - 1) / 8) - first + 1];
@@ -74,26 +75,26 @@ final class BitFields {
         }
     }
 
-    /** @param overflow what becomes of a number that is too large, or too small: {@code WRAP}, {@code SAT} or {@code FAIL} */
+    /** @param overflow the overflow mode: {@code WRAP}, {@code SAT} or {@code FAIL} */
     private record Step(Bytes action, Field field, long operand, Bytes overflow) {
         boolean isReading() {
             return action.is("GET");
         }
 
-        /** What the field is to hold; null if it can't, and nothing is to be changed then. */
+        /** Returns the field's new value; null if it overflows in {@code FAIL} mode. */
         @Nullable
         Long result(long before) {
             BigInteger wanted = BigInteger.valueOf(operand);
             if (action.is("INCRBY")) {
                 wanted = wanted.add(BigInteger.valueOf(before));
             } else if (!field.isSigned && operand < 0) {
-                wanted = wanted.add(BigInteger.ONE.shiftLeft(64)); // Redis takes it for a number without a sign.
+                wanted = wanted.add(BigInteger.ONE.shiftLeft(64)); // Redis treats it as unsigned.
             }
             BigInteger nearest = wanted.max(field.lowest()).min(field.highest());
             if (nearest.equals(wanted) || overflow.is("SAT")) {
                 return nearest.longValue();
             }
-            return overflow.is("FAIL") ? null : (Long) field.cut(wanted.longValue());
+            return overflow.is("FAIL") ? null : (Long) field.truncate(wanted.longValue());
         }
     }
 
@@ -102,8 +103,8 @@ final class BitFields {
         Bytes overflow = WRAP;
         for (int i = 2; i < call.count(); ) {
             boolean isReading = call.is(i, "GET");
-            int behind = i + (call.is(i, "OVERFLOW") ? 2 : isReading ? 3 : 4);
-            if (behind > call.count()) {
+            int end = i + (call.is(i, "OVERFLOW") ? 2 : isReading ? 3 : 4);
+            if (end > call.count()) {
                 throw RedisError.syntax();
             } else if (call.is(i, "OVERFLOW")) {
                 overflow = call.arg(i + 1);
@@ -116,7 +117,7 @@ final class BitFields {
             } else {
                 throw RedisError.syntax();
             }
-            i = behind;
+            i = end;
         }
         return steps;
     }
@@ -131,7 +132,7 @@ final class BitFields {
         List<Reply> replies = new ArrayList<>();
         for (Step step : steps) {
             StringValue content = RedisString.partsOf(after);
-            long old = step.field.in(content);
+            long old = step.field.read(content);
             Long result = step.isReading() ? (Long) old : step.result(old);
             replies.add(result == null ? Reply.NULL : Reply.of(step.action.is("SET") ? old : result));
             boolean isLonger = step.field.offset + step.field.width > content.length() * 8L;

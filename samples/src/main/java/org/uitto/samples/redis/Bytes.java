@@ -6,13 +6,13 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable string of bytes: all that Redis calls a string, a key or a field. Ordered by its bytes, without signs. */
+/** An immutable byte string, used for Redis strings, keys and fields. Ordered lexicographically by unsigned bytes. */
 final class Bytes implements StringValue, Comparable<Bytes> {
     static final Bytes EMPTY = new Bytes(new byte[0]);
 
     /**
-     * By {@link #hash()}, and those of one hash by their bytes: quicker than the natural order, the same on every node, and such that
-     * a place in it is a number, as clients need for {@code SCAN}.
+     * Orders by {@link #hash()}, then by bytes. It is faster than the natural order and the same on every node, and a
+     * position in it can be expressed as a numeric {@code SCAN} cursor.
      */
     static final Comparator<Bytes> BY_HASH = (one, other) -> {
         int byHash = Integer.compareUnsigned(one.hash(), other.hash());
@@ -20,13 +20,13 @@ final class Bytes implements StringValue, Comparable<Bytes> {
     };
 
     private final byte[] array;
-    private int hash; // 0 until it is asked for.
+    private int hash; // Computed lazily; 0 until then.
 
     private Bytes(byte[] array) {
         this.array = array;
     }
 
-    /** Takes {@code array} over: nobody may change it any more. */
+    /** Takes ownership of {@code array}, which must not be modified afterwards. */
     static Bytes wrap(byte[] array) {
         return array.length == 0 ? EMPTY : new Bytes(array);
     }
@@ -69,17 +69,17 @@ final class Bytes implements StringValue, Comparable<Bytes> {
         return wrap(both);
     }
 
-    /** A copy, to be changed. */
+    /** Returns a mutable copy. */
     byte[] toArray() {
         return array.clone();
     }
 
-    /** The bytes themselves, which nobody may change: for those who write them somewhere. */
+    /** Returns the backing array without copying. The caller must not modify it. */
     byte[] shared() {
         return array;
     }
 
-    /** Spread evenly, and the same on every machine and for ever: snapshots and cursors depend on it. */
+    /** Returns a well-distributed hash. It must never change, because snapshots and cursors depend on it. */
     int hash() {
         int known = hash;
         if (known == 0) {
@@ -96,7 +96,7 @@ final class Bytes implements StringValue, Comparable<Bytes> {
         return known;
     }
 
-    /** Whether it is {@code word}, which has capital letters only, whatever letters it is written in. */
+    /** Returns whether this equals the upper-case {@code word}, ignoring case. */
     boolean is(String word) {
         if (array.length != word.length()) {
             return false;
@@ -125,7 +125,7 @@ final class Bytes implements StringValue, Comparable<Bytes> {
         return hash();
     }
 
-    /** As text, for people and for words of the protocol. */
+    /** Decodes the bytes as UTF-8. */
     @Override
     public String toString() {
         return new String(array, StandardCharsets.UTF_8);

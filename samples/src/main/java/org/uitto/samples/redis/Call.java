@@ -4,27 +4,27 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** A command that runs: its arguments, and the keys as they are for it. All that a command may depend on is here. */
+/** One command invocation: its arguments and its view of the keyspace. A command must not depend on anything else. */
 final class Call {
-    private final ExecutionContext turn;
+    private final ExecutionContext context;
     private final boolean hasWaited;
     private final List<Bytes> arguments;
 
-    Call(ExecutionContext turn, boolean hasWaited, List<Bytes> arguments) {
-        this.turn = turn;
+    Call(ExecutionContext context, boolean hasWaited, List<Bytes> arguments) {
+        this.context = context;
         this.hasWaited = hasWaited;
         this.arguments = arguments;
     }
 
     /**
-     * Whether it has run before and found nothing. Then a key of another type is one more that has nothing yet: it may go and the right one
-     * come.
+     * Returns whether this is the retry of a blocked command. A key of the wrong type then counts as empty, because it
+     * may still be replaced by one of the right type.
      */
     boolean hasWaited() {
         return hasWaited;
     }
 
-    /** How many arguments there are, the name of the command too. */
+    /** Returns the number of arguments, including the command name. */
     int count() {
         return arguments.size();
     }
@@ -38,34 +38,34 @@ final class Call {
         return arguments;
     }
 
-    /** Whether the argument at {@code index} is there and is {@code word}, which has capital letters only. */
+    /** Returns whether the argument at {@code index} exists and equals the upper-case {@code word}, ignoring case. */
     boolean is(int index, String word) {
         return index < arguments.size() && arguments.get(index).is(word);
     }
 
-    /** @throws RedisError if it is no integer */
+    /** @throws RedisError if the argument is not an integer */
     long integer(int index) {
         return Numbers.integer(arguments.get(index));
     }
 
-    /** @throws RedisError if it is no number */
+    /** @throws RedisError if the argument is not a number */
     double real(int index) {
         return Numbers.real(arguments.get(index));
     }
 
-    /** The replicated time, in milliseconds since 1970. */
+    /** Returns the replicated time, in epoch milliseconds. */
     long nowMillis() {
-        return turn.nowMillis();
+        return context.nowMillis();
     }
 
-    /** Chance, which is the same wherever this call runs. Ask once a call. */
+    /** Returns a random generator that yields the same values on every replica. Call it at most once per command. */
     Random random() {
-        return turn.random();
+        return context.random();
     }
 
-    /** The keys with all changes so far; some of them may have expired. */
+    /** Returns the keyspace with all changes so far; it may contain expired keys. */
     Keyspace keyspace() {
-        return turn.state();
+        return context.state();
     }
 
     long setting(ReplicatedConfig setting) {
@@ -73,12 +73,12 @@ final class Call {
     }
 
     void set(ReplicatedConfig setting, long value) {
-        turn.set(setting, value);
+        context.set(setting, value);
     }
 
-    /** What is under {@code key}, of whatever type; null if nothing is, or it has expired. */
+    /** Returns the entry of {@code key}, of any type; null if it is missing or expired. */
     Keyspace.@Nullable Entry entry(Bytes key) {
-        return turn.entry(key);
+        return context.entry(key);
     }
 
     boolean exists(Bytes key) {
@@ -86,9 +86,9 @@ final class Call {
     }
 
     /**
-     * The value under {@code key}; null if there is none.
+     * Returns the value of {@code key}; null if there is none.
      *
-     * @throws RedisError if it is of another type
+     * @throws RedisError if it has another type
      */
     <V extends Value> @Nullable V get(Bytes key, Class<V> type) {
         Keyspace.Entry entry = entry(key);
@@ -100,13 +100,13 @@ final class Call {
         return type.cast(entry.value());
     }
 
-    /** The same for a command that waits: once it has, nothing also if there is one of another type. */
+    /** Like {@link #get}, for a blocking command: on a retry, a value of another type also gives null. */
     <V extends Value> @Nullable V await(Bytes key, Class<V> type) {
         Keyspace.Entry entry = entry(key);
         return hasWaited && entry != null && !type.isInstance(entry.value()) ? null : get(key, type);
     }
 
-    /** The keys behind the argument at {@code index}, which says how many there are. */
+    /** Returns the keys that follow the {@code numkeys} argument at {@code index}. */
     List<Bytes> countedKeys(int index) {
         long count = Numbers.isInteger(arg(index)) ? integer(index) : 0;
         if (count < 1) {
@@ -117,56 +117,56 @@ final class Call {
         return arguments.subList(index + 1, index + 1 + (int) count);
     }
 
-    /** Puts a value in the place of what was there, and leaves it the time at which it expires, if it had one. */
+    /** Sets the value of {@code key} and keeps its expiry, if any. */
     void put(Bytes key, Value value) {
         Keyspace.Entry entry = entry(key);
         put(key, value, entry == null ? Keyspace.NEVER : entry.expiresAtMillis());
     }
 
-    /** @param expiresAtMillis {@link Keyspace#NEVER} if it stays; if that has passed, the key is removed */
+    /** @param expiresAtMillis {@link Keyspace#NEVER} for no expiry; a time in the past removes the key */
     void put(Bytes key, Value value, long expiresAtMillis) {
         if (expiresAtMillis <= nowMillis()) {
             remove(key);
         } else {
-            turn.put(key, value, expiresAtMillis);
+            context.put(key, value, expiresAtMillis);
         }
     }
 
-    /** Whether it was there. */
+    /** Removes {@code key} and returns whether it existed. */
     boolean remove(Bytes key) {
         if (keyspace().entries().get(key) == null) {
             return false;
         }
-        boolean wasThere = exists(key);
-        turn.remove(key); // Also what has expired.
-        return wasThere;
+        boolean existed = exists(key);
+        context.remove(key); // An expired entry is removed too.
+        return existed;
     }
 
     void clear() {
         if (!keyspace().entries().isEmpty()) {
-            turn.clear();
+            context.clear();
         }
     }
 
-    /** Tells the subscribers of all nodes. */
+    /** Publishes a message to the subscribers on all nodes. */
     void publish(Bytes channel, Bytes content) {
-        turn.publish(new PubSubBacklog.Message(channel, content));
+        context.publish(new PubSubBacklog.Message(channel, content));
     }
 
-    /** There is nothing yet: waits for one of {@code keys} to change, then runs again. */
+    /** Blocks until one of {@code keys} changes, then runs the command again. */
     Reply waitFor(List<Bytes> keys, long timeoutMillis, Reply otherwise) {
         return waitFor(keys, timeoutMillis, otherwise, arguments);
     }
 
     /**
-     * The same.
+     * Blocks until one of {@code keys} changes, then runs {@code retry}.
      *
-     * @param timeoutMillis 0 for no end
-     * @param otherwise the answer when that has passed
-     * @param again what runs in place of this command
+     * @param timeoutMillis 0 to block indefinitely
+     * @param otherwise the reply on timeout
+     * @param retry the command to run in place of this one
      */
-    Reply waitFor(List<Bytes> keys, long timeoutMillis, Reply otherwise, List<Bytes> again) {
+    Reply waitFor(List<Bytes> keys, long timeoutMillis, Reply otherwise, List<Bytes> retry) {
         long until = nowMillis() + timeoutMillis;
-        return new Reply.Waiting(keys, timeoutMillis == 0 || until < 0 ? Keyspace.NEVER : until, otherwise, again);
+        return new Reply.Waiting(keys, timeoutMillis == 0 || until < 0 ? Keyspace.NEVER : until, otherwise, retry);
     }
 }

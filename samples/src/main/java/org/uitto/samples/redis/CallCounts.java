@@ -4,31 +4,34 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** How often clients of this node have called each command, and what errors they got. Belongs to the {@link RedisServer}. */
+/**
+ * Counts the commands and errors of this node's clients, for {@code INFO}. Confined to the {@link RedisServer}'s
+ * thread.
+ */
 final class CallCounts {
     private static final class Calls {
         private long count;
-        private long refused;
+        private long rejected;
         private long failed;
     }
 
     private final Map<String, Calls> calls = new TreeMap<>();
     private final Map<String, Long> errors = new TreeMap<>();
 
-    /** A command has run. */
-    void ran(String command, Bytes reply) {
-        Calls known = calls.computeIfAbsent(command, name -> new Calls());
-        known.count++;
+    /** Records an executed command. */
+    void executed(String command, Bytes reply) {
+        Calls stats = calls.computeIfAbsent(command, name -> new Calls());
+        stats.count++;
         if (!reply.isEmpty() && Replies.isError(reply)) {
-            known.failed++;
+            stats.failed++;
             count(reply.slice(1, Math.min(reply.length(), 64)).toString());
         }
     }
 
-    /** A command was not run; null if there is none of its name. */
-    void refused(@Nullable Command command, RedisError refusal) {
+    /** Records a rejected command; {@code command} is null if it is unknown. */
+    void rejected(@Nullable Command command, RedisError refusal) {
         if (command != null) {
-            calls.computeIfAbsent(command.name(), name -> new Calls()).refused++;
+            calls.computeIfAbsent(command.name(), name -> new Calls()).rejected++;
         }
         count(String.valueOf(refusal.getMessage()));
     }
@@ -46,16 +49,16 @@ final class CallCounts {
         return errors.values().stream().mapToLong(count -> count).sum();
     }
 
-    /** A line for each command. */
+    /** Returns one line per command. */
     String byCommand() {
         StringBuilder lines = new StringBuilder();
-        calls.forEach((name, known) -> lines.append("cmdstat_" + name + ":calls=" + known.count
-                + ",usec=0,usec_per_call=0.00,rejected_calls=" + known.refused + ",failed_calls=" + known.failed
+        calls.forEach((name, stats) -> lines.append("cmdstat_" + name + ":calls=" + stats.count
+                + ",usec=0,usec_per_call=0.00,rejected_calls=" + stats.rejected + ",failed_calls=" + stats.failed
                 + "\n"));
         return lines.toString();
     }
 
-    /** A line for each code with which errors begin. */
+    /** Returns one line per error prefix. */
     String byError() {
         StringBuilder lines = new StringBuilder();
         errors.forEach((code, count) -> lines.append("errorstat_" + code + ":count=" + count + "\n"));

@@ -10,7 +10,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** Publish and subscribe. Who subscribes is known to the node of the client; what is published comes with the replicated state. */
+/**
+ * The pub/sub commands. Subscriptions are local to the client's node; published messages arrive with the replicated
+ * state.
+ */
 final class ChannelCommands {
     private final Map<Bytes, Set<Client>> byChannel = new HashMap<>();
     private final Map<Bytes, Set<Client>> byPattern = new HashMap<>();
@@ -33,7 +36,7 @@ final class ChannelCommands {
         all.addSubcommand("pubsub", "shardnumsub", -2, (client, names) -> count(names, Map.of()));
     }
 
-    /** Whether it says to which channels a client listens. */
+    /** Returns whether the command subscribes or unsubscribes. */
     static boolean isSubscribing(Command command) {
         return command.name().endsWith("subscribe");
     }
@@ -45,7 +48,7 @@ final class ChannelCommands {
             all.computeIfAbsent(name, n -> new LinkedHashSet<>()).add(client);
             replies.add(confirmation(client, arguments.get(0), Reply.of(name)));
         }
-        return together(client, replies);
+        return concatenate(client, replies);
     }
 
     private static Reply unsubscribe(
@@ -57,7 +60,7 @@ final class ChannelCommands {
             remove(client, name, all);
             replies.add(confirmation(client, arguments.get(0), Reply.of(name)));
         }
-        return together(
+        return concatenate(
                 client, replies.isEmpty() ? List.of(confirmation(client, arguments.get(0), Reply.NULL)) : replies);
     }
 
@@ -70,23 +73,23 @@ final class ChannelCommands {
                 List.of(Reply.of(command.toString().toLowerCase(Locale.ROOT)), name, Reply.of(client.subscriptions())));
     }
 
-    /** One reply for each name. */
-    private static Reply together(Client client, List<Reply> replies) {
+    /** Concatenates the replies, one per channel or pattern. */
+    private static Reply concatenate(Client client, List<Reply> replies) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         replies.forEach(
                 reply -> all.writeBytes(ReplyWriter.write(reply, client.isResp3).shared()));
         return new Reply.Encoded(Bytes.wrap(all.toByteArray()));
     }
 
-    /** A client has gone, or wants none of them any more. */
-    void forget(Client client) {
+    /** Removes all subscriptions of a client. */
+    void unsubscribeAll(Client client) {
         client.channels.forEach(name -> remove(client, name, byChannel));
         client.patterns.forEach(name -> remove(client, name, byPattern));
         client.channels.clear();
         client.patterns.clear();
     }
 
-    /** How many of this node's clients get a message in {@code channel}, one of them twice if it has subscribed twice. */
+    /** Returns the number of this node's subscriptions that match {@code channel}. */
     long receivers(Bytes channel) {
         long receivers = byChannel.getOrDefault(channel, Set.of()).size();
         for (Map.Entry<Bytes, Set<Client>> each : byPattern.entrySet()) {
@@ -96,7 +99,7 @@ final class ChannelCommands {
         return receivers;
     }
 
-    /** Hands a message on, and gives those who got it. */
+    /** Delivers a message and returns its recipients. */
     Collection<Client> deliver(PubSubBacklog.Message message) {
         Set<Client> receivers = new LinkedHashSet<>();
         Reply channel = Reply.of(message.channel());

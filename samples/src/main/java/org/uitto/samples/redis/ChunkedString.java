@@ -5,16 +5,18 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A long string in pieces of one size: one that is changed in a part shares all others with the one before. Immutable. */
+/**
+ * An immutable long string stored in fixed-size chunks. A modified copy shares the unchanged chunks with the original.
+ */
 final class ChunkedString implements StringValue {
-    /** What is no longer than this is not worth cutting. */
-    static final int PIECE_BYTES = 4096;
+    /** The chunk size; shorter strings are not chunked. */
+    static final int CHUNK_BYTES = 4096;
 
-    private static final int GROUP_PIECES = 128;
-    private static final int GROUP_BYTES = GROUP_PIECES * PIECE_BYTES;
-    private static final Bytes ZEROS = Bytes.wrap(new byte[PIECE_BYTES]);
+    private static final int GROUP_CHUNKS = 128;
+    private static final int GROUP_BYTES = GROUP_CHUNKS * CHUNK_BYTES;
+    private static final Bytes ZEROS = Bytes.wrap(new byte[CHUNK_BYTES]);
 
-    /** The pieces, so many side by side. All but the last one are full. */
+    /** The chunks, in groups of {@link #GROUP_CHUNKS}. All but the last are full. */
     private final Bytes[][] groups;
 
     private final int length;
@@ -25,29 +27,32 @@ final class ChunkedString implements StringValue {
     }
 
     static ChunkedString of(StringValue content) {
-        return content instanceof ChunkedString pieces
-                ? pieces
+        return content instanceof ChunkedString chunked
+                ? chunked
                 : new ChunkedString(new Bytes[0][], 0).with(0, content.whole());
     }
 
-    /** With {@code part} from {@code offset} on, in the place of what was there; zeros fill what is between it and the end. */
+    /**
+     * Returns this string overwritten with {@code part} at {@code offset}; a gap after the old end is filled with
+     * zeros.
+     */
     ChunkedString with(int offset, Bytes part) {
         int end = offset + part.length();
         int newLength = Math.max(length, end);
         Bytes[][] changed = Arrays.copyOf(groups, count(newLength, GROUP_BYTES));
-        int first = Math.min(offset, length) / PIECE_BYTES;
-        int last = count(end, PIECE_BYTES);
+        int first = Math.min(offset, length) / CHUNK_BYTES;
+        int last = count(end, CHUNK_BYTES);
         for (int i = first; i < last; i++) {
-            int group = i / GROUP_PIECES;
-            if (i == first || i % GROUP_PIECES == 0) {
-                int size = Math.min(GROUP_PIECES, count(newLength - group * GROUP_BYTES, PIECE_BYTES));
+            int group = i / GROUP_CHUNKS;
+            if (i == first || i % GROUP_CHUNKS == 0) {
+                int size = Math.min(GROUP_CHUNKS, count(newLength - group * GROUP_BYTES, CHUNK_BYTES));
                 changed[group] = group < groups.length ? Arrays.copyOf(groups[group], size) : new Bytes[size];
             }
-            int start = i * PIECE_BYTES;
-            int size = Math.min(PIECE_BYTES, newLength - start);
-            changed[group][i % GROUP_PIECES] = start >= length && start + size <= offset
+            int start = i * CHUNK_BYTES;
+            int size = Math.min(CHUNK_BYTES, newLength - start);
+            changed[group][i % GROUP_CHUNKS] = start >= length && start + size <= offset
                     ? ZEROS
-                    : changed(changed[group][i % GROUP_PIECES], size, offset - start, part);
+                    : changed(changed[group][i % GROUP_CHUNKS], size, offset - start, part);
         }
         return new ChunkedString(changed, newLength);
     }
@@ -56,9 +61,12 @@ final class ChunkedString implements StringValue {
         return (bytes + each - 1) / each;
     }
 
-    /** @param offset where {@code part} begins, seen from the piece: it may begin before, and end behind it */
-    private static Bytes changed(@Nullable Bytes piece, int size, int offset, Bytes part) {
-        byte[] bytes = piece == null ? new byte[size] : Arrays.copyOf(piece.shared(), size);
+    /**
+     * @param offset the start of {@code part} relative to the chunk; the part may extend beyond the chunk on either
+     *     side
+     */
+    private static Bytes changed(@Nullable Bytes chunk, int size, int offset, Bytes part) {
+        byte[] bytes = chunk == null ? new byte[size] : Arrays.copyOf(chunk.shared(), size);
         int from = Math.max(0, offset);
         int to = Math.min(size, offset + part.length());
         if (from < to) {
@@ -74,20 +82,20 @@ final class ChunkedString implements StringValue {
 
     @Override
     public int at(int index) {
-        return piece(index).at(index % PIECE_BYTES);
+        return chunk(index).at(index % CHUNK_BYTES);
     }
 
-    private Bytes piece(int index) {
-        return groups[index / GROUP_BYTES][index / PIECE_BYTES % GROUP_PIECES];
+    private Bytes chunk(int index) {
+        return groups[index / GROUP_BYTES][index / CHUNK_BYTES % GROUP_CHUNKS];
     }
 
     @Override
     public Bytes slice(int start, int end) {
         byte[] bytes = new byte[end - start];
         for (int i = start; i < end; ) {
-            int from = i % PIECE_BYTES;
-            int count = Math.min(PIECE_BYTES - from, end - i);
-            System.arraycopy(piece(i).shared(), from, bytes, i - start, count);
+            int from = i % CHUNK_BYTES;
+            int count = Math.min(CHUNK_BYTES - from, end - i);
+            System.arraycopy(chunk(i).shared(), from, bytes, i - start, count);
             i += count;
         }
         return Bytes.wrap(bytes);
@@ -104,7 +112,7 @@ final class ChunkedString implements StringValue {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return this == other || (other instanceof ChunkedString pieces && Arrays.deepEquals(groups, pieces.groups));
+        return this == other || (other instanceof ChunkedString chunked && Arrays.deepEquals(groups, chunked.groups));
     }
 
     @Override

@@ -15,45 +15,45 @@ import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 import org.jspecify.annotations.Nullable;
 
-/** A client's connection, with all that Redis keeps for one. Belongs to the {@link RedisServer}. */
-@SuppressWarnings("FutureReturnValueIgnored") // What can't be done ends the connection, and that is told.
+/** A client connection and its Redis session state. Confined to the {@link RedisServer}'s thread. */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the connection, which is reported.
 final class Client {
-    /** What has been queued between {@code MULTI} and {@code EXEC}. */
+    /** The commands queued between {@code MULTI} and {@code EXEC}. */
     static final class Transaction {
-        /** It becomes one event, see {@code redis-node.conf}. */
-        static final long MOST_BYTES = 5 * 1024 * 1024;
+        /** A transaction must fit in one event, see {@code redis-node.conf}. */
+        static final long MAX_BYTES = 5 * 1024 * 1024;
 
         final List<List<Bytes>> commands = new ArrayList<>();
 
-        /** That of its keys, and of those that are watched. */
+        /** The slot of its keys and of the watched keys. */
         int slot;
 
         private long bytes;
-        private boolean isRefused;
+        private boolean isAborted;
 
         Transaction(int slot) {
             this.slot = slot;
         }
 
-        /** Nothing is kept of one that will never run. */
+        /** Queues a command. The commands of a transaction that will be aborted are discarded. */
         void add(List<Bytes> command) {
             for (Bytes word : command) {
                 bytes += word.length();
             }
-            if (isRefused || isTooLarge()) {
+            if (isAborted || isTooLarge()) {
                 commands.clear();
             } else {
                 commands.add(command);
             }
         }
 
-        void refuse() {
-            isRefused = true;
+        void abort() {
+            isAborted = true;
             commands.clear();
         }
 
-        boolean isRefused() {
-            return isRefused;
+        boolean isAborted() {
+            return isAborted;
         }
 
         long bytes() {
@@ -61,42 +61,42 @@ final class Client {
         }
 
         boolean isTooLarge() {
-            return bytes > MOST_BYTES;
+            return bytes > MAX_BYTES;
         }
     }
 
-    /** Beyond so many questions under way, or so many bytes in them, no more are read. */
-    private static final int MANY = 10_000;
+    /** Reading pauses when the pending requests exceed this count or the size below. */
+    private static final int MAX_PENDING = 10_000;
 
-    private static final long MANY_BYTES = 1024 * 1024;
+    private static final long MAX_PENDING_BYTES = 1024 * 1024;
 
     final long id;
     final Channel connection;
     final String address;
-    final String ownAddress;
-    final long sinceMillis;
+    final String localAddress;
+    final long connectedAtMillis;
     final CommandReader reader;
-    final Deque<PendingRequest> questions = new ArrayDeque<>();
+    final Deque<PendingRequest> pending = new ArrayDeque<>();
 
     boolean isResp3;
-    boolean isStranger;
+    boolean needsAuth;
     boolean isReadOnly;
     boolean isClosing;
 
-    /** {@code CLIENT REPLY OFF}, or {@code SKIP}: for how many commands, that one itself included. */
+    /** The state of {@code CLIENT REPLY OFF} and {@code SKIP}; the skip count includes that command itself. */
     boolean isSilent;
 
     int skippedReplies;
-    boolean isGone;
+    boolean isClosed;
     String name = "";
     String library = "";
     String libraryVersion = "";
     String lastCommand = "NULL";
     long lastMillis;
 
-    /** What must be answered before anything more is read: somebody waits, or a later command depends on it. */
+    /** The request that must complete before more input is read, because it blocks or a later command depends on it. */
     @Nullable
-    PendingRequest stall;
+    PendingRequest stalledOn;
 
     @Nullable
     Transaction transaction;
@@ -105,35 +105,35 @@ final class Client {
     final Set<Bytes> channels = new LinkedHashSet<>();
     final Set<Bytes> patterns = new LinkedHashSet<>();
 
-    /** The last of its questions that the first group of the store has not been handed, until it is answered. */
+    /** The last pending request that was not dispatched to the store's first group. */
     @Nullable
-    PendingRequest lastApart;
+    PendingRequest lastOutsideFirstGroup;
 
     private ByteStringBuilder output = new ByteStringBuilder();
     private boolean isWriting;
-    private boolean isHeldUp;
+    private boolean isReadingPaused;
     private long writingBytes;
 
-    /** How much there is in questions under way. */
-    long askedBytes;
+    /** The total size of the pending requests. */
+    long pendingBytes;
 
     Client(long id, Channel connection, int maxRequestBytes, long nowMillis) {
         this.id = id;
         this.connection = connection;
         this.address = text(connection.remoteAddress());
-        this.ownAddress = text(connection.localAddress());
+        this.localAddress = text(connection.localAddress());
         this.reader = new CommandReader(maxRequestBytes);
-        this.sinceMillis = nowMillis;
+        this.connectedAtMillis = nowMillis;
         this.lastMillis = nowMillis;
     }
 
     private static String text(@Nullable SocketAddress address) {
         return address instanceof InetSocketAddress known
                 ? known.getAddress().getHostAddress() + ":" + known.getPort()
-                : "?:0"; // It has gone already.
+                : "?:0"; // Already disconnected.
     }
 
-    /** The slot of the keys that it watches. */
+    /** Returns the slot of the watched keys. */
     int watchedSlot() {
         return watched.isEmpty() ? Slots.NONE : Slots.of(watched.get(0).key());
     }
@@ -142,8 +142,8 @@ final class Client {
         return channels.size() + patterns.size();
     }
 
-    /** Whether it gets messages of channels among its replies, and so may do little else. */
-    boolean isListening() {
+    /** Returns whether the client is in RESP2 subscriber mode, in which few commands are allowed. */
+    boolean isInSubscriberMode() {
         return !isResp3 && subscriptions() > 0;
     }
 
@@ -151,54 +151,54 @@ final class Client {
         reply(new PendingRequest(this), reply);
     }
 
-    /** The same for what comes also to those who want no replies: it is about what they listen to. */
-    void replyEvenSo(Reply reply) {
-        PendingRequest question = new PendingRequest(this);
-        question.isSilent = false;
-        reply(question, reply);
+    /** Replies even if replies are turned off, as pub/sub requires. */
+    void replyAlways(Reply reply) {
+        PendingRequest request = new PendingRequest(this);
+        request.isSilent = false;
+        reply(request, reply);
     }
 
-    private void reply(PendingRequest question, Reply reply) {
-        question.reply = ReplyWriter.write(reply, isResp3);
-        questions.add(question);
+    private void reply(PendingRequest request, Reply reply) {
+        request.reply = ReplyWriter.write(reply, isResp3);
+        pending.add(request);
     }
 
-    /** Sends what nobody has asked for, behind the replies that are ready. */
+    /** Sends a push message after the replies that are ready. */
     void push(Reply message) {
         flushReplies();
-        if (isResp3 || questions.isEmpty()) {
+        if (isResp3 || pending.isEmpty()) {
             write(ReplyWriter.write(message, isResp3));
         } else {
-            replyEvenSo(message); // In RESP2 it would be taken for one of those that are to come.
+            replyAlways(message); // In RESP2 it would otherwise be mistaken for a pending reply.
         }
     }
 
-    /** Sends the replies whose turn has come. */
+    /** Sends the completed replies, in request order. */
     void flush() {
         flushReplies();
         send();
-        boolean hasMany = questions.size() > MANY || askedBytes > MANY_BYTES;
-        if (hasMany != isHeldUp) {
-            isHeldUp = hasMany;
-            connection.config().setAutoRead(!hasMany);
+        boolean isOverLimit = pending.size() > MAX_PENDING || pendingBytes > MAX_PENDING_BYTES;
+        if (isOverLimit != isReadingPaused) {
+            isReadingPaused = isOverLimit;
+            connection.config().setAutoRead(!isOverLimit);
         }
-        if (isClosing && questions.isEmpty() && !isWriting) {
+        if (isClosing && pending.isEmpty() && !isWriting) {
             connection.close();
         }
     }
 
     private void flushReplies() {
-        while (!questions.isEmpty() && isAnswered(questions.element())) {
-            PendingRequest question = questions.remove();
-            if (lastApart == question) {
-                lastApart = null;
+        while (!pending.isEmpty() && isComplete(pending.element())) {
+            PendingRequest request = pending.remove();
+            if (lastOutsideFirstGroup == request) {
+                lastOutsideFirstGroup = null;
             }
-            askedBytes -= question.bytes;
-            write(question.isSilent ? null : question.reply);
+            pendingBytes -= request.bytes;
+            write(request.isSilent ? null : request.reply);
         }
     }
 
-    private static boolean isAnswered(PendingRequest first) {
+    private static boolean isComplete(PendingRequest first) {
         Runnable due = first.atItsTurn;
         if (due != null) {
             first.atItsTurn = null;
@@ -213,13 +213,15 @@ final class Client {
         }
     }
 
-    /** How much has been written that the client has not taken. */
-    long untakenBytes() {
+    /** Returns the size of the output that has not yet been written to the socket. */
+    long unsentBytes() {
         return output.length() + writingBytes;
     }
 
-    /** How much of that waits for what was handed over before: one large reply alone, however large, doesn't. */
-    long waitingBytes() {
+    /**
+     * Returns the size of the output queued behind the current write. A single reply, however large, does not count.
+     */
+    long queuedBytes() {
         return isWriting ? output.length() : 0;
     }
 
@@ -231,7 +233,7 @@ final class Client {
             if (!written.isDone()) {
                 isWriting = true;
                 writingBytes = ready.length();
-                written.addListener(gone -> {
+                written.addListener(done -> {
                     isWriting = false;
                     writingBytes = 0;
                     flush();

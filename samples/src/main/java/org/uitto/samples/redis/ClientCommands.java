@@ -8,9 +8,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** {@code CLIENT}: what a client says of its connection, and what it learns of those of others and does to them. */
+/** The {@code CLIENT} subcommands, which inspect and control connections. */
 final class ClientCommands {
-    /** Only the first two ever connect here. */
+    /** Only the first two types occur on this server. */
     private static final Set<String> TYPES = Set.of("normal", "pubsub", "master", "slave", "replica");
 
     private final RedisServer server;
@@ -39,7 +39,7 @@ final class ClientCommands {
         all.addSubcommand("client", "kill", -3, commands::kill);
         all.addSubcommand("client", "reply", 3, (client, arguments) -> setReply(client, arguments.get(2)));
         all.addSubcommand("client", "unblock", -3, (client, arguments) -> commands.unblock(arguments));
-        // Nothing is ever evicted, and nobody notes what is touched.
+        // No-ops: this server has neither eviction nor access tracking.
         all.addSubcommand("client", "no-evict", 3, (client, arguments) -> Reply.OK);
         all.addSubcommand("client", "no-touch", 3, (client, arguments) -> Reply.OK);
     }
@@ -64,19 +64,20 @@ final class ClientCommands {
         return Reply.OK;
     }
 
-    /** In the order of Redis 7.0, which some who read it rely on. */
+    /** Formats a client with the field order of Redis 7.0, which some parsers rely on. */
     private String describe(Client client) {
         long now = System.currentTimeMillis();
-        return "id=" + client.id + " addr=" + client.address + " laddr=" + client.ownAddress + " fd=0 name="
+        return "id=" + client.id + " addr=" + client.address + " laddr=" + client.localAddress + " fd=0 name="
                 + client.name
-                + " age=" + (now - client.sinceMillis) / 1000 + " idle=" + Math.max(0, now - client.lastMillis) / 1000
+                + " age=" + (now - client.connectedAtMillis) / 1000 + " idle="
+                + Math.max(0, now - client.lastMillis) / 1000
                 + " flags=" + flags(client)
                 + " db=0 sub=" + client.channels.size() + " psub=" + client.patterns.size()
                 + " ssub=0 multi=" + (client.transaction == null ? -1 : client.transaction.commands.size())
-                + " qbuf=" + client.reader.heldBytes() + " qbuf-free=0 argv-mem=0 multi-mem="
+                + " qbuf=" + client.reader.bufferedBytes() + " qbuf-free=0 argv-mem=0 multi-mem="
                 + (client.transaction == null ? 0 : client.transaction.bytes())
-                + " rbs=0 rbp=0 obl=0 oll=0 omem=" + client.untakenBytes()
-                + " tot-mem=" + (client.reader.heldBytes() + client.untakenBytes())
+                + " rbs=0 rbp=0 obl=0 oll=0 omem=" + client.unsentBytes()
+                + " tot-mem=" + (client.reader.bufferedBytes() + client.unsentBytes())
                 + " events=r cmd=" + client.lastCommand + " user=default redir=-1 resp=" + (client.isResp3 ? 3 : 2)
                 + " lib-name=" + client.library + " lib-ver=" + client.libraryVersion;
     }
@@ -89,11 +90,11 @@ final class ClientCommands {
     }
 
     private Reply list(List<Bytes> arguments) {
-        Predicate<Client> isWanted = client -> true;
+        Predicate<Client> matches = client -> true;
         if (arguments.size() == 4 && arguments.get(2).is("TYPE")) {
-            isWanted = filter(arguments.get(2), arguments.get(3).toString());
+            matches = filter(arguments.get(2), arguments.get(3).toString());
         } else if (arguments.size() > 3 && arguments.get(2).is("ID")) {
-            isWanted = arguments.stream()
+            matches = arguments.stream()
                     .skip(3)
                     .map(id -> filter(arguments.get(2), id.toString()))
                     .reduce(client -> false, Predicate::or);
@@ -101,12 +102,12 @@ final class ClientCommands {
             throw RedisError.syntax();
         }
         return new Reply.Verbatim(server.clients().stream()
-                .filter(isWanted)
+                .filter(matches)
                 .map(client -> describe(client) + "\n")
                 .collect(Collectors.joining()));
     }
 
-    /** Those for whom {@code option} has this value. */
+    /** Returns a filter for the clients whose {@code option} has this value. */
     private static Predicate<Client> filter(Bytes option, String value) {
         if (option.is("ID")) {
             if (!Numbers.isInteger(Bytes.of(value)) || Numbers.integer(Bytes.of(value)) < 1) {
@@ -116,7 +117,7 @@ final class ClientCommands {
         } else if (option.is("ADDR")) {
             return client -> value.equals(client.address);
         } else if (option.is("LADDR")) {
-            return client -> value.equals(client.ownAddress);
+            return client -> value.equals(client.localAddress);
         } else if (option.is("USER")) {
             if (!value.equals("default")) {
                 throw new RedisError("ERR No such user '" + value + "'");
@@ -135,7 +136,7 @@ final class ClientCommands {
     private Reply kill(Client self, List<Bytes> arguments) {
         List<Client> victims = new ArrayList<>(server.clients());
         boolean isOldForm = arguments.size() == 3;
-        boolean isSparingSelf = !isOldForm;
+        boolean skipsSelf = !isOldForm;
         if (isOldForm) {
             victims.removeIf(client -> !client.address.equals(arguments.get(2).toString()));
             if (victims.isEmpty()) {
@@ -147,12 +148,12 @@ final class ClientCommands {
         for (int i = 2; i + 1 < arguments.size(); i += 2) {
             Bytes value = arguments.get(i + 1);
             if (arguments.get(i).is("SKIPME") && (value.is("YES") || value.is("NO"))) {
-                isSparingSelf = value.is("YES");
+                skipsSelf = value.is("YES");
             } else {
                 victims.removeIf(filter(arguments.get(i), value.toString()).negate());
             }
         }
-        if (isSparingSelf) {
+        if (skipsSelf) {
             victims.remove(self);
         }
         for (Client victim : victims) {
@@ -172,9 +173,11 @@ final class ClientCommands {
             throw new RedisError("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
         }
         for (Client client : server.clients()) {
-            if (client.id == id && client.stall != null && server.questions().isBlocked(client)) {
-                client.stall.isUnblocked = isError;
-                server.questions().giveUp(client.stall);
+            if (client.id == id
+                    && client.stalledOn != null
+                    && server.questions().isBlocked(client)) {
+                client.stalledOn.isUnblocked = isError;
+                server.questions().giveUp(client.stalledOn);
                 return Reply.ONE;
             }
         }

@@ -12,13 +12,13 @@ import java.util.stream.Stream;
 import org.uitto.node.Contact;
 
 /**
- * The nodes as clients of a Redis Cluster see them. One that leads groups is the master of their slots; those that lead none are replicas
- * of the one that leads the first.
+ * Presents the nodes as a Redis Cluster. A node that leads groups is the master of their slots; a node that leads none
+ * is a replica of the first group's leader.
  *
- * <p>Belongs to the {@link RedisServer}.
+ * <p>Confined to the {@link RedisServer}'s thread.
  */
 final class ClusterView {
-    private static final int ID_LETTERS = 40;
+    private static final int ID_LENGTH = 40;
 
     private final boolean isCluster;
     private final String cluster;
@@ -28,8 +28,8 @@ final class ClusterView {
     private final List<Leadership> groups;
 
     /**
-     * @param isCluster whether clients are told to go to the leaders
-     * @param addresses where each node serves clients
+     * @param isCluster whether clients are redirected to the leaders
+     * @param addresses the client address of each node
      */
     ClusterView(boolean isCluster, String cluster, String own, Map<String, Contact> addresses, Slots slots) {
         this.isCluster = isCluster;
@@ -45,12 +45,12 @@ final class ClusterView {
         return isCluster;
     }
 
-    /** Who leads a group. */
+    /** Returns the leadership of a group. */
     Leadership of(int group) {
         return groups.get(group);
     }
 
-    /** Whether this node leads any. */
+    /** Returns whether this node leads any group. */
     boolean isMaster() {
         return groups.stream().anyMatch(Leadership::isOwn);
     }
@@ -59,7 +59,7 @@ final class ClusterView {
         return groups.stream().allMatch(Leadership::isKnown);
     }
 
-    /** Where the client must go for {@code slot}, if that is another node and it is known. */
+    /** Returns a {@code MOVED} redirection if another node is known to lead {@code slot}. */
     Optional<Reply> moved(int slot) {
         Leadership leadership = of(slots.groupOf(slot));
         Contact address =
@@ -67,8 +67,8 @@ final class ClusterView {
         return address == null ? Optional.empty() : Optional.of(new Reply.Error("MOVED " + slot + " " + address));
     }
 
-    /** The groups whose keys clients expect to find at this node: those of all masters together are all. */
-    List<Integer> groupsHere() {
+    /** Returns the groups whose keys clients expect on this node. Together the masters cover all groups. */
+    List<Integer> localGroups() {
         return groupsOf(masterOf(own));
     }
 
@@ -87,7 +87,7 @@ final class ClusterView {
         return masters().contains(node) ? node : of(0).latest();
     }
 
-    /** A master, then its replicas. */
+    /** Returns a master followed by its replicas. */
     private List<String> shardOf(String master) {
         return Stream.concat(
                         Stream.of(master),
@@ -106,7 +106,7 @@ final class ClusterView {
         return Hashing.sha256()
                 .hashString(cluster + "/" + node, StandardCharsets.UTF_8)
                 .toString()
-                .substring(0, ID_LETTERS);
+                .substring(0, ID_LENGTH);
     }
 
     String ownId() {
@@ -117,26 +117,26 @@ final class ClusterView {
         return addresses.getOrDefault(node, new Contact("", 0));
     }
 
-    /** As {@code CLUSTER SLOTS} has them. */
+    /** Returns the reply to {@code CLUSTER SLOTS}. */
     Reply slots() {
-        List<Reply> runs = new ArrayList<>();
+        List<Reply> ranges = new ArrayList<>();
         for (int group = 0; group < groups.size(); group++) {
-            List<Reply> run = new ArrayList<>(bounds(group));
+            List<Reply> range = new ArrayList<>(bounds(group));
             for (String node : shardOf(of(group).latest())) {
                 Contact address = addressOf(node);
-                run.add(Reply.array(
+                range.add(Reply.array(
                         Reply.of(address.host()), Reply.of(address.port()), Reply.of(idOf(node)), Reply.EMPTY_ARRAY));
             }
-            runs.add(Reply.array(run));
+            ranges.add(Reply.array(range));
         }
-        return Reply.array(runs);
+        return Reply.array(ranges);
     }
 
     private List<Reply> bounds(int group) {
         return List.of(Reply.of(slots.first(group)), Reply.of(slots.last(group)));
     }
 
-    /** As {@code CLUSTER SHARDS} has them. */
+    /** Returns the reply to {@code CLUSTER SHARDS}. */
     Reply shards() {
         return Reply.array(masters().stream().map(this::shard).toList());
     }
@@ -154,13 +154,13 @@ final class ClusterView {
                     Reply.of("replication-offset"), Reply.of(epochOf(master)),
                     Reply.of("health"), Reply.of("online"))));
         }
-        List<Reply> runs = groupsOf(master).stream()
+        List<Reply> ranges = groupsOf(master).stream()
                 .flatMap(group -> bounds(group).stream())
                 .toList();
-        return new Reply.Map(List.of(Reply.of("slots"), Reply.array(runs), Reply.of("nodes"), Reply.array(nodes)));
+        return new Reply.Map(List.of(Reply.of("slots"), Reply.array(ranges), Reply.of("nodes"), Reply.array(nodes)));
     }
 
-    /** As {@code CLUSTER NODES} has them, a line each. */
+    /** Returns the text of {@code CLUSTER NODES}, one line per node. */
     String lines() {
         StringBuilder lines = new StringBuilder();
         for (String master : masters()) {
@@ -177,7 +177,7 @@ final class ClusterView {
         return lines.toString();
     }
 
-    /** What {@code CLUSTER INFO} says. */
+    /** Returns the text of {@code CLUSTER INFO}. */
     String info() {
         return String.join(
                         "\r\n",
@@ -194,7 +194,7 @@ final class ClusterView {
                 + "\r\n";
     }
 
-    /** Where the replicas of this node are, if it is a master. */
+    /** Returns the addresses of this node's replicas, if it is a master. */
     List<Contact> replicas() {
         return shardOf(own).stream().skip(1).map(this::addressOf).toList();
     }
@@ -207,7 +207,7 @@ final class ClusterView {
         return addressOf(own).port();
     }
 
-    /** What {@code ROLE} says of this node. */
+    /** Returns the reply to {@code ROLE}. */
     Reply role(long offset) {
         if (!isMaster()) {
             return Reply.array(

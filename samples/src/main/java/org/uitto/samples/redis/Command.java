@@ -8,17 +8,17 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * One command, as {@code COMMAND INFO} describes it.
+ * A command's definition, as {@code COMMAND INFO} describes it.
  *
- * @param name in small letters
- * @param arity how many arguments it has, its name too; below zero: at least so many
- * @param firstKey which argument is the first key; 0 if there is none, or {@link Flag#MOVABLEKEYS}
- * @param lastKey which is the last; below zero counted from the end
- * @param step from one key to the next
- * @param body what it does
+ * @param name in lower case
+ * @param arity the number of arguments including the name; a negative value is a minimum
+ * @param firstKey the index of the first key; 0 if there is none, or with {@link Flag#MOVABLEKEYS}
+ * @param lastKey the index of the last key; a negative value counts from the end
+ * @param step the distance between keys
+ * @param body the implementation
  */
 record Command(String name, int arity, Set<Flag> flags, int firstKey, int lastKey, int step, Body body) {
-    /** What Redis says of a command; the names are Redis' own. */
+    /** Redis' command flags, with Redis' names. */
     enum Flag {
         WRITE,
         READONLY,
@@ -40,18 +40,18 @@ record Command(String name, int arity, Set<Flag> flags, int firstKey, int lastKe
         }
     }
 
-    /** What a command does. It depends on nothing but the call: each replica runs it again. */
+    /** A command's implementation. It must depend only on the call, because every replica executes it again. */
     @FunctionalInterface
     interface Body {
         /**
-         * Does it.
+         * Executes the command.
          *
-         * @throws RedisError if it is refused; then nothing has changed
+         * @throws RedisError if it is rejected, in which case nothing has changed
          */
         Reply run(Call call);
     }
 
-    /** @param flags their names, with spaces between them */
+    /** @param flags flag names separated by spaces */
     static Command of(String name, int arity, String flags, int firstKey, int lastKey, int step, Body body) {
         Set<Flag> all = EnumSet.noneOf(Flag.class);
         for (String flag : flags.split(" ", 0)) {
@@ -60,7 +60,7 @@ record Command(String name, int arity, Set<Flag> flags, int firstKey, int lastKe
         return new Command(name, arity, all, firstKey, lastKey, step, body);
     }
 
-    /** Whether it is one of several things that a command does, such as {@code client|list}. */
+    /** Returns whether this is a subcommand, such as {@code client|list}. */
     boolean isSubcommand() {
         return name.indexOf('|') >= 0;
     }
@@ -73,7 +73,7 @@ record Command(String name, int arity, Set<Flag> flags, int firstKey, int lastKe
         return arity >= 0 ? arguments == arity : arguments >= -arity;
     }
 
-    /** Which of the arguments are keys. */
+    /** Returns the arguments that are keys. */
     List<Bytes> keys(List<Bytes> arguments) {
         List<Bytes> keys = new ArrayList<>();
         int last = lastKey < 0 ? arguments.size() + lastKey : lastKey;
@@ -86,19 +86,22 @@ record Command(String name, int arity, Set<Flag> flags, int firstKey, int lastKe
         return keys;
     }
 
-    /** Those behind {@code STREAMS}, of which half are positions; behind {@code STORE}, or behind a number that says how many there are. */
+    /**
+     * Returns the keys without a fixed position: the first half of the arguments after {@code STREAMS}, the one after
+     * {@code STORE}, or those after {@code numkeys}.
+     */
     private List<Bytes> movableKeys(List<Bytes> arguments) {
         if (name.startsWith("sort")) {
             int last = arguments.size() - 1;
             return IntStream.range(2, last)
                     .filter(i -> arguments.get(i).is("STORE"))
                     .mapToObj(i -> arguments.get(i + 1))
-                    .reduce((earlier, later) -> later) // Only there it is stored.
+                    .reduce((earlier, later) -> later) // The last STORE wins.
                     .stream()
                     .toList();
         }
         boolean hasStreams = name.startsWith("xread");
-        int at = has(Flag.BLOCKING) && !hasStreams ? 2 : lastKey + 1; // A time to wait comes first.
+        int at = has(Flag.BLOCKING) && !hasStreams ? 2 : lastKey + 1; // The timeout comes first.
         while (hasStreams && at < arguments.size() && !arguments.get(at).is("STREAMS")) {
             Bytes option = arguments.get(at);
             at += option.is("GROUP") ? 3 : option.is("COUNT") || option.is("BLOCK") ? 2 : 1;

@@ -5,82 +5,82 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Takes commands out of what one client sends, in whatever pieces that comes. */
+/** An incremental parser of one client's commands, in RESP or inline form. */
 final class CommandReader {
     private static final int MAX_LINE = 64 * 1024;
     private static final int MAX_ARGUMENTS = 1024 * 1024;
 
-    /** What somebody may send who has not said the password yet. */
-    private static final int MAX_STRANGER_ARGUMENTS = 10;
+    /** The limits for an unauthenticated client. */
+    private static final int MAX_UNAUTHENTICATED_ARGUMENTS = 10;
 
-    private static final int MAX_STRANGER_BYTES = 16 * 1024;
+    private static final int MAX_UNAUTHENTICATED_BYTES = 16 * 1024;
 
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
 
     private final int maxBytes;
-    private byte[] buffer = NOTHING;
+    private byte[] buffer = EMPTY;
     private int start;
     private int end;
 
-    /** The command that is being read, and how many arguments it still lacks. */
+    /** The arguments of the current command so far, and the number still missing. */
     private List<Bytes> arguments = new ArrayList<>();
 
     private int missing;
     private long commandBytes;
 
-    /** @param maxBytes the largest command */
+    /** @param maxBytes the maximum size of a command */
     CommandReader(int maxBytes) {
         this.maxBytes = maxBytes;
     }
 
-    /** Takes {@code piece} over. */
-    void add(byte[] piece) {
+    /** Appends input, taking ownership of {@code chunk}. */
+    void add(byte[] chunk) {
         if (start == end) {
-            buffer = piece;
+            buffer = chunk;
             start = 0;
-            end = piece.length;
+            end = chunk.length;
             return;
         }
         int length = end - start;
-        if (end + piece.length > buffer.length) {
-            byte[] larger = new byte[Math.max((length + piece.length) * 2, 1024)];
+        if (end + chunk.length > buffer.length) {
+            byte[] larger = new byte[Math.max((length + chunk.length) * 2, 1024)];
             System.arraycopy(buffer, start, larger, 0, length);
             buffer = larger;
             start = 0;
             end = length;
         }
-        System.arraycopy(piece, 0, buffer, end, piece.length);
-        end += piece.length;
+        System.arraycopy(chunk, 0, buffer, end, chunk.length);
+        end += chunk.length;
     }
 
-    /** How much is kept, with the command that was taken last if nothing came since. */
-    int heldBytes() {
+    /** Returns the buffered bytes, including the last parsed command if no input has arrived since. */
+    int bufferedBytes() {
         return end;
     }
 
-    /** How much has come that is in no command yet. */
+    /** Returns the number of bytes not yet parsed. */
     int pendingBytes() {
         return end - start;
     }
 
     /**
-     * The next command, of at least one argument; null if more must come first.
+     * Returns the next command, which has at least one argument; null if more input is needed.
      *
-     * @param isStranger whether the client has yet to say the password
+     * @param needsAuth whether the client is still unauthenticated
      */
     @Nullable
-    List<Bytes> next(boolean isStranger) throws ProtocolError {
+    List<Bytes> next(boolean needsAuth) throws ProtocolError {
         if (start == end) {
-            buffer = NOTHING; // It may have been large.
+            buffer = EMPTY; // Release a possibly large buffer.
             start = 0;
             end = 0;
         }
         while (missing > 0 || start < end) {
-            if (missing == 0 && !begin(isStranger)) {
+            if (missing == 0 && !readHeader(needsAuth)) {
                 return null;
             }
             while (missing > 0) {
-                Bytes argument = argument(isStranger);
+                Bytes argument = argument(needsAuth);
                 if (argument == null) {
                     return null;
                 }
@@ -96,8 +96,8 @@ final class CommandReader {
         return null;
     }
 
-    /** Reads how many arguments there are, or all of them if they are in one line; false if that has not come whole. */
-    private boolean begin(boolean isStranger) throws ProtocolError {
+    /** Reads the argument count, or a whole inline command; returns false if the line is incomplete. */
+    private boolean readHeader(boolean needsAuth) throws ProtocolError {
         boolean isInline = buffer[start] != '*';
         int lineEnd = lineEnd(isInline ? "too big inline request" : "too big mbulk count string");
         if (lineEnd < 0) {
@@ -113,7 +113,7 @@ final class CommandReader {
         long count = number(start + 1, lineEnd);
         if (count > MAX_ARGUMENTS || count == Long.MIN_VALUE) {
             throw new ProtocolError("invalid multibulk length");
-        } else if (isStranger && count > MAX_STRANGER_ARGUMENTS) {
+        } else if (needsAuth && count > MAX_UNAUTHENTICATED_ARGUMENTS) {
             throw new ProtocolError("unauthenticated multibulk length");
         }
         start = lineEnd + 1;
@@ -121,7 +121,7 @@ final class CommandReader {
         return true;
     }
 
-    private @Nullable Bytes argument(boolean isStranger) throws ProtocolError {
+    private @Nullable Bytes argument(boolean needsAuth) throws ProtocolError {
         if (start == end) {
             return null;
         } else if (buffer[start] != '$') {
@@ -132,7 +132,7 @@ final class CommandReader {
             return null;
         }
         long length = number(start + 1, lineEnd);
-        if (isStranger && length > MAX_STRANGER_BYTES) {
+        if (needsAuth && length > MAX_UNAUTHENTICATED_BYTES) {
             throw new ProtocolError("unauthenticated bulk length");
         } else if (length < 0 || commandBytes + length > maxBytes) {
             throw new ProtocolError("invalid bulk length");
@@ -157,7 +157,7 @@ final class CommandReader {
         return -1;
     }
 
-    /** The number in a line, or the least there is if it is none. */
+    /** Parses the number in a line; returns {@link Long#MIN_VALUE} if it is invalid. */
     private long number(int from, int lineEnd) {
         int last = lineEnd > from && buffer[lineEnd - 1] == '\r' ? lineEnd - 1 : lineEnd;
         boolean isNegative = from < last && buffer[from] == '-';

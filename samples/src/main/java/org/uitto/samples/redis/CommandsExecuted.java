@@ -9,10 +9,10 @@ import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.Immutable;
 
 /**
- * What is replicated: the commands that have changed something, to be run again with the same time and chance. Who has run them already
- * has the result with it.
+ * The replicated event: the commands that changed the keyspace, with the time and random seed needed to replay them. On
+ * the node that executed them it also caches the result.
  */
-@SuppressWarnings("ReferenceEquality") // What has changed is another object.
+@SuppressWarnings("ReferenceEquality") // A changed value is a different instance.
 @Immutable
 final class CommandsExecuted implements KryoSerializable {
     private final long timeMillis;
@@ -34,25 +34,25 @@ final class CommandsExecuted implements KryoSerializable {
         this.after = after;
     }
 
-    /** All that {@code turn} has made of {@code before}. */
-    static CommandsExecuted in(ExecutionContext turn, long seed, Keyspace before) {
-        return new CommandsExecuted(turn.nowMillis(), seed, turn.changes(), before, turn.state());
+    /** Creates the event for the changes that {@code context} has made to {@code before}. */
+    static CommandsExecuted of(ExecutionContext context, long seed, Keyspace before) {
+        return new CommandsExecuted(context.nowMillis(), seed, context.changes(), before, context.state());
     }
 
-    Keyspace on(Keyspace state, Commands commands) {
+    Keyspace applyTo(Keyspace state, CommandTable commands) {
         if (state == before && after != null) {
             return after;
         }
-        ExecutionContext turn = new ExecutionContext(commands, state, timeMillis, seed);
-        changes.forEach(turn::repeat);
-        return turn.state();
+        ExecutionContext context = new ExecutionContext(commands, state, timeMillis, seed);
+        changes.forEach(context::repeat);
+        return context.state();
     }
 
-    static void write(Output output, CommandsExecuted happened) {
-        output.writeVarLong(happened.timeMillis, true);
-        output.writeLong(happened.seed);
-        output.writeVarInt(happened.changes.size(), true);
-        for (ExecutionContext.Change change : happened.changes) {
+    static void write(Output output, CommandsExecuted event) {
+        output.writeVarLong(event.timeMillis, true);
+        output.writeLong(event.seed);
+        output.writeVarInt(event.changes.size(), true);
+        for (ExecutionContext.Change change : event.changes) {
             output.writeVarInt(change.number() * 2 + (change.hasWaited() ? 1 : 0), true);
             Layout.writeAll(output, change.arguments());
         }

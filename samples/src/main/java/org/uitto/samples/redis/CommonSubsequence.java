@@ -4,12 +4,15 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** {@code LCS}: the longest letters that two strings have in common, in this order. */
+/** {@code LCS}: the longest common subsequence of two strings. */
 final class CommonSubsequence {
-    /** As many cells, of four bytes, may the table of lengths have: it's made on the thread that handles all commands. */
-    private static final long MOST_CELLS = 16 * 1024 * 1024;
+    /**
+     * The maximum number of four-byte cells in the table of lengths, which is computed on the thread that handles all
+     * commands.
+     */
+    private static final long MAX_CELLS = 16 * 1024 * 1024;
 
-    /** A run of letters that both have, with the first and the last position in each. */
+    /** A run of bytes common to both strings, with its start in each. */
     private record Match(int firstInOne, int firstInOther, int length) {
         Reply reply(boolean hasLength) {
             List<Reply> parts = new ArrayList<>();
@@ -31,7 +34,7 @@ final class CommonSubsequence {
         this.one = one;
         this.other = other;
         this.width = other.length() + 1;
-        if ((one.length() + 1L) * width > MOST_CELLS) {
+        if ((one.length() + 1L) * width > MAX_CELLS) {
             throw new RedisError("ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len");
         }
         this.lengths = new int[(one.length() + 1) * width];
@@ -70,7 +73,7 @@ final class CommonSubsequence {
         if (wantsLength) {
             return Reply.of(length);
         } else if (!wantsMatches) {
-            return Reply.of(common.letters());
+            return Reply.of(common.subsequence());
         }
         List<Reply> matches = new ArrayList<>();
         for (Match match : common.matches()) {
@@ -89,7 +92,7 @@ final class CommonSubsequence {
         return RedisString.contentOf(call.get(call.arg(index), RedisString.class));
     }
 
-    /** From the last to the first. */
+    /** Returns the matches from last to first. */
     private List<Match> matches() {
         List<Match> matches = new ArrayList<>();
         int i = one.length();
@@ -111,13 +114,13 @@ final class CommonSubsequence {
         return matches;
     }
 
-    private Bytes letters() {
+    private Bytes subsequence() {
         List<Match> matches = matches();
         Collections.reverse(matches);
-        Bytes letters = Bytes.EMPTY;
+        Bytes subsequence = Bytes.EMPTY;
         for (Match match : matches) {
-            letters = letters.plus(one.slice(match.firstInOne, match.firstInOne + match.length));
+            subsequence = subsequence.plus(one.slice(match.firstInOne, match.firstInOne + match.length));
         }
-        return letters;
+        return subsequence;
     }
 }

@@ -5,12 +5,12 @@ import java.security.MessageDigest;
 import java.util.List;
 import java.util.Set;
 
-/** The commands about a client's own connection, but for {@link ClientCommands}. */
+/** The connection commands, except those of {@link ClientCommands}. */
 final class ConnectionCommands {
-    /** What Redis of the same commands calls itself: clients look at it to know what they can ask for. */
+    /** The Redis version that this server reports; clients use it to detect features. */
     static final String REDIS_VERSION = "7.0.15";
 
-    private static final Set<String> WHILE_LISTENING =
+    private static final Set<String> ALLOWED_IN_SUBSCRIBER_MODE =
             Set.of("subscribe", "psubscribe", "unsubscribe", "punsubscribe", "ping", "quit", "reset");
 
     private static final Set<String> NOT_QUEUED = Set.of("multi", "exec", "discard", "watch", "quit", "reset");
@@ -25,14 +25,14 @@ final class ConnectionCommands {
 
     static void addTo(LocalCommands all, RedisServer server, RedisSettings settings) {
         ConnectionCommands commands = new ConnectionCommands(server, settings);
-        String early = "noscript loading stale fast no_auth";
-        all.add("hello", -1, early, commands::hello);
-        all.add("auth", -2, early, commands::authenticate);
-        all.add("quit", -1, early, (client, arguments) -> {
+        String preAuthFlags = "noscript loading stale fast no_auth";
+        all.add("hello", -1, preAuthFlags, commands::hello);
+        all.add("auth", -2, preAuthFlags, commands::authenticate);
+        all.add("quit", -1, preAuthFlags, (client, arguments) -> {
             client.isClosing = true;
             return Reply.OK;
         });
-        all.add("reset", 1, early, commands::reset);
+        all.add("reset", 1, preAuthFlags, commands::reset);
         all.add("ping", -1, "fast", ConnectionCommands::ping);
         all.add("echo", 2, "fast", (client, arguments) -> Reply.of(arguments.get(1)));
         all.add("select", 2, "loading stale fast", (client, arguments) -> {
@@ -55,15 +55,15 @@ final class ConnectionCommands {
         return Reply.OK;
     }
 
-    /** @throws RedisError if the client listens to channels, and may do little else */
+    /** @throws RedisError if the client is in subscriber mode and the command is not allowed there */
     static void checkIsAllowed(Client client, Command command) {
-        if (client.isListening() && !WHILE_LISTENING.contains(command.name())) {
+        if (client.isInSubscriberMode() && !ALLOWED_IN_SUBSCRIBER_MODE.contains(command.name())) {
             throw new RedisError("ERR Can't execute '" + command.name()
                     + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
         }
     }
 
-    static boolean endsOrBeginsTransaction(Command command) {
+    static boolean isNeverQueued(Command command) {
         return NOT_QUEUED.contains(command.name());
     }
 
@@ -72,7 +72,7 @@ final class ConnectionCommands {
             throw new RedisError("ERR wrong number of arguments for 'ping' command");
         }
         Bytes text = arguments.size() == 2 ? arguments.get(1) : Bytes.EMPTY;
-        return client.isListening()
+        return client.isInSubscriberMode()
                 ? Reply.array(Reply.of("pong"), Reply.of(text))
                 : arguments.size() == 2 ? Reply.of(text) : new Reply.Simple("PONG");
     }
@@ -101,7 +101,7 @@ final class ConnectionCommands {
                 throw new RedisError("ERR Syntax error in HELLO option '" + arguments.get(next) + "'");
             }
         }
-        if (client.isStranger) {
+        if (client.needsAuth) {
             throw new RedisError(
                     "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO"
                             + " <proto> AUTH <user> <pass> option can be used to authenticate the client and select the RESP"
@@ -133,23 +133,23 @@ final class ConnectionCommands {
     }
 
     private void authenticate(Client client, Bytes user, Bytes password) {
-        byte[] right = settings.password().getBytes(StandardCharsets.UTF_8);
-        boolean isRight = right.length == 0 || MessageDigest.isEqual(right, password.shared());
-        if (!user.equals(Bytes.of("default")) || !isRight) {
+        byte[] expected = settings.password().getBytes(StandardCharsets.UTF_8);
+        boolean matches = expected.length == 0 || MessageDigest.isEqual(expected, password.shared());
+        if (!user.equals(Bytes.of("default")) || !matches) {
             throw new RedisError("WRONGPASS invalid username-password pair or user is disabled.");
         }
-        client.isStranger = false;
+        client.needsAuth = false;
     }
 
     private Reply reset(Client client, List<Bytes> arguments) {
         TransactionCommands.forget(client);
-        server.channels().forget(client);
+        server.channels().unsubscribeAll(client);
         client.name = "";
         client.isResp3 = false;
         client.isReadOnly = false;
         client.isSilent = false;
         client.skippedReplies = 0;
-        client.isStranger = !settings.password().isEmpty();
+        client.needsAuth = !settings.password().isEmpty();
         return new Reply.Simple("RESET");
     }
 

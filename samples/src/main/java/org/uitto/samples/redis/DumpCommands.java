@@ -9,36 +9,36 @@ import java.nio.ByteOrder;
 import java.util.List;
 
 /**
- * {@code DUMP} and {@code RESTORE}: a value as bytes, to be put under another key or into another server. What Redis 7 has dumped can
- * be restored here, and most of what versions 5 and 6 have; what this dumps only here.
+ * {@code DUMP} and {@code RESTORE}. Dumps from Redis 7, and most from Redis 5 and 6, can be restored here; dumps from
+ * this server can be restored only on this server.
  */
 final class DumpCommands {
     private static final int VERSION = 10;
 
-    /** That of Redis 7.4. */
+    /** The RDB version of Redis 7.4. */
     private static final int LATEST_VERSION = 12;
 
     private static final int FOOTER_BYTES = 10;
 
-    /** Redis has no such type: behind it is what a snapshot has of a value. */
+    /** A type code that Redis does not use; it is followed by the value in this server's snapshot format. */
     private static final int OWN_TYPE = 0xf0;
 
-    /** What each byte does to a checksum. */
-    private static final long[] SUMS = new long[256];
+    /** The CRC-64 lookup table. */
+    private static final long[] CRC_TABLE = new long[256];
 
     static {
-        for (int i = 0; i < SUMS.length; i++) {
+        for (int i = 0; i < CRC_TABLE.length; i++) {
             long sum = i;
             for (int bit = 0; bit < 8; bit++) {
                 sum = (sum & 1) == 0 ? sum >>> 1 : sum >>> 1 ^ 0x95ac9329ac4bc9b5L;
             }
-            SUMS[i] = sum;
+            CRC_TABLE[i] = sum;
         }
     }
 
     private DumpCommands() {}
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         all.add("dump", 2, "readonly", call -> {
             Keyspace.Entry entry = call.entry(call.arg(1));
             return entry == null ? Reply.NULL : Reply.of(dump(entry.value()));
@@ -59,11 +59,11 @@ final class DumpCommands {
         return content.plus(Bytes.wrap(sum));
     }
 
-    /** CRC-64 as Redis has it. */
+    /** Computes Redis' CRC-64. */
     static long checksum(Bytes content) {
         long sum = 0;
         for (int i = 0; i < content.length(); i++) {
-            sum = SUMS[(int) (sum ^ content.at(i)) & 0xff] ^ sum >>> 8;
+            sum = CRC_TABLE[(int) (sum ^ content.at(i)) & 0xff] ^ sum >>> 8;
         }
         return sum;
     }
@@ -77,7 +77,7 @@ final class DumpCommands {
             } else if (call.is(i, "ABSTTL")) {
                 isAbsolute = true;
             } else if ((call.is(i, "IDLETIME") || call.is(i, "FREQ")) && i + 1 < call.count()) {
-                call.integer(++i); // Nothing is ever removed for want of room.
+                call.integer(++i); // Validated but ignored, because there is no eviction.
             } else {
                 throw RedisError.syntax();
             }
@@ -110,7 +110,7 @@ final class DumpCommands {
                     ? RedisType.of(dump.at(1)).read(new Input(dump.shared(), 2, end - 2))
                     : new RedisValues(call).read(new DumpReader(dump.slice(0, end)));
             if (value.bytes() == 0 && !(value instanceof RedisString) && !(value instanceof Stream)) {
-                throw new IllegalArgumentException("There are none without elements");
+                throw new IllegalArgumentException("A collection cannot be empty");
             }
             return value;
         } catch (KryoException
@@ -122,7 +122,7 @@ final class DumpCommands {
         }
     }
 
-    /** Each two of some, the first of them as a name. */
+    /** Adds a pair of a name and a value to a collection. */
     interface Pairwise<V> {
         V plus(V value, Bytes first, Bytes second);
     }

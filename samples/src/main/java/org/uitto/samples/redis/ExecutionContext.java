@@ -20,7 +20,7 @@ final class ExecutionContext {
      */
     record Change(int number, boolean hasWaited, List<Bytes> arguments) {}
 
-    private final Commands commands;
+    private final CommandTable commands;
     private final long nowMillis;
     private final long seed;
     private final List<Change> changes = new ArrayList<>();
@@ -30,7 +30,7 @@ final class ExecutionContext {
     private int number;
 
     /** @param seed what happens by chance depends on it */
-    ExecutionContext(Commands commands, Keyspace state, long nowMillis, long seed) {
+    ExecutionContext(CommandTable commands, Keyspace state, long nowMillis, long seed) {
         this.commands = commands;
         this.nowMillis = nowMillis;
         this.seed = seed;

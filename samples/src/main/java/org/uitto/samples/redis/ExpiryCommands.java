@@ -7,7 +7,7 @@ final class ExpiryCommands {
 
     private ExpiryCommands() {}
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         all.add("expire", -3, "write fast", call -> expire(call, true, false));
         all.add("pexpire", -3, "write fast", call -> expire(call, false, false));
         all.add("expireat", -3, "write fast", call -> expire(call, true, true));

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupCommands {
     private GroupCommands() {}
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         all.addContainer("xgroup", "write denyoom", 2);
         all.addSubcommand("xgroup", "create", -5, GroupCommands::create);
         all.addSubcommand("xgroup", "setid", -5, GroupCommands::move);

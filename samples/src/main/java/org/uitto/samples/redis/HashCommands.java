@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class HashCommands {
     private HashCommands() {}
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         all.add("hset", -4, "write denyoom fast", call -> Reply.of(set(call)));
         all.add("hmset", -4, "write denyoom fast", call -> {
             set(call);

@@ -186,7 +186,7 @@ final class Info {
     private String keyspace() {
         long keys = 0;
         long expiring = 0;
-        for (int group : server.cluster().groupsHere()) {
+        for (int group : server.cluster().localGroups()) {
             Keyspace state = server.store().latest(group);
             keys += state.entries().size();
             expiring += state.expiring();

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyCommands {
     private KeyCommands() {}
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         all.add("del", -2, "write", 1, -1, 1, KeyCommands::remove);
         all.add("unlink", -2, "write fast", 1, -1, 1, KeyCommands::remove);
         all.add("exists", -2, "readonly fast", 1, -1, 1, KeyCommands::count);
@@ -164,7 +164,7 @@ final class KeyCommands {
                 && text.parts().at(0) != '-';
     }
 
-    private static void describe(Commands all, String what, Function<Keyspace.Entry, Reply> description) {
+    private static void describe(CommandTable all, String what, Function<Keyspace.Entry, Reply> description) {
         all.addSubcommand("object", what, 3, call -> {
             Keyspace.Entry entry = call.entry(call.arg(2));
             return entry == null ? Reply.NULL : description.apply(entry);

@@ -7,7 +7,7 @@ import java.util.List;
 final class ListCommands {
     private ListCommands() {}
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         for (boolean isAtEnd : new boolean[] {false, true}) {
             String name = isAtEnd ? "rpush" : "lpush";
             all.add(name, -3, "write denyoom fast", call -> push(call, isAtEnd));

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class ListPops {
     private ListPops() {}
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         for (boolean isFromEnd : new boolean[] {false, true}) {
             String name = isFromEnd ? "rpop" : "lpop";
             all.add(name, -2, "write fast", call -> pop(call, isFromEnd));

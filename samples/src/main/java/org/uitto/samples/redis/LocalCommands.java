@@ -15,11 +15,11 @@ final class LocalCommands {
         Reply run(Client client, List<Bytes> arguments);
     }
 
-    private final Commands all;
+    private final CommandTable all;
     private final Map<String, Body> bodies = new HashMap<>();
 
     /** @param all get these too */
-    LocalCommands(Commands all) {
+    LocalCommands(CommandTable all) {
         this.all = all;
     }
 
@@ -37,7 +37,7 @@ final class LocalCommands {
         throw new IllegalStateException(call.arg(0) + " does not run on keys");
     }
 
-    /** See {@link Commands#addContainer}. */
+    /** See {@link CommandTable#addContainer}. */
     void addContainer(String name, String flags) {
         Body help = (client, arguments) -> all.help(name);
         add(name, -2, flags, help);

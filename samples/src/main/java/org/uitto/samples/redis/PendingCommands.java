@@ -16,7 +16,7 @@ final class PendingCommands {
 
     private PendingCommands() {}
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         all.add("xack", -4, "write fast", PendingCommands::acknowledge);
         all.add("xpending", -3, "readonly", PendingCommands::show);
         all.add("xclaim", -6, "write fast", PendingCommands::claim);

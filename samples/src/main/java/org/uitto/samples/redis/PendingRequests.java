@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.samples.redis.Dispatch.Answered;
+import org.uitto.samples.redis.RequestBatcher.BatchOutcome;
 
 /**
  * What clients have asked the store, until each has its reply: at once, when something comes that it waits for, or from another leader.
@@ -58,9 +58,9 @@ final class PendingRequests {
             boolean isReading) {
         Request request = new Request(nextNumber++, client.isResp3, kind, requested, watched);
         PendingRequest question = new PendingRequest(client, request, group);
-        client.questions.add(question);
+        client.pending.add(question);
         if (group != 0) {
-            client.lastApart = question;
+            client.lastOutsideFirstGroup = question;
         }
         dispatchOf(group).add(question, request, isReading);
         return question;
@@ -68,23 +68,23 @@ final class PendingRequests {
 
     /** Has the first group run a command once all is done that the client has asked before, of whichever group. */
     PendingRequest askInTurn(Client client, List<Bytes> arguments) {
-        if (client.lastApart == null) {
+        if (client.lastOutsideFirstGroup == null) {
             return ask(client, 0, Request.Kind.COMMAND, List.of(arguments), List.of(), false);
         }
         Request request = Request.command(nextNumber++, client.isResp3, arguments);
         PendingRequest question = new PendingRequest(client, request, 0);
         question.atItsTurn = () -> dispatchOf(0).add(question, request, false);
-        client.questions.add(question);
-        client.lastApart = question;
+        client.pending.add(question);
+        client.lastOutsideFirstGroup = question;
         return question;
     }
 
-    private Dispatch dispatchOf(int group) {
+    private RequestBatcher dispatchOf(int group) {
         return server.store().dispatch(group);
     }
 
-    void onAnswered(int group, Answered answered) {
-        List<PendingRequest> questions = answered.batch().questions;
+    void onAnswered(int group, BatchOutcome answered) {
+        List<PendingRequest> questions = answered.batch().requests;
         Set<Client> changed = new LinkedHashSet<>();
         if (answered.answers() == null) {
             onUnanswered(group, answered);
@@ -99,11 +99,11 @@ final class PendingRequests {
                 changed.add(question.client);
             }
         }
-        dispatchOf(group).answered(answered.batch());
+        dispatchOf(group).onCompleted(answered.batch());
         changed.forEach(server::goOn);
     }
 
-    private void onAnswer(PendingRequest question, Answer answer) {
+    private void onAnswer(PendingRequest question, RequestResult answer) {
         Request request = question.request;
         if (request == null) {
             return;
@@ -122,14 +122,14 @@ final class PendingRequests {
             Boolean isKnown = lostEarly.remove(request.number());
             if (isKnown != null && !isKnown) {
                 server.close(question.client);
-            } else if (isKnown != null || answer.waitMillis() == Answer.ELSEWHERE) {
+            } else if (isKnown != null || answer.waitMillis() == RequestResult.LEADER_ONLY) {
                 limit(question, answer.waitMillis());
                 displace(question, isKnown != null);
                 release();
             } else {
                 await(question, request, answer.waitMillis());
             }
-        } else if (answer.waitMillis() == Answer.ELSEWHERE && awaited.remove(request.number()) != null) {
+        } else if (answer.waitMillis() == RequestResult.LEADER_ONLY && awaited.remove(request.number()) != null) {
             server.close(question.client); // The leader knows nothing of it: another has answered, or lost it.
         }
     }
@@ -143,7 +143,7 @@ final class PendingRequests {
 
     private void await(PendingRequest question, Request request, long waitMillis) {
         awaited.put(request.number(), question);
-        if (question.client.isGone) {
+        if (question.client.isClosed) {
             giveUp(question);
         } else if (waitMillis != Keyspace.NEVER) {
             limit(question, waitMillis);
@@ -152,7 +152,7 @@ final class PendingRequests {
     }
 
     private static void limit(PendingRequest question, long waitMillis) {
-        boolean isLimited = waitMillis != Keyspace.NEVER && waitMillis != Answer.ELSEWHERE;
+        boolean isLimited = waitMillis != Keyspace.NEVER && waitMillis != RequestResult.LEADER_ONLY;
         if (isLimited && question.untilNanos == 0) { // Else it has waited before, for another leader.
             question.untilNanos =
                     System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(waitMillis, CENTURY_MILLIS));
@@ -193,14 +193,14 @@ final class PendingRequests {
         } else {
             question.reply = reply;
             if (!question.command.isEmpty()) {
-                server.statistics().calls.ran(question.command, reply);
+                server.statistics().calls.executed(question.command, reply);
             }
         }
         if (question.timer != null) {
             question.timer.cancel(false);
         }
-        if (client.stall == question) {
-            client.stall = null;
+        if (client.stalledOn == question) {
+            client.stalledOn = null;
         }
     }
 
@@ -223,13 +223,13 @@ final class PendingRequests {
         server.goOn(question.client);
     }
 
-    private void onUnanswered(int group, Answered answered) {
-        List<PendingRequest> questions = answered.batch().questions;
+    private void onUnanswered(int group, BatchOutcome answered) {
+        List<PendingRequest> questions = answered.batch().requests;
         Throwable failure = answered.failure() instanceof CompletionException wrapper && wrapper.getCause() != null
                 ? wrapper.getCause()
                 : answered.failure();
         if (failure instanceof ReplicationException.Rejected && questions.size() > 1) {
-            dispatchOf(group).sendSingly(answered.batch());
+            dispatchOf(group).retryIndividually(answered.batch());
             return;
         }
         for (PendingRequest question : questions) {
@@ -299,7 +299,7 @@ final class PendingRequests {
      * @param hasWaited whether it has here
      */
     private void displace(PendingRequest question, boolean hasWaited) {
-        if (question.client.isGone || question.request == null) {
+        if (question.client.isClosed || question.request == null) {
             return;
         }
         List<Bytes> arguments = question.request.commands().get(0);
@@ -318,7 +318,7 @@ final class PendingRequests {
         for (PendingRequest question : List.copyOf(displaced)) {
             Leadership leadership = server.cluster().of(question.group);
             Request request = question.request;
-            if (!leadership.isKnown() || !displaced.remove(question) || question.client.isGone || request == null) {
+            if (!leadership.isKnown() || !displaced.remove(question) || question.client.isClosed || request == null) {
                 continue;
             }
             if (leadership.isOwn()) {
@@ -338,8 +338,8 @@ final class PendingRequests {
     }
 
     boolean isBlocked(Client client) {
-        return client.stall != null
-                && client.stall.request != null
-                && (awaited.containsKey(client.stall.request.number()) || displaced.contains(client.stall));
+        return client.stalledOn != null
+                && client.stalledOn.request != null
+                && (awaited.containsKey(client.stalledOn.request.number()) || displaced.contains(client.stalledOn));
     }
 }

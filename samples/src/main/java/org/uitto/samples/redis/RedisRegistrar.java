@@ -25,7 +25,7 @@ public final class RedisRegistrar implements KryoRegistrar {
         registrations.register(
                 CommandsExecuted.class, HAPPENED, layout(CommandsExecuted::write, CommandsExecuted::read));
         registrations.register(Request.class, REQUEST, layout(Request::write, Request::read));
-        registrations.register(Answer.class, ANSWER, layout(Answer::write, Answer::read));
+        registrations.register(RequestResult.class, ANSWER, layout(RequestResult::write, RequestResult::read));
     }
 
     private static <T> ImmutableSerializer<T> layout(BiConsumer<Output, T> writer, Function<Input, T> reader) {

@@ -27,7 +27,7 @@ import org.uitto.log.NodeId;
  * #later}.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A connection that is closed tells when it is.
-final class RedisServer implements Connections.Listener {
+final class RedisServer implements ConnectionAcceptor.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(RedisServer.class);
 
     private final RedisSettings settings;
@@ -35,10 +35,10 @@ final class RedisServer implements Connections.Listener {
     private final ClusterView cluster;
     private final Store store;
     private final Router router;
-    private final Connections connections;
+    private final ConnectionAcceptor connections;
     private final ServerClock clock = new ServerClock();
     private final PendingRequests questions = new PendingRequests(this);
-    private final Commands commands = Commands.ofKeyspace();
+    private final CommandTable commands = CommandTable.ofKeyspace();
     private final ChannelCommands channels = new ChannelCommands();
     private final Map<Channel, Client> clients = new LinkedHashMap<>();
     private final Statistics statistics = new Statistics();
@@ -49,7 +49,7 @@ final class RedisServer implements Connections.Listener {
         this.address = address;
         this.cluster = settings.view(system.settings().config(), node, address);
         this.store = new Store(system, this, settings, node);
-        this.connections = new Connections(settings.tls());
+        this.connections = new ConnectionAcceptor(settings.tls());
         LocalCommands local = new LocalCommands(commands);
         this.router = new Router(this, local);
         ConnectionCommands.addTo(local, this, settings);
@@ -93,7 +93,7 @@ final class RedisServer implements Connections.Listener {
     public void opened(Channel connection) {
         Client client = new Client(
                 ++statistics.connections, connection, settings.maxRequestBytes(), System.currentTimeMillis());
-        client.isStranger = !settings.password().isEmpty();
+        client.needsAuth = !settings.password().isEmpty();
         clients.put(connection, client);
         if (clients.size() > settings.maxClients()) {
             statistics.refusedConnections++;
@@ -115,8 +115,8 @@ final class RedisServer implements Connections.Listener {
     /** Takes all commands that a client has sent, until one of them must be answered first. */
     private void read(Client client) {
         try {
-            while (client.stall == null && !client.isClosing && client.waitingBytes() <= settings.maxOutputBytes()) {
-                List<Bytes> arguments = client.reader.next(client.isStranger);
+            while (client.stalledOn == null && !client.isClosing && client.queuedBytes() <= settings.maxOutputBytes()) {
+                List<Bytes> arguments = client.reader.next(client.needsAuth);
                 if (arguments == null) {
                     break;
                 }
@@ -138,14 +138,14 @@ final class RedisServer implements Connections.Listener {
     }
 
     private void closeIfDeaf(Client client) {
-        if (client.waitingBytes() > settings.maxOutputBytes()) {
+        if (client.queuedBytes() > settings.maxOutputBytes()) {
             close(client);
         }
     }
 
     /** Sends what a client can be told, and reads on if it has waited for that. */
     void goOn(Client client) {
-        if (client.stall == null && client.reader.pendingBytes() > 0) {
+        if (client.stalledOn == null && client.reader.pendingBytes() > 0) {
             read(client);
         } else {
             client.flush();
@@ -170,7 +170,7 @@ final class RedisServer implements Connections.Listener {
     }
 
     @Override
-    public void saidAll(Channel connection) {
+    public void inputClosed(Channel connection) {
         Client client = clients.get(connection);
         if (client != null && questions.isBlocked(client)) {
             close(client);
@@ -193,15 +193,15 @@ final class RedisServer implements Connections.Listener {
     private void forget(@Nullable Client client) {
         if (client != null && clients.remove(client.connection) != null) {
             client.isClosing = true;
-            client.isGone = true;
-            channels.forget(client);
-            if (client.stall != null) {
-                questions.giveUp(client.stall);
+            client.isClosed = true;
+            channels.unsubscribeAll(client);
+            if (client.stalledOn != null) {
+                questions.giveUp(client.stalledOn);
             }
         }
     }
 
-    Commands commands() {
+    CommandTable commands() {
         return commands;
     }
 

@@ -19,7 +19,7 @@ record RedisString(StringValue parts, boolean isPatched) implements Value {
 
     /** Long ones that were patched are in pieces, since that happens again. */
     RedisString {
-        parts = isPatched && parts.length() > ChunkedString.PIECE_BYTES ? ChunkedString.of(parts) : parts;
+        parts = isPatched && parts.length() > ChunkedString.CHUNK_BYTES ? ChunkedString.of(parts) : parts;
     }
 
     RedisString(Bytes content) {
@@ -29,7 +29,7 @@ record RedisString(StringValue parts, boolean isPatched) implements Value {
     /** One that has {@code part} from {@code offset} on, and else what {@code before} has. */
     static RedisString patched(StringValue before, int offset, Bytes part) {
         int length = Math.max(before.length(), offset + part.length());
-        if (length > ChunkedString.PIECE_BYTES) {
+        if (length > ChunkedString.CHUNK_BYTES) {
             return new RedisString(ChunkedString.of(before).with(offset, part), true);
         }
         byte[] changed = Arrays.copyOf(before.whole().shared(), length);

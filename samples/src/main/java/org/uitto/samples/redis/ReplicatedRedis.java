@@ -55,7 +55,7 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
     record RemoveExpired() implements Task {}
 
     /** One for each request. */
-    record Answers(List<Answer> answers) implements KryoSerializable {}
+    record Answers(List<RequestResult> answers) implements KryoSerializable {}
 
     /** Hears on each node what its replica does. Called by the replica: must be quick. */
     interface Listener {
@@ -84,7 +84,7 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
     /** So many of those who have waited last are remembered. */
     private static final int MOST_SERVED = 10_000;
 
-    private final Commands commands = Commands.ofKeyspace();
+    private final CommandTable commands = CommandTable.ofKeyspace();
     private final Waiters<Asker> waiters = new Waiters<>();
 
     /** Those whose replies come with an event that is yet to be committed. */
@@ -133,7 +133,7 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
     protected EventHandler<Keyspace, CommandsExecuted> eventHandler() {
         return newEventHandlerBuilder()
                 .forAnyState()
-                .onEvent(CommandsExecuted.class, (state, happened) -> happened.on(state, commands))
+                .onEvent(CommandsExecuted.class, (state, happened) -> happened.applyTo(state, commands))
                 .build();
     }
 
@@ -189,7 +189,7 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
         }
         long seed = ThreadLocalRandom.current().nextLong();
         Handling handling = new Handling(begin(state, seed), execute.node.equals(node));
-        List<Answer> answers = new ArrayList<>(execute.requests.size());
+        List<RequestResult> answers = new ArrayList<>(execute.requests.size());
         for (Request request : execute.requests) {
             answers.add(handling.answer(request));
         }
@@ -232,12 +232,13 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
             this.isLocal = isLocal;
         }
 
-        Answer answer(Request request) {
+        RequestResult answer(Request request) {
             if (isLocal
                     && request.kind() == Request.Kind.COMMAND
                     && (owed.contains(request.number()) || done.contains(request.number()))) {
-                return Answer
-                        .ASIDE; // It comes again, since its first answer was late; what it has waited for was sent.
+                return RequestResult
+                        .OUT_OF_BAND; // It comes again, since its first answer was late; what it has waited for was
+                                      // sent.
             }
             Reply reply = switch (request.kind()) {
                 case COMMAND -> run(request.commands().get(0));
@@ -252,16 +253,16 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
             Bytes encoded = ReplyWriter.write(reply, request.isResp3());
             boolean isUnknown = encoded.isEmpty()
                     && !(isLocal && (owed.contains(request.number()) || served.containsKey(request.number())));
-            return new Answer(encoded, isUnknown ? Answer.ELSEWHERE : Keyspace.NEVER);
+            return new RequestResult(encoded, isUnknown ? RequestResult.LEADER_ONLY : Keyspace.NEVER);
         }
 
         /** The same answer, unless it is too large for the log: then it goes to its client by another way. */
-        Answer forLog(Request request, Answer answer) {
+        RequestResult forLog(Request request, RequestResult answer) {
             if (!isLocal || answer.reply().length() <= SMALL_BYTES) {
                 return answer;
             }
             served.put(request.number(), answer.reply());
-            return Answer.ASIDE;
+            return RequestResult.OUT_OF_BAND;
         }
 
         private Reply run(List<Bytes> arguments) {
@@ -313,12 +314,12 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
             return new Reply.Encoded(Bytes.EMPTY);
         }
 
-        private Answer await(Request request, Reply.Waiting question) {
+        private RequestResult await(Request request, Reply.Waiting question) {
             if (!isLocal) {
-                return new Answer(Bytes.EMPTY, Answer.ELSEWHERE);
+                return new RequestResult(Bytes.EMPTY, RequestResult.LEADER_ONLY);
             }
             waiters.add(new Asker(request.number(), request.isResp3()), question);
-            return new Answer(
+            return new RequestResult(
                     Bytes.EMPTY,
                     question.untilMillis() == Keyspace.NEVER
                             ? Keyspace.NEVER
@@ -343,7 +344,7 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
         Effect<CommandsExecuted, Keyspace> persist(Keyspace before, long seed) {
             changed = before;
             promised = served.keySet();
-            Effect<CommandsExecuted, Keyspace> effect = Effect().persist(CommandsExecuted.in(turn, seed, before));
+            Effect<CommandsExecuted, Keyspace> effect = Effect().persist(CommandsExecuted.of(turn, seed, before));
             if (served.isEmpty()) {
                 return effect;
             }

@@ -9,7 +9,7 @@ final class Router {
     private static final Reply NO_PASSWORD = new Reply.Error("NOAUTH Authentication required.");
     private static final Reply QUEUED = new Reply.Simple("QUEUED");
 
-    private final Commands commands;
+    private final CommandTable commands;
     private final LocalCommands local;
     private final ClusterView cluster;
     private final ChannelCommands channels;
@@ -43,7 +43,7 @@ final class Router {
                 throw new RedisError("ERR unknown command '" + command.name() + "'");
             }
             client.lastCommand = command.name();
-            if (client.isStranger && !command.has(Command.Flag.NO_AUTH)) {
+            if (client.needsAuth && !command.has(Command.Flag.NO_AUTH)) {
                 client.reply(NO_PASSWORD);
                 return;
             }
@@ -57,7 +57,7 @@ final class Router {
             if (moved.isPresent()) {
                 refuseTransaction(client);
                 client.reply(moved.get());
-            } else if (client.transaction != null && !ConnectionCommands.endsOrBeginsTransaction(command)) {
+            } else if (client.transaction != null && !ConnectionCommands.isNeverQueued(command)) {
                 queue(client.transaction, command, arguments, slot);
                 client.reply(QUEUED);
             } else {
@@ -68,9 +68,9 @@ final class Router {
             client.reply(refusal.reply());
             if (running == null) {
                 refuseTransaction(client);
-                calls.refused(commands.find(arguments.get(0)), refusal);
+                calls.rejected(commands.find(arguments.get(0)), refusal);
             } else {
-                calls.ran(running.name(), ReplyWriter.write(refusal.reply(), false));
+                calls.executed(running.name(), ReplyWriter.write(refusal.reply(), false));
             }
         } catch (RuntimeException failure) { // One client's trouble is not that of all.
             refuseTransaction(client);
@@ -80,7 +80,7 @@ final class Router {
 
     private static void refuseTransaction(Client client) {
         if (client.transaction != null) {
-            client.transaction.refuse();
+            client.transaction.abort();
         }
     }
 
@@ -99,15 +99,15 @@ final class Router {
         LocalCommands.Body body = local.find(command);
         if (stored == null && body != null) {
             Reply reply = body.run(client, arguments);
-            calls.ran(command.name(), Bytes.EMPTY);
+            calls.executed(command.name(), Bytes.EMPTY);
             if (reply != null && ChannelCommands.isSubscribing(command)) {
-                client.replyEvenSo(reply);
+                client.replyAlways(reply);
             } else if (reply != null) {
                 client.reply(reply);
             }
         } else if (stored != null && gathering.isFor(command)) {
             gathering.ask(client, command, stored);
-            calls.ran(command.name(), Bytes.EMPTY);
+            calls.executed(command.name(), Bytes.EMPTY);
         } else if (stored != null && command.name().equals(StoreCommands.PUBLISH)) {
             questions.askInTurn(client, stored).command = command.name(); // Who hears it finds what it tells of.
         } else if (stored != null) {
@@ -119,7 +119,7 @@ final class Router {
                     questions.ask(client, group, Request.Kind.COMMAND, List.of(stored), List.of(), isReading);
             question.command = command.name();
             if (isBlocking) {
-                client.stall = question;
+                client.stalledOn = question;
             }
         }
     }

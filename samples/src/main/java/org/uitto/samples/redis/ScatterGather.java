@@ -39,9 +39,9 @@ final class ScatterGather {
     /** @param arguments what each group is to run */
     void ask(Client client, Command command, List<Bytes> arguments) {
         switch (command.name()) {
-            case "dbsize" -> gather(client, cluster.groupsHere(), arguments, true, ScatterGather::sum);
-            case "keys" -> gather(client, cluster.groupsHere(), arguments, true, ScatterGather::join);
-            case "randomkey" -> gather(client, cluster.groupsHere(), arguments, true, ScatterGather::any);
+            case "dbsize" -> gather(client, cluster.localGroups(), arguments, true, ScatterGather::sum);
+            case "keys" -> gather(client, cluster.localGroups(), arguments, true, ScatterGather::join);
+            case "randomkey" -> gather(client, cluster.localGroups(), arguments, true, ScatterGather::any);
             case "scan" -> scan(client, arguments);
             default ->
                 gather(client, IntStream.range(0, slots.groups()).boxed().toList(), arguments, false, all -> Reply.OK);
@@ -72,7 +72,7 @@ final class ScatterGather {
                     .findFirst()
                     .orElseGet(() -> ReplyWriter.write(whole.apply(replies), client.isResp3));
         };
-        client.questions.add(question);
+        client.pending.add(question);
     }
 
     private static Reply sum(List<Bytes> numbers) {
@@ -98,7 +98,7 @@ final class ScatterGather {
     /** One group after another. One that another node has come to lead meanwhile is still scanned to its end. */
     private void scan(Client client, List<Bytes> arguments) {
         long cursor = Scan.cursor(arguments.get(1));
-        long group = cursor == 0 ? cluster.groupsHere().get(0) : cursor >>> CURSOR_BITS;
+        long group = cursor == 0 ? cluster.localGroups().get(0) : cursor >>> CURSOR_BITS;
         if (group >= slots.groups()) {
             throw new RedisError("ERR invalid cursor");
         }
@@ -114,7 +114,7 @@ final class ScatterGather {
     }
 
     private long cursorBehind(long group) {
-        return cluster.groupsHere().stream()
+        return cluster.localGroups().stream()
                 .filter(other -> other > group)
                 .mapToLong(other -> (long) other << CURSOR_BITS)
                 .findFirst()

@@ -10,7 +10,7 @@ import org.uitto.samples.redis.RedisSortedSet.Scored;
 final class ScoreCommands {
     private ScoreCommands() {}
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         all.add("zadd", -4, "write denyoom fast", ScoreCommands::add);
         all.add("zincrby", 4, "write denyoom fast", call -> add(call, 2, new Options(), true));
         all.add("zrem", -3, "write fast", call -> {

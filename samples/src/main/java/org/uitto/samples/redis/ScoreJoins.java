@@ -24,7 +24,7 @@ final class ScoreJoins {
     private boolean isWithScores;
     private long limit;
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         for (Joining each : Joining.values()) {
             String name = "z" + each.name().toLowerCase(java.util.Locale.ROOT);
             all.add(name, -3, "readonly movablekeys", 0, 0, 0, call -> {

@@ -8,7 +8,7 @@ import org.uitto.samples.redis.RedisSortedSet.Scored;
 final class ScorePops {
     private ScorePops() {}
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         for (boolean isMax : new boolean[] {false, true}) {
             String name = "zpop" + (isMax ? "max" : "min");
             all.add(name, -2, "write fast", call -> pop(call, isMax));

@@ -14,7 +14,7 @@ final class ScoreRanges {
     private long skipped;
     private long most = -1;
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         all.add("zrange", -4, "readonly", call -> new ScoreRanges(call, 1, By.RANK, false, true).show());
         all.add(
                 "zrangestore",
@@ -36,11 +36,11 @@ final class ScoreRanges {
         addBounded(all, "remrangebylex", By.TEXT, true);
     }
 
-    private static void add(Commands all, String name, By by, boolean isBackwards) {
+    private static void add(CommandTable all, String name, By by, boolean isBackwards) {
         all.add(name, -4, "readonly", call -> new ScoreRanges(call, 1, by, isBackwards, false).show());
     }
 
-    private static void addBounded(Commands all, String name, By by, boolean isRemoving) {
+    private static void addBounded(CommandTable all, String name, By by, boolean isRemoving) {
         all.add("z" + name, 4, isRemoving ? "write" : "readonly fast", call -> {
             RankRange.Bounds bounds = RankRange.of(by, call.arg(2), call.arg(3));
             RedisSortedSet scores = ScoreCommands.scores(call, call.arg(1));

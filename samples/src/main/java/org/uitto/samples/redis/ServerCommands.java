@@ -111,7 +111,7 @@ final class ServerCommands {
 
     /** There is no {@code COMMAND DOCS}: so {@code redis-cli} shows its own, which are complete. */
     private void addCommand(LocalCommands all) {
-        Commands known = server.commands();
+        CommandTable known = server.commands();
         all.add("command", -1, "loading stale", (client, arguments) -> describe(known.all()));
         all.addSubcommand("command", "help", 2, (client, arguments) -> known.help("command"));
         all.addSubcommand(

@@ -19,7 +19,7 @@ final class SetCommands {
         DIFFERENCE
     }
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         all.add("sadd", -3, "write denyoom fast", call -> {
             RedisSet before = members(call, call.arg(1));
             return change(call, before, with(before, call.args().subList(2, call.count())));
@@ -65,7 +65,7 @@ final class SetCommands {
         add(all, "sdiff", Joining.DIFFERENCE);
     }
 
-    private static void add(Commands all, String name, Joining joining) {
+    private static void add(CommandTable all, String name, Joining joining) {
         all.add(
                 name,
                 -2,

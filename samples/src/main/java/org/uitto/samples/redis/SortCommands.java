@@ -23,7 +23,7 @@ final class SortCommands {
     private record Weighted(
             Bytes element, double number, @Nullable Bytes text) {}
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         all.add("sort", -2, "write denyoom movablekeys", call -> new SortCommands(call, true).run());
         all.add("sort_ro", -2, "readonly movablekeys", call -> new SortCommands(call, false).run());
     }

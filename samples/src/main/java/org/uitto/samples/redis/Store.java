@@ -81,14 +81,14 @@ final class Store {
 
     /** Gives up the requests that wait for that. */
     void refuse(Throwable reason) {
-        groups.forEach(group -> group.dispatch.refuse(reason));
+        groups.forEach(group -> group.dispatch.failUnsent(reason));
     }
 
     Slots slots() {
         return settings.slots();
     }
 
-    Dispatch dispatch(int group) {
+    RequestBatcher dispatch(int group) {
         return groups.get(group).dispatch;
     }
 
@@ -137,12 +137,12 @@ final class Store {
     /** One of them. Hands on what its replica says. */
     private final class Group implements ReplicatedRedis.Listener {
         private final int number;
-        private final Dispatch dispatch;
+        private final RequestBatcher dispatch;
         private volatile Keyspace latest = Keyspace.EMPTY;
 
         Group(int number) {
             this.number = number;
-            this.dispatch = new Dispatch(
+            this.dispatch = new RequestBatcher(
                     server::later,
                     answered -> server.questions().onAnswered(number, answered),
                     () -> server.cluster().of(number).isAnothers());

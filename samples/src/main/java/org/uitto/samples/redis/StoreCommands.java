@@ -26,7 +26,7 @@ final class StoreCommands {
 
     private StoreCommands() {}
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         all.add(PUBLISH, 3, "pubsub loading stale fast", 0, 0, 0, call -> publish(call, 0));
         all.add(PUBLISH_COUNTED.toString(), 4, "pubsub", 0, 0, 0, call -> publish(call, call.integer(3)));
         all.add(SET.toString(), -4, "admin", 0, 0, 0, ReplicatedConfig::set);

@@ -10,7 +10,7 @@ final class StreamCommands {
 
     private StreamCommands() {}
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         all.add("xadd", -5, "write denyoom fast", StreamCommands::add);
         all.add("xlen", 2, "readonly fast", call -> {
             Stream stream = call.get(call.arg(1), Stream.class);

@@ -13,7 +13,7 @@ final class StreamInfo {
 
     private StreamInfo() {}
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         all.addContainer("xinfo", "readonly", 2);
         all.addSubcommand("xinfo", "consumers", 4, StreamInfo::consumers);
         all.addSubcommand("xinfo", "groups", 3, StreamInfo::groups);

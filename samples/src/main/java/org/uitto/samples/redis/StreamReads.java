@@ -22,7 +22,7 @@ final class StreamReads {
     private List<Bytes> keys = List.of();
     private List<Bytes> ids = List.of();
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         all.add("xread", -4, "readonly blocking movablekeys", 0, 0, 0, call -> new StreamReads(call, false).run());
         all.add("xreadgroup", -7, "write blocking movablekeys", 0, 0, 0, call -> new StreamReads(call, true).run());
     }

@@ -11,7 +11,7 @@ final class StringCommands {
 
     private StringCommands() {}
 
-    static void addTo(Commands all) {
+    static void addTo(CommandTable all) {
         all.add("get", 2, "readonly fast", call -> content(call.get(call.arg(1), RedisString.class)));
         all.add("set", -3, "write denyoom", StringCommands::set);
         all.add("setnx", 3, "write denyoom fast", call -> {

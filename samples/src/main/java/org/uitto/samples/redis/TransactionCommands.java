@@ -56,12 +56,12 @@ final class TransactionCommands {
             throw new RedisError("ERR EXEC without MULTI");
         }
         forget(client);
-        if (transaction.isRefused()) {
+        if (transaction.isAborted()) {
             throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
         }
         if (transaction.isTooLarge()) {
             throw new RedisError("EXECABORT Transaction discarded because it has more than "
-                    + Client.Transaction.MOST_BYTES + " bytes.");
+                    + Client.Transaction.MAX_BYTES + " bytes.");
         }
         List<List<Bytes>> commands = new ArrayList<>();
         boolean isReading = true;
@@ -69,7 +69,7 @@ final class TransactionCommands {
             Command command = server.commands().of(each);
             commands.add(server.router().inTransaction(client, each));
             isReading &= command.has(Command.Flag.READONLY);
-            server.statistics().calls.ran(command.name(), Bytes.EMPTY);
+            server.statistics().calls.executed(command.name(), Bytes.EMPTY);
         }
         int group = server.store().slots().groupOf(transaction.slot);
         server.questions().ask(client, group, Request.Kind.TRANSACTION, commands, watched, isReading);
@@ -84,7 +84,7 @@ final class TransactionCommands {
         Slots slots = server.store().slots();
         int group = slots.groupOf(slots.together(client.watchedSlot(), Slots.of(keys.get(0))));
         // Its answer is for EXEC, which must not be read before.
-        client.stall = server.questions().ask(client, group, Request.Kind.WATCH, List.of(keys), List.of(), true);
+        client.stalledOn = server.questions().ask(client, group, Request.Kind.WATCH, List.of(keys), List.of(), true);
         return null;
     }
 

@@ -53,9 +53,9 @@ class ClusterViewTest {
 
     @Test
     void hasEachGroupAtOneMasterAndAReplicaThoseOfItsMaster() {
-        assertEquals(List.of(0, 2), ledBy("b", "b", "c", "b").groupsHere());
-        assertEquals(List.of(1), ledBy("c", "b", "c", "b").groupsHere());
-        assertEquals(List.of(0, 2), ledBy("a", "b", "c", "b").groupsHere());
+        assertEquals(List.of(0, 2), ledBy("b", "b", "c", "b").localGroups());
+        assertEquals(List.of(1), ledBy("c", "b", "c", "b").localGroups());
+        assertEquals(List.of(0, 2), ledBy("a", "b", "c", "b").localGroups());
     }
 
     @Test

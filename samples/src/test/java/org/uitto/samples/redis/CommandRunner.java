@@ -45,7 +45,7 @@ final class CommandRunner {
         }
     }
 
-    private final Commands commands = Commands.ofKeyspace();
+    private final CommandTable commands = CommandTable.ofKeyspace();
     private final Waiters<Client> waiters = new Waiters<>();
     private Keyspace state = Keyspace.EMPTY;
     private Keyspace follower = Keyspace.EMPTY;

@@ -9,19 +9,19 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.uitto.samples.redis.Dispatch.Answered;
 import org.uitto.samples.redis.ReplicatedRedis.Answers;
+import org.uitto.samples.redis.RequestBatcher.BatchOutcome;
 
 class DispatchTest {
     private final Queue<Runnable> later = new ArrayDeque<>();
-    private final List<Answered> heard = new ArrayList<>();
+    private final List<BatchOutcome> heard = new ArrayList<>();
 
     /** The numbers of the requests in each message to the store, and its answer. */
     private final List<List<Long>> asked = new ArrayList<>();
 
     private final List<CompletableFuture<Answers>> answers = new ArrayList<>();
     private boolean isFollowing;
-    private final Dispatch dispatch = new Dispatch(later::add, heard::add, () -> isFollowing);
+    private final RequestBatcher dispatch = new RequestBatcher(later::add, heard::add, () -> isFollowing);
     private long number;
 
     private void open() {
@@ -58,7 +58,7 @@ class DispatchTest {
 
         answers.get(0).complete(new Answers(List.of()));
         goOn();
-        dispatch.answered(heard.get(0).batch());
+        dispatch.onCompleted(heard.get(0).batch());
 
         assertEquals(List.of(List.of(1L), List.of(2L)), asked);
     }
@@ -97,7 +97,7 @@ class DispatchTest {
     void sendsNothingUntilItIsOpenAndNeverWhatItHasRefused() {
         RuntimeException reason = new IllegalStateException("Nobody leads");
         write();
-        dispatch.refuse(reason);
+        dispatch.failUnsent(reason);
         write();
         assertEquals(List.of(), asked);
 

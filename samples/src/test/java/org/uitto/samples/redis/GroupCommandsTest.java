@@ -163,6 +163,6 @@ class GroupCommandsTest {
 
         assertEquals(
                 List.of(Bytes.of("s"), Bytes.of("t")),
-                Commands.ofKeyspace().of(read).keys(read));
+                CommandTable.ofKeyspace().of(read).keys(read));
     }
 }

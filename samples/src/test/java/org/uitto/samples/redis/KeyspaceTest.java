@@ -21,7 +21,7 @@ class KeyspaceTest {
         "XADD k * %d 1, 204"
     })
     void countsAtLeastAQuarterOfTheMemoryThatSmallThingsTake(String command, long taken) {
-        ExecutionContext turn = new ExecutionContext(Commands.ofKeyspace(), Keyspace.EMPTY, 1, 1);
+        ExecutionContext turn = new ExecutionContext(CommandTable.ofKeyspace(), Keyspace.EMPTY, 1, 1);
         for (int i = 0; i < COUNT; i++) {
             turn.run(Arrays.stream(command.formatted(i).split(" "))
                     .map(Bytes::of)

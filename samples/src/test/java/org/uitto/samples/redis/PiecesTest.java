@@ -10,7 +10,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class PiecesTest {
-    private static final int MOST = 3 * 128 * ChunkedString.PIECE_BYTES;
+    private static final int MOST = 3 * 128 * ChunkedString.CHUNK_BYTES;
 
     @Test
     void haveWhatWasPutIntoThem() {
@@ -18,9 +18,9 @@ class PiecesTest {
         byte[] expected = new byte[0];
         ChunkedString pieces = ChunkedString.of(Bytes.EMPTY);
         for (int i = 0; i < 200; i++) {
-            byte[] part = new byte[1 + random.nextInt(3 * ChunkedString.PIECE_BYTES)];
+            byte[] part = new byte[1 + random.nextInt(3 * ChunkedString.CHUNK_BYTES)];
             random.nextBytes(part);
-            int offset = random.nextInt(Math.min(MOST, expected.length + 5 * ChunkedString.PIECE_BYTES));
+            int offset = random.nextInt(Math.min(MOST, expected.length + 5 * ChunkedString.CHUNK_BYTES));
             expected = Arrays.copyOf(expected, Math.max(expected.length, offset + part.length));
             System.arraycopy(part, 0, expected, offset, part.length);
 
@@ -35,7 +35,7 @@ class PiecesTest {
 
     @Test
     void areChangedWithoutACopyOfAll() {
-        ExecutionContext turn = new ExecutionContext(Commands.ofKeyspace(), Keyspace.EMPTY, 1, 1);
+        ExecutionContext turn = new ExecutionContext(CommandTable.ofKeyspace(), Keyspace.EMPTY, 1, 1);
         turn.run(words("SETBIT users 100000000 1"));
 
         assertTimeout(Duration.ofSeconds(10), () -> {

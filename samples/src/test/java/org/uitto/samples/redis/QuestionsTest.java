@@ -116,11 +116,11 @@ class QuestionsTest {
                         Duration.ofMillis(PATIENCE_MILLIS))
                 .toCompletableFuture()
                 .join();
-        Dispatch.Batch batch = new Dispatch.Batch(false);
-        batch.questions.add(new PendingRequest(client(), request, 0));
+        RequestBatcher.Batch batch = new RequestBatcher.Batch(false);
+        batch.requests.add(new PendingRequest(client(), request, 0));
 
         Throwable late = new ReplicationException.UnknownOutcome("It took too long");
-        server.later(() -> server.questions().onAnswered(0, new Dispatch.Answered(batch, null, late)));
+        server.later(() -> server.questions().onAnswered(0, new RequestBatcher.BatchOutcome(batch, null, late)));
 
         try (Jedis client = new Jedis(uri, PATIENCE_MILLIS)) {
             client.rpush("jobs", "this");

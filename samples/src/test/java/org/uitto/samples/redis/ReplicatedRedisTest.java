@@ -14,7 +14,7 @@ import org.uitto.samples.redis.ReplicatedRedis.Answers;
 import org.uitto.samples.redis.ReplicatedRedis.Execute;
 
 class ReplicatedRedisTest {
-    private static final Answer ELSEWHERE = new Answer(Bytes.EMPTY, Answer.ELSEWHERE);
+    private static final RequestResult ELSEWHERE = new RequestResult(Bytes.EMPTY, RequestResult.LEADER_ONLY);
 
     private final ReplicatedRedis behavior =
             new ReplicatedRedis("a", state -> state.bytes() > 1_000_000, least -> Math.max(least, 1), new Deaf());
@@ -34,11 +34,11 @@ class ReplicatedRedisTest {
         public void leadershipLost(long term, List<Long> waiting, List<Long> unknown) {}
     }
 
-    private Answer ask(String node, Request request) {
+    private RequestResult ask(String node, Request request) {
         return ask(Keyspace.EMPTY, node, request);
     }
 
-    private Answer ask(Keyspace state, String node, Request request) {
+    private RequestResult ask(Keyspace state, String node, Request request) {
         Execute execute = new Execute(node, List.of(request), Rehearsal.asker());
         return ((Answers) store.handle(state, execute).reply()).answers().get(0);
     }
@@ -51,7 +51,8 @@ class ReplicatedRedisTest {
 
     private Request transactionWatching(Keyspace state) {
         Bytes key = Bytes.of("key");
-        Answer versions = ask(state, "a", new Request(2, false, Request.Kind.WATCH, List.of(List.of(key)), List.of()));
+        RequestResult versions =
+                ask(state, "a", new Request(2, false, Request.Kind.WATCH, List.of(List.of(key)), List.of()));
         Request.Watched watched = new Request.Watched(
                 key, ByteBuffer.wrap(versions.reply().shared()).getLong());
         return new Request(3, false, Request.Kind.TRANSACTION, List.of(), List.of(watched));

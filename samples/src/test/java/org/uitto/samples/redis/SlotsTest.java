@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SlotsTest {
     private static int slotOf(int groups, String command) {
         List<Bytes> arguments = Arrays.stream(command.split(" ")).map(Bytes::of).toList();
-        return new Slots(groups).of(Commands.ofKeyspace().of(arguments), arguments);
+        return new Slots(groups).of(CommandTable.ofKeyspace().of(arguments), arguments);
     }
 
     @Test

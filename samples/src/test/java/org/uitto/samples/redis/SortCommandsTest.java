@@ -63,7 +63,7 @@ class SortCommandsTest {
 
         assertEquals(
                 List.of(Bytes.of("l"), Bytes.of("t")),
-                Commands.ofKeyspace().of(sort).keys(sort));
+                CommandTable.ofKeyspace().of(sort).keys(sort));
         redis.run(sort);
         assertEquals("0 1", redis.lines("EXISTS one") + " " + redis.lines("EXISTS t"));
     }

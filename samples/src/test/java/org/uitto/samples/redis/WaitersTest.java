@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WaitersTest {
-    private final ExecutionContext turn = new ExecutionContext(Commands.ofKeyspace(), Keyspace.EMPTY, 1, 1);
+    private final ExecutionContext turn = new ExecutionContext(CommandTable.ofKeyspace(), Keyspace.EMPTY, 1, 1);
     private final Waiters<String> waiters = new Waiters<>();
 
     private Reply run(String command) {

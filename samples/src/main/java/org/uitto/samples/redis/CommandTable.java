@@ -13,20 +13,20 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that there are, by their names. */
-final class Commands {
+/** A table of commands, by name. */
+final class CommandTable {
     private static final int SHOWN_BYTES = 128;
 
     private final NavigableMap<String, Command> byName = new TreeMap<>();
 
-    /** Those whose first argument says what they do. */
+    /** The commands that have subcommands. */
     private final Set<String> containers = new HashSet<>();
 
     private final Map<Bytes, Command> spellings = new HashMap<>();
 
-    /** All that run on the {@link Keyspace}. */
-    static Commands ofKeyspace() {
-        Commands all = new Commands();
+    /** Returns the table of all commands that run on the {@link Keyspace}. */
+    static CommandTable ofKeyspace() {
+        CommandTable all = new CommandTable();
         StoreCommands.addTo(all);
         BitCommands.addTo(all);
         KeyCommands.addTo(all);
@@ -41,7 +41,7 @@ final class Commands {
         return all;
     }
 
-    /** One whose first argument is its only key. */
+    /** Adds a command whose first argument is its only key. */
     void add(String name, int arity, String flags, Command.Body body) {
         add(name, arity, flags, 1, 1, 1, body);
     }
@@ -53,14 +53,14 @@ final class Commands {
         spellings.put(Bytes.of(name.toUpperCase(Locale.ROOT)), command);
     }
 
-    /** A command whose first argument says what it does; it can explain itself so far. */
+    /** Adds a container command, initially with only its {@code HELP} subcommand. */
     void addContainer(String name, String flags, int key) {
         Command.Body help = call -> help(name);
         add(name, -2, flags, key, key, key == 0 ? 0 : 1, help);
         addSubcommand(name, "help", 2, help);
     }
 
-    /** Adds what {@code container} does if its first argument is {@code name}. */
+    /** Adds the subcommand {@code name} of {@code container}. */
     void addSubcommand(String container, String name, int arity, Command.Body body) {
         Command whole = Objects.requireNonNull(byName.get(container), container);
         String full = container + "|" + name;
@@ -69,14 +69,14 @@ final class Commands {
         containers.add(container);
     }
 
-    /** Those that clients know of. */
+    /** Returns the top-level commands that are visible to clients. */
     Collection<Command> all() {
         return byName.values().stream()
                 .filter(each -> !each.isSubcommand() && !each.name().startsWith(StoreCommands.PREFIX))
                 .toList();
     }
 
-    /** What a command may do, each with the name of the command and its own; nothing if there is no choice. */
+    /** Returns the subcommands of {@code container}, named {@code container|name}; empty if it has none. */
     Collection<Command> subcommands(String container) {
         return byName.subMap(container + "|", container + "}").values();
     }
@@ -100,7 +100,7 @@ final class Commands {
                 : command;
     }
 
-    /** @throws RedisError in Redis' words, if there is no such command, or not with so many arguments */
+    /** @throws RedisError with Redis' error text, for an unknown command or a wrong number of arguments */
     Command of(List<Bytes> arguments) {
         Command command = find(arguments.get(0));
         if (command == null || command.isSubcommand()) {

@@ -24,22 +24,23 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
 /**
- * The connections of a node's clients, with or without TLS. One thread reads them all, in the order in which something has come: what one
- * client sends after another is done in that order, as Redis' users take for granted. Pekko's TCP reads them in any.
+ * Accepts and reads the client connections of a node, with or without TLS. A single thread reads all of them in arrival
+ * order, so commands that different clients send one after the other execute in that order, as Redis users expect.
+ * Pekko's TCP does not guarantee this.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // What can't be done ends a connection, and that is told.
-final class Connections implements AutoCloseable {
+@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the connection, which is reported.
+final class ConnectionAcceptor implements AutoCloseable {
     private static final int BACKLOG = 1024;
-    private static final long PATIENCE_SECONDS = 2;
+    private static final long SHUTDOWN_TIMEOUT_SECONDS = 2;
 
-    /** Is told of all that happens, by the thread. */
+    /** Receives connection events, on the event loop. */
     interface Listener {
         void opened(Channel connection);
 
         void received(Channel connection, byte[] bytes);
 
-        /** The client will send no more, but may still want answers. */
-        void saidAll(Channel connection);
+        /** The client has half-closed the connection, and may still expect replies. */
+        void inputClosed(Channel connection);
 
         void closed(Channel connection);
     }
@@ -48,16 +49,19 @@ final class Connections implements AutoCloseable {
     private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("uitto-redis", true), NioIoHandler.newFactory());
 
-    Connections(Optional<Supplier<SSLEngine>> tls) {
+    ConnectionAcceptor(Optional<Supplier<SSLEngine>> tls) {
         this.tls = tls;
     }
 
-    /** The thread, for all else that has to do with clients: so nothing is handed over between reading a command and answering it. */
+    /**
+     * Returns the event loop. All other client handling runs on it too, so there is no thread handoff between reading a
+     * command and replying.
+     */
     ScheduledExecutorService thread() {
         return thread.next();
     }
 
-    /** Gives where it listens. */
+    /** Binds {@code address} and returns the bound address. */
     CompletableFuture<InetSocketAddress> listen(InetSocketAddress address, Listener listener) {
         CompletableFuture<InetSocketAddress> listening = new CompletableFuture<>();
         new ServerBootstrap()
@@ -70,7 +74,7 @@ final class Connections implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel connection) {
                         tls.ifPresent(engine -> connection.pipeline().addLast(new SslHandler(engine.get())));
-                        connection.pipeline().addLast(new Ear(listener));
+                        connection.pipeline().addLast(new ConnectionHandler(listener));
                     }
                 })
                 .bind(address)
@@ -84,11 +88,11 @@ final class Connections implements AutoCloseable {
         return listening;
     }
 
-    /** Hears what one client does. */
-    private static final class Ear extends ChannelInboundHandlerAdapter {
+    /** Forwards the events of one connection to the listener. */
+    private static final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         private final Listener listener;
 
-        Ear(Listener listener) {
+        ConnectionHandler(Listener listener) {
             this.listener = listener;
         }
 
@@ -109,7 +113,7 @@ final class Connections implements AutoCloseable {
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof ChannelInputShutdownEvent) {
-                listener.saidAll(context.channel());
+                listener.inputClosed(context.channel());
             }
         }
 
@@ -124,10 +128,10 @@ final class Connections implements AutoCloseable {
         }
     }
 
-    /** Ends all of them, and listens no more. */
+    /** Closes all connections and stops listening. */
     @Override
     public void close() {
-        thread.shutdownGracefully(0, PATIENCE_SECONDS, TimeUnit.SECONDS)
-                .awaitUninterruptibly(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        thread.shutdownGracefully(0, SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .awaitUninterruptibly(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -1,0 +1,30 @@
+package org.uitto.samples.redis;
+
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+
+/**
+ * The result of a {@link Request}.
+ *
+ * @param reply the encoded reply; empty if it is delivered later through {@link ReplicatedRedis.Listener}
+ * @param waitMillis the deadline for that later reply; {@link #LEADER_ONLY} if only clients of the leader's node can
+ *     block
+ */
+record RequestResult(Bytes reply, long waitMillis) {
+    static final long LEADER_ONLY = 0;
+
+    /** The reply is delivered separately, without blocking: it is large, or already in flight. */
+    static final RequestResult OUT_OF_BAND = new RequestResult(Bytes.EMPTY, Keyspace.NEVER);
+
+    static void write(Output output, RequestResult result) {
+        Layout.write(output, result.reply);
+        output.writeVarLong(result.waitMillis, true);
+        Layout.end(output);
+    }
+
+    static RequestResult read(Input input) {
+        RequestResult result = new RequestResult(Layout.read(input), input.readVarLong(true));
+        Layout.readEnd(input);
+        return result;
+    }
+}

@@ -95,13 +95,13 @@ class MutationGateTest {
     private static void writePage(Map<Mutation, String> noticed) throws IOException {
         String table = noticed.entrySet().stream()
                 .map(row -> beginOfRow(row.getKey()) + "| " + row.getKey().shipped() + " | `" + nameOf(row.getKey())
-                        + "` | " + row.getValue().replace("|", "\\|") + " | " + bound(row.getKey()) + " |\n")
+                        + "` | " + row.getValue().split(",", 2)[0] + " | " + bound(row.getKey()) + " |\n")
                 .collect(Collectors.joining());
         String page = Files.readString(PAGE);
         Files.writeString(
                 PAGE,
                 page.substring(0, page.indexOf(BEGIN) + BEGIN.length())
-                        + "\n| scenario | the bug | shipped by | made in | noticed by | within |\n|---|---|---|---|---|---|\n"
+                        + "\n| Scenario | Injected bug | Seen in | Changed class | Detected by | Limit |\n|---|---|---|---|---|---|\n"
                         + table + "\n" + page.substring(page.indexOf(END)));
     }
 
@@ -111,7 +111,7 @@ class MutationGateTest {
 
     private static String bound(Mutation mutation) {
         return mutation.witness().startsWith("test")
-                ? "the test"
+                ? "-"
                 : mutation.witness().replaceFirst(".*seeds ", "") + " seeds";
     }
 }

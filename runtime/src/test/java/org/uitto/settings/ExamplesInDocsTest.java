@@ -24,7 +24,7 @@ class ExamplesInDocsTest {
             "NODE = a, POD_NAME = wallet-0, PORT = 7351, PORT_A = 7351, PORT_B = 7352, PORT_C = 7353");
 
     static List<Path> pages() throws IOException {
-        try (Stream<Path> files = Files.list(Path.of("../docs"))) {
+        try (Stream<Path> files = Files.walk(Path.of("../docs"))) {
             return Stream.concat(Stream.of(Path.of("../README.md")), files)
                     .filter(file ->
                             file.toString().endsWith(".md") && !examples(file).isEmpty())

@@ -110,8 +110,6 @@ class MutationGateTest {
     }
 
     private static String bound(Mutation mutation) {
-        return mutation.witness().startsWith("test")
-                ? "-"
-                : mutation.witness().replaceFirst(".*seeds ", "") + " seeds";
+        return mutation.witness().startsWith("test") ? "-" : mutation.witness().replaceFirst(".*seeds ", "") + " seeds";
     }
 }

@@ -14,7 +14,8 @@ final class Tutorial {
     static final String PAGE = "docs/guide/getting-started.md";
 
     private static final Pattern FILE = Pattern.compile(
-            "`(pom\\.xml|src/[^`]+)`[^\\n]*\\n(?:[^`\\n][^\\n]*\\n)*\\n(?:<!--[^\\n]*-->\\n)?```[a-z]+\\n(.*?)```", Pattern.DOTALL);
+            "`(pom\\.xml|src/[^`]+)`[^\\n]*\\n(?:[^`\\n][^\\n]*\\n)*\\n(?:<!--[^\\n]*-->\\n)?```[a-z]+\\n(.*?)```",
+            Pattern.DOTALL);
 
     private Tutorial() {}
 

@@ -6,7 +6,7 @@
 
   <groupId>org.uitto</groupId>
   <artifactId>uitto</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
 
   <name>Uitto</name>
@@ -22,6 +22,12 @@
   <modules>
     <module>persistence</module>
     <module>runtime</module>
+    <module>samples/server</module>
+    <module>samples/cli</module>
+    <module>samples/redis</module>
+    <module>samples/etcd</module>
+    <module>samples/examples</module>
+    <module>samples/lab</module>
     <module>samples</module>
   </modules>
 
@@ -48,6 +54,17 @@
     <pekko-management.version>1.1.1</pekko-management.version>
     <h2.version>2.4.240</h2.version>
     <postgresql.version>42.7.15</postgresql.version>
+    <grpc.version>1.85.1</grpc.version>
+    <etcd-java.version>0.0.24</etcd-java.version>
+    <jetcd.version>0.8.7</jetcd.version>
+    <vertx-grpc.version>5.1.2</vertx-grpc.version>
+    <jedis.version>8.0.2</jedis.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <protobuf.version>3.25.9</protobuf.version>
+    <guava.version>33.6.0-jre</guava.version>
+    <vavr.version>0.10.7</vavr.version>
+    <snakeyaml.version>2.5</snakeyaml.version>
+    <netty.version>4.2.17.Final</netty.version>
     <junit.version>5.14.4</junit.version>
     <archunit.version>1.5.0</archunit.version>
     <selenium.version>4.40.0</selenium.version>
@@ -60,6 +77,8 @@
     <argLine/>
     <!-- They wait for each other's nodes half of the time. -->
     <tests.at-once>3</tests.at-once>
+    <!-- A JVM option that names the Logback configuration, for modules whose tests have none. -->
+    <tests.logging/>
     <!-- After which a test without a @Timeout of its own counts as hanging. -->
     <tests.patience>20m</tests.patience>
     <!-- Tests that take long are left to the profiles thorough and long. -->
@@ -318,7 +337,7 @@
         <version>3.6.1</version>
         <configuration>
           <!-- As in .mvn/jvm.config: tests end before the second compiler would pay, and need half the processor time without it. -->
-          <argLine>@{argLine} -Duitto.test.fork=${surefire.forkNumber} -Xmx2g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+          <argLine>@{argLine} ${tests.logging} -Duitto.test.fork=${surefire.forkNumber} -Xmx2g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
           <!-- Each test class has a process to itself while it runs. -->
           <forkCount>${tests.at-once}</forkCount>
           <trimStackTrace>false</trimStackTrace>

@@ -7,25 +7,15 @@
   <parent>
     <groupId>org.uitto</groupId>
     <artifactId>uitto</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.3.0</version>
   </parent>
 
   <artifactId>uitto-samples</artifactId>
   <name>Uitto samples</name>
-  <description>A replicated counter, a demo that kills its leader, and a benchmark, in one runnable jar.</description>
+  <description>All servers, commands, examples and benchmarks, also as one runnable jar.</description>
 
   <properties>
     <module.name>org.uitto.samples</module.name>
-    <grpc.version>1.85.1</grpc.version>
-    <etcd-java.version>0.0.24</etcd-java.version>
-    <jetcd.version>0.8.7</jetcd.version>
-    <vertx-grpc.version>5.1.2</vertx-grpc.version>
-    <jedis.version>8.0.2</jedis.version>
-    <lettuce.version>7.9.0.RELEASE</lettuce.version>
-    <protobuf.version>3.25.9</protobuf.version>
-    <guava.version>33.6.0-jre</guava.version>
-    <vavr.version>0.10.7</vavr.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
   </properties>
 
   <dependencies>
@@ -35,104 +25,39 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-actor-typed_${scala.binary}</artifactId>
+      <groupId>org.uitto</groupId>
+      <artifactId>uitto-server</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-http_${scala.binary}</artifactId>
+      <groupId>org.uitto</groupId>
+      <artifactId>uitto-cli</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-stream-typed_${scala.binary}</artifactId>
+      <groupId>org.uitto</groupId>
+      <artifactId>uitto-redis</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-projection-jdbc_${scala.binary}</artifactId>
+      <groupId>org.uitto</groupId>
+      <artifactId>uitto-etcd</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.uitto</groupId>
+      <artifactId>uitto-examples</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.uitto</groupId>
+      <artifactId>uitto-lab</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>compile</scope>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.pcollections</groupId>
-      <artifactId>pcollections</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-    </dependency>
-
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-registry-prometheus</artifactId>
-    </dependency>
-
-    <!-- What OpenTelemetry's agent listens to: see docs/operate/tracing.md. -->
-    <dependency>
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-api</artifactId>
-    </dependency>
-
-    <!-- What etcd's clients talk to: see docs/services/etcd.md. -->
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty-shaded</artifactId>
-      <version>${grpc.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-protobuf</artifactId>
-      <version>${grpc.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-stub</artifactId>
-      <version>${grpc.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java-util</artifactId>
-      <version>${protobuf.version}</version>
-    </dependency>
-    <!-- The one for servers: gRPC by itself would bring that for Android. -->
-    <dependency>
-      <groupId>com.google.guava</groupId>
-      <artifactId>guava</artifactId>
-      <version>${guava.version}</version>
-    </dependency>
-    <!-- Of these two only the classes made of etcd's protocol definitions, not the clients with what they need: the second has
-         the elections that the first lacks. -->
-    <dependency>
-      <groupId>com.ibm.etcd</groupId>
-      <artifactId>etcd-java</artifactId>
-      <version>${etcd-java.version}</version>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-grpc</artifactId>
-      <version>${jetcd.version}</version>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
 
     <!-- The journals of config/journal-*.conf: no code names them, so the jar alone needs them, when it runs. -->
@@ -223,42 +148,16 @@
       <scope>test</scope>
     </dependency>
 
-    <!-- A client of etcd, and the transport that it has from jetcd-grpc. -->
+    <!-- A client of etcd. -->
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
       <version>${jetcd.version}</version>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.vertx</groupId>
-      <artifactId>vertx-grpc</artifactId>
-      <version>${vertx-grpc.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty</artifactId>
-      <version>${grpc.version}</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
-    <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-      </resource>
-      <resource>
-        <!-- The demo and the benchmark start their nodes with the very files that are shown to users. -->
-        <directory>../config</directory>
-        <targetPath>config</targetPath>
-        <includes>
-          <include>cluster.conf</include>
-          <include>small-machine.options</include>
-        </includes>
-      </resource>
-    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -285,6 +184,16 @@
               <finalName>uitto-samples</finalName>
               <shadedArtifactAttached>false</shadedArtifactAttached>
               <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <!-- The transport of the jetcd client, which comes with jetcd-grpc. The servers do not use it. -->
+                <excludes>
+                  <exclude>io.vertx:*</exclude>
+                  <exclude>io.grpc:grpc-netty</exclude>
+                  <exclude>io.netty:netty-codec-http*</exclude>
+                  <exclude>io.netty:netty-*-dns</exclude>
+                  <exclude>io.netty:netty-*-quic</exclude>
+                </excludes>
+              </artifactSet>
               <filters>
                 <filter>
                   <artifact>*:*</artifact>

@@ -22,7 +22,16 @@ import org.junit.jupiter.api.Test;
 
 /** {@code docs/internals/verification.md} and {@code docs/internals/scenarios.md} name only tests that exist. */
 class TestingPageTest {
-    private static final List<String> MODULES = List.of("persistence", "runtime", "samples");
+    private static final List<String> MODULES = List.of(
+            "persistence",
+            "runtime",
+            "samples",
+            "samples/server",
+            "samples/cli",
+            "samples/redis",
+            "samples/etcd",
+            "samples/examples",
+            "samples/lab");
     private static final Path TESTING = Path.of("../docs/internals/verification.md");
     private static final Path SCENARIOS = Path.of("../docs/internals/scenarios.md");
     /** A class, a method of it, or a method of the class that was named last, perhaps with the rest of its name left out. */

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.laboratory.cluster.Placement;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.tools.server.LoopbackPorts;
 
 /** Nodes are reached by addresses of all kinds. Those that change: {@link org.uitto.samples.deployment.PodsTest}. */
 @Tag("long")

@@ -28,11 +28,26 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.Raft;
 import org.uitto.journal.JournalWatch;
+import org.uitto.samples.counter.Counter;
+import org.uitto.samples.etcd.EmbeddedEtcd;
+import org.uitto.samples.redis.EmbeddedRedis;
+import org.uitto.tools.cli.OperatorCommand;
+import org.uitto.tools.server.ServingNode;
 
 /** No module uses the JVM's common pool, which the application may block. The laboratory runs in its own processes and is exempt. */
 class CommonPoolArchitectureTest {
     @ParameterizedTest
-    @ValueSource(classes = {JournalWatch.class, Raft.class, Main.class})
+    @ValueSource(
+            classes = {
+                JournalWatch.class,
+                Raft.class,
+                Main.class,
+                ServingNode.class,
+                OperatorCommand.class,
+                EmbeddedRedis.class,
+                EmbeddedEtcd.class,
+                Counter.class
+            })
     void moduleNamesAnExecutorEverywhere(Class<?> ofModule) throws Exception {
         Path module = Path.of(
                 ofModule.getProtectionDomain().getCodeSource().getLocation().toURI());
@@ -80,7 +95,7 @@ class CommonPoolArchitectureTest {
                     .filter(file -> !file.startsWith(root.resolve("org/uitto/laboratory")))
                     .toList();
         }
-        assertTrue(classes.size() > 100, "too few classes in " + root);
+        assertTrue(classes.size() > 10, "too few classes in " + root);
         Set<String> uses = new TreeSet<>();
         for (Path file : classes) {
             uses.addAll(CommonPoolUses.in(Files.readAllBytes(file)));

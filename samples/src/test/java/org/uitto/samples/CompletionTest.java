@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.tools.cli.OperatorCommand;
 import picocli.CommandLine;
 
 /** What shells complete with the script that {@code completion} prints. */
@@ -41,7 +42,7 @@ class CompletionTest {
 
     @BeforeAll
     static void writeScripts() throws IOException {
-        write("uitto", Operate.commandLine());
+        write("uitto", new OperatorCommand().parser());
         write("uitto-samples", Main.commandLine());
     }
 
@@ -101,7 +102,8 @@ class CompletionTest {
 
     @Test
     void offersEveryCommand() throws IOException, InterruptedException {
-        assertEquals(new TreeSet<>(Operate.commandLine().getSubcommands().keySet()), offered("uitto "));
+        assertEquals(
+                new TreeSet<>(new OperatorCommand().parser().getSubcommands().keySet()), offered("uitto "));
         assertTrue(offered("uitto-samples ").contains("kv"));
     }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.laboratory.cluster.LoopbackPorts;
+import org.uitto.tools.server.LoopbackPorts;
 
 /** Real processes that are configured from environment variables alone. */
 @Tag("thorough")

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.samples.docs.Block;
+import org.uitto.tools.cli.OperatorCommand;
 import picocli.CommandLine;
 
 /** The operator's own command line, and the script that starts it. */
@@ -72,7 +73,7 @@ class OperateTest {
 
     @Test
     void hasTheCommandsThatDoForEveryCluster() {
-        CommandLine line = Operate.commandLine();
+        CommandLine line = new OperatorCommand().parser();
 
         assertEquals(
                 Set.of(

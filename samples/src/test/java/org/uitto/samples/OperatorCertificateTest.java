@@ -37,7 +37,6 @@ import org.uitto.backup.Backups.Wanted;
 import org.uitto.backup.KeeperMessage.Extent;
 import org.uitto.backup.KeeperMessage.GetExtent;
 import org.uitto.backup.internal.BackupSource;
-import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.log.GroupId;
 import org.uitto.log.Member;
@@ -59,6 +58,7 @@ import org.uitto.tls.internal.OperatorAccess;
 import org.uitto.tls.internal.OperatorGateway;
 import org.uitto.tls.internal.OperatorMessage.Authorized;
 import org.uitto.tools.commandline.ActorSystems;
+import org.uitto.tools.server.LoopbackPorts;
 
 /** With the shipped TLS configuration, nodes reserve backups, membership changes and recovery for operators. */
 @Tag("thorough")

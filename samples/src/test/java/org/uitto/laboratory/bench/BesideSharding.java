@@ -16,8 +16,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.uitto.laboratory.cluster.ClosedLoop;
 import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.laboratory.workload.TextEntity;
+import org.uitto.tools.server.LoopbackPorts;
 
 /**
  * Measures writes to entities of Pekko's Cluster Sharding, three nodes and a client, on {@code uitto.journal} and on JDBC with H2; and then the

@@ -25,7 +25,7 @@ import org.uitto.laboratory.cluster.LocalCluster;
 @Tag("long")
 @Timeout(900)
 class ChangedApplicationTest {
-    private static final Path SOURCES = Path.of("src", "main", "java", "org", "uitto", "samples");
+    private static final Path SOURCES = Path.of("examples", "src", "main", "java", "org", "uitto", "samples");
     private static final long SEED = 43;
 
     /** What the next version has in place of what this one has, by source file. */

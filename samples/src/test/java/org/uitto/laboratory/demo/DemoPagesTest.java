@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.tools.commandline.ActorSystems;
+import org.uitto.tools.server.LoopbackPorts;
 import org.uitto.tools.web.WebAddress;
 
 /** The demo's page in a real browser: its buttons do what they say, and the page shows it. Skipped without a browser. */

@@ -41,7 +41,10 @@ final class ConfigurationPage {
                 page,
                 "Journal, snapshots, serialization (`uitto-persistence`)",
                 Path.of("../persistence/src/main/resources/reference.conf"));
-        section(page, "The pages of the samples (`uitto-samples`)", Path.of("src/main/resources/application.conf"));
+        section(page, "Web pages and metrics (`uitto-server`)", Path.of("server/src/main/resources/reference.conf"));
+        section(page, "The etcd server (`uitto-etcd`)", Path.of("etcd/src/main/resources/reference.conf"));
+        section(page, "The Redis server (`uitto-redis`)", Path.of("redis/src/main/resources/reference.conf"));
+        section(page, "Benchmarks and fault injection (`uitto-lab`)", Path.of("lab/src/main/resources/reference.conf"));
         return page.toString();
     }
 

@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.util.Map;
-import org.uitto.laboratory.cluster.LoopbackPorts;
+import org.uitto.tools.server.LoopbackPorts;
 
 /** Settings of a group of one, for code on the pages that needs a real node. */
 public final class OneNode {

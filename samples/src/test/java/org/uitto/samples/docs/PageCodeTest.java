@@ -25,9 +25,18 @@ class PageCodeTest {
     private static final Pattern JAVADOC = Pattern.compile("/\\*\\*.*?\\*/", Pattern.DOTALL);
     private static final Pattern VERSION = Pattern.compile(
             "(?<!<groupId>com.example</groupId>)<artifactId>([\\w.-]+)</artifactId><version>([\\w.-]+)</version>");
-    private static final Pattern NAMED = Pattern.compile(" -(?:P|pl |Dtest=)([\\w,']+)");
+    private static final Pattern NAMED = Pattern.compile(" -(?:P|pl |Dtest=)([\\w,'/]+)");
 
-    private static final List<Path> MODULES = Stream.of("persistence", "runtime", "samples")
+    private static final List<Path> MODULES = Stream.of(
+                    "persistence",
+                    "runtime",
+                    "samples",
+                    "samples/server",
+                    "samples/cli",
+                    "samples/redis",
+                    "samples/etcd",
+                    "samples/examples",
+                    "samples/lab")
             .map(Path.of("..")::resolve)
             .toList();
 
@@ -77,7 +86,7 @@ class PageCodeTest {
         for (Block block : Block.all()) {
             for (Matcher used = VERSION.matcher(bare(block.text())); used.find(); ) {
                 String jar = used.group(1) + "-" + used.group(2) + ".jar";
-                String inOurs = used.group().replace("uitto-runtime", "uitto");
+                String inOurs = used.group().replaceFirst("uitto-\\w+", "uitto");
                 assertTrue(
                         LocalCluster.OWN_CLASS_PATH.contains(jar) || ours.contains(inOurs),
                         () -> block + ": nothing is tested with " + jar);
@@ -107,7 +116,8 @@ class PageCodeTest {
 
     private static List<String> sources() throws IOException {
         List<String> sources = new ArrayList<>();
-        try (Stream<Path> code = Files.walk(Path.of("src"));
+        try (Stream<Path> code =
+                        Files.walk(Path.of("")).filter(path -> path.toString().matches("(\\w+/)?src/.*"));
                 Stream<Path> settings = Files.list(Path.of("../config"))) {
             for (Path file : Stream.concat(code.filter(path -> path.toString().endsWith(".java")), settings)
                     .toList()) {

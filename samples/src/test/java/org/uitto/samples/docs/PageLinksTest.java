@@ -51,7 +51,17 @@ class PageLinksTest {
     void everyPageThatASourceNamesIsThere() throws IOException {
         List<String> missing = new ArrayList<>();
 
-        for (String folder : List.of("config", "persistence/src", "runtime/src", "samples/src")) {
+        for (String folder : List.of(
+                "config",
+                "persistence/src",
+                "runtime/src",
+                "samples/src",
+                "samples/server/src",
+                "samples/cli/src",
+                "samples/redis/src",
+                "samples/etcd/src",
+                "samples/examples/src",
+                "samples/lab/src")) {
             try (Stream<Path> files = Files.walk(TOP.resolve(folder))) {
                 for (Path file : files.filter(PageLinksTest::isSource).toList()) {
                     PAGE.matcher(Files.readString(file))

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.uitto.laboratory.cluster.LoopbackPorts;
+import org.uitto.tools.server.LoopbackPorts;
 
 /** A new user's first minutes with {@code docs/guide/getting-started.md}: the library, the project and its nodes by Maven, as the page has it. */
 @Tag("long")
@@ -41,7 +41,13 @@ class TutorialByMavenTest {
             "persistence/src/main",
             "runtime/pom.xml",
             "runtime/src/main",
-            "samples/pom.xml");
+            "samples/pom.xml",
+            "samples/server/pom.xml",
+            "samples/cli/pom.xml",
+            "samples/redis/pom.xml",
+            "samples/etcd/pom.xml",
+            "samples/examples/pom.xml",
+            "samples/lab/pom.xml");
 
     @TempDir
     private Path folder = Path.of("");

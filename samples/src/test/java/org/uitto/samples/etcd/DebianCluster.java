@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.uitto.laboratory.cluster.LoopbackPorts;
+import org.uitto.tools.server.LoopbackPorts;
 
 /** Three nodes of etcd itself. */
 final class DebianCluster implements BesideEtcd.Nodes {

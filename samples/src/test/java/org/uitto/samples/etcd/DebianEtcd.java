@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.uitto.laboratory.cluster.LoopbackPorts;
+import org.uitto.tools.server.LoopbackPorts;
 
 /** etcd itself, one node of it, to compare with: the program of Debian's package etcd-server. */
 final class DebianEtcd implements AutoCloseable {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import com.ibm.etcd.api.WatchCreateRequest;
 import com.ibm.etcd.api.WatchGrpc;
 import com.ibm.etcd.api.WatchRequest;
@@ -98,7 +99,7 @@ class EtcdClusterTest {
                             .build(),
                     CallOptions.DEFAULT,
                     WatchRequest.newBuilder()
-                            .setCreateRequest(WatchCreateRequest.newBuilder().setKey(Requests.bytes("k")))
+                            .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")))
                             .build());
             assertTrue(watch.next().getCreated());
 

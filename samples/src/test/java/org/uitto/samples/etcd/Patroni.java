@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.uitto.laboratory.cluster.LoopbackPorts;
+import org.uitto.tools.server.LoopbackPorts;
 
 /** Patroni with a PostgreSQL server, of which it decides by etcd's API whether it is the primary. */
 final class Patroni implements AutoCloseable {

@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.samples.docs.Block;
+import org.uitto.tools.server.LoopbackPorts;
 
 /**
  * A PostgreSQL server of this test's own, from the programs of Debian's package: fresh data in a temporary folder, a free

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.uitto.laboratory.cluster.LoopbackPorts;
+import org.uitto.tools.server.LoopbackPorts;
 
 /** A harness gets what it needs; here of a node that runs for as long as the test's process does. */
 class UittoPeerTest {

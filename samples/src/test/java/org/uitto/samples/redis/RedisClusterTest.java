@@ -145,7 +145,8 @@ class RedisClusterTest {
         ActorSystem<Void> operator = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
         try (RedisClusterClient worker = client();
                 RedisClusterClient client = client()) {
-            CompletableFuture<List<String>> job = Aside.call(() -> worker.blpop(0, "jobs"));
+            CompletableFuture<List<String>> job =
+                    CompletableFuture.supplyAsync(() -> worker.blpop(0, "jobs"), task -> new Thread(task).start());
             while (LocalCluster.NODES.stream().noneMatch(this::hasSomebodyWaiting)) {
                 LockSupport.parkNanos(50_000_000);
             }

@@ -42,7 +42,6 @@ import org.uitto.Raft;
 import org.uitto.Readiness;
 import org.uitto.ReplicatedActor;
 import org.uitto.health.Live;
-import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicationException;
@@ -54,6 +53,7 @@ import org.uitto.samples.seats.Seats.Buy;
 import org.uitto.samples.seats.Seats.Command;
 import org.uitto.samples.seats.Seats.Hold;
 import org.uitto.samples.seats.Seats.Ticket;
+import org.uitto.tools.server.LoopbackPorts;
 import org.uitto.tools.web.SameOriginFilter;
 import org.uitto.tools.web.WebAddress;
 

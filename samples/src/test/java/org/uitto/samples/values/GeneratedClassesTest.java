@@ -39,10 +39,10 @@ import org.uitto.ReplicatedActor;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.samples.values.Program.Request;
+import org.uitto.tools.server.LoopbackPorts;
 
 /**
  * Runs generated state and event classes on three nodes. Every reply must be what the same handlers compute without any

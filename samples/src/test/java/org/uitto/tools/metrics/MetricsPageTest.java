@@ -43,11 +43,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.metrics.UittoMetrics;
 import org.uitto.samples.docs.Block;
 import org.uitto.tools.commandline.ActorSystems;
+import org.uitto.tools.server.LoopbackPorts;
 import org.uitto.tools.web.WebAddress;
 import org.uitto.tools.web.WebServer;
 

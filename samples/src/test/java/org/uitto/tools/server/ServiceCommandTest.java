@@ -1,4 +1,4 @@
-package org.uitto.tools.commandline;
+package org.uitto.tools.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -11,6 +11,8 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.uitto.node.Contact;
+import org.uitto.tools.commandline.ActorSystems;
+import org.uitto.tools.commandline.SettingsRefused;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -28,7 +30,7 @@ class ServiceCommandTest {
 
         @Override
         protected Config single(Path data) {
-            return ActorSystems.withDefaults(ConfigFactory.parseString(settings));
+            return ActorSystems.withServerDefaults(ConfigFactory.parseString(settings));
         }
 
         @Override

@@ -7,11 +7,11 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.node.Contact;
-import org.uitto.tools.commandline.ServiceCommand;
-import org.uitto.tools.commandline.ServingNode;
 import org.uitto.tools.commandline.SettingsRefused;
+import org.uitto.tools.server.LoopbackPorts;
+import org.uitto.tools.server.ServiceCommand;
+import org.uitto.tools.server.ServingNode;
 
 /**
  * An in-process etcd server: a single node with a data directory, or one node of a cluster. For tests, and for
@@ -38,7 +38,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
 
     /** Returns the settings of a single-node cluster. */
     static Config single(Path data) {
-        return ServingNode.alone(data, "etcd-single.conf");
+        return ServingNode.alone(data, "etcd");
     }
 
     /**
@@ -65,6 +65,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
      */
     public static void serve(ActorSystem<?> system) {
         Config settings = system.settings().config();
+        ServingNode.requireKryoIds(settings, "etcd");
         EtcdSettings own = EtcdSettings.of(settings);
         String node = settings.getString("uitto.node");
         Contact address = own.addresses().get(node);

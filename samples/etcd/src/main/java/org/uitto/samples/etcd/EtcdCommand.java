@@ -4,8 +4,8 @@ import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.util.Map;
 import org.uitto.node.Contact;
-import org.uitto.tools.commandline.ServiceCommand;
-import org.uitto.tools.commandline.ServingNode;
+import org.uitto.tools.server.ServiceCommand;
+import org.uitto.tools.server.ServingNode;
 import picocli.CommandLine.Command;
 
 /** {@code etcd}: runs an etcd-compatible server until it is stopped. */

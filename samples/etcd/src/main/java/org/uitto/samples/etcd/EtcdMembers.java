@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.uitto.node.Contact;
-import org.uitto.tools.commandline.ServiceSettings;
+import org.uitto.tools.server.ServiceSettings;
 
 /**
  * The cluster members as etcd clients see them, with numeric ids derived from the node names.

@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.uitto.laboratory.cluster.ReplicaWatch;
-import org.uitto.tools.commandline.ServingNode;
 import org.uitto.tools.commandline.SettingsRefused;
+import org.uitto.tools.server.ReplicaWatch;
+import org.uitto.tools.server.ServingNode;
 
 /** Serves etcd's API on one node. Stops with its actor system. */
 final class EtcdServer {

@@ -3,6 +3,7 @@ package org.uitto.samples.etcd;
 import com.typesafe.config.Config;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import java.time.Duration;
@@ -10,11 +11,11 @@ import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.uitto.node.Contact;
-import org.uitto.tools.commandline.ServiceSettings;
 import org.uitto.tools.commandline.SettingsRefused;
+import org.uitto.tools.server.ServiceSettings;
 
 /**
- * The {@code uitto-etcd} settings, documented in {@code application.conf}.
+ * The {@code uitto-etcd} settings, documented in {@code reference.conf}.
  *
  * @param limits the size limits of the store
  * @param addresses the configured client address of each node
@@ -64,8 +65,14 @@ record EtcdSettings(
         });
     }
 
+    private static SslContextBuilder builder(ServiceSettings.TlsFiles files) {
+        SslContextBuilder builder = SslContextBuilder.forServer(files.certificate(), files.key());
+        files.trustedCa().ifPresent(ca -> builder.trustManager(ca).clientAuth(ClientAuth.REQUIRE));
+        return builder;
+    }
+
     private static Optional<SslContext> tls(ServiceSettings all) throws SSLException {
-        Optional<SslContextBuilder> tls = all.tls();
+        Optional<SslContextBuilder> tls = all.tls().map(EtcdSettings::builder);
         return tls.isEmpty()
                 ? Optional.empty()
                 : Optional.of(GrpcSslContexts.configure(tls.get())

@@ -26,7 +26,7 @@ import org.uitto.kryo.KryoRegistrations;
 
 /**
  * Registers the Kryo ids and serializers of the store's state and of etcd's protobuf messages. Named in
- * {@code application.conf}.
+ * {@code etcd-kryo.conf}.
  */
 public final class StoreRegistrar implements KryoRegistrar {
     private static final int STORE = 1100;

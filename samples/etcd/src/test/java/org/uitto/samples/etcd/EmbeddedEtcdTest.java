@@ -29,9 +29,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.commandline.SettingsRefused;
+import org.uitto.tools.server.LoopbackPorts;
 
 /** An etcd in a test's own process; docs/services/etcd.md shows the first. */
 @Timeout(120)

@@ -21,7 +21,7 @@ import org.uitto.replicated.ReplicatedBehavior;
  * }</pre>
  *
  * <p>Commands, events, state and replies are sent between processes, so each of their classes is registered under
- * {@code uitto.kryo.registrations} (here in {@code application.conf}), and the top-level ones are
+ * {@code uitto.kryo.registrations} (here in {@code examples.conf}), and the top-level ones are
  * {@link KryoSerializable}.
  */
 public final class Counter extends ReplicatedBehavior<Counter.Command, Counter.Added, Counter.Value> {

@@ -3,7 +3,7 @@ package org.uitto.samples.kv;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 
-/** Registers the Kryo id and serializer of the keyed store's state. Named in {@code application.conf}. */
+/** Registers the Kryo id and serializer of the keyed store's state. Named in {@code examples.conf}. */
 public final class KeyedStoreRegistrar implements KryoRegistrar {
     private static final int ENTRIES = 1020;
 

@@ -18,13 +18,13 @@ import org.uitto.balance.BalancePlan;
 import org.uitto.balance.Balancing;
 import org.uitto.balance.MoveOutcome;
 import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus;
 import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.operations.BalanceCommand;
+import org.uitto.tools.server.LoopbackPorts;
 import org.uitto.tools.web.WebAddress;
 
 /** The nodes of the bank, and what is done to them while it is in business. Used by one thread. */

@@ -29,11 +29,11 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.laboratory.cluster.ClosedLoop;
-import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.metrics.UittoMetrics;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.tools.commandline.ActorSystems;
+import org.uitto.tools.server.LoopbackPorts;
 
 /**
  * What meters cost: one node in this process, a majority by itself, does writes with them and without by turns, while somebody scrapes. Used by one

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.uitto.tools.server.LoopbackPorts;
 
 /**
  * Nodes in processes of their own, on free ports of this machine, with the settings of {@code config/cluster.conf} and fresh

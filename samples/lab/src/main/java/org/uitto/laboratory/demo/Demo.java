@@ -13,12 +13,12 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.Raft;
 import org.uitto.laboratory.cluster.ClosedLoop;
 import org.uitto.laboratory.cluster.LocalCluster;
-import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.laboratory.cluster.Replicas;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.samples.counter.Counter;
 import org.uitto.tools.commandline.ActorSystems;
+import org.uitto.tools.server.LoopbackPorts;
 import org.uitto.tools.web.WebAddress;
 
 /** One run of the demo. */

@@ -3,7 +3,7 @@ package org.uitto.laboratory.workload;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 
-/** Gives the state of the hoard its id and its layout; named in {@code application.conf}. */
+/** Gives the state of the hoard its id and its layout; named in {@code lab-kryo.conf}. */
 public final class LargeStoreRegistrar implements KryoRegistrar {
     private static final int SHELVES = 1060;
 

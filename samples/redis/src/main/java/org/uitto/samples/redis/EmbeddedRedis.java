@@ -6,11 +6,11 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.uitto.laboratory.cluster.LoopbackPorts;
 import org.uitto.node.Contact;
-import org.uitto.tools.commandline.ServiceCommand;
-import org.uitto.tools.commandline.ServingNode;
 import org.uitto.tools.commandline.SettingsRefused;
+import org.uitto.tools.server.LoopbackPorts;
+import org.uitto.tools.server.ServiceCommand;
+import org.uitto.tools.server.ServingNode;
 
 /**
  * A Redis in this process: one node, which keeps its data in a folder, or one of a cluster. For tests, and for applications that bring
@@ -37,7 +37,7 @@ public final class EmbeddedRedis implements AutoCloseable {
 
     /** The settings of a node that is alone. */
     static Config single(Path data) {
-        return ServingNode.alone(data, "redis-single.conf");
+        return ServingNode.alone(data, "redis");
     }
 
     /**
@@ -64,6 +64,7 @@ public final class EmbeddedRedis implements AutoCloseable {
      */
     public static void serve(ActorSystem<?> system) {
         Config settings = system.settings().config();
+        ServingNode.requireKryoIds(settings, "redis");
         RedisSettings own = RedisSettings.of(settings);
         String node = settings.getString("uitto.node");
         Contact address = own.addresses().get(node);

@@ -4,8 +4,8 @@ import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.util.Map;
 import org.uitto.node.Contact;
-import org.uitto.tools.commandline.ServiceCommand;
-import org.uitto.tools.commandline.ServingNode;
+import org.uitto.tools.server.ServiceCommand;
+import org.uitto.tools.server.ServingNode;
 import picocli.CommandLine.Command;
 
 /** {@code redis}: runs a node that serves Redis' clients until it is told to end. */

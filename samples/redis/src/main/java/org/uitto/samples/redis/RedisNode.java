@@ -17,10 +17,10 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.RoleChanged;
-import org.uitto.laboratory.cluster.ReplicaWatch;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.tools.commandline.ServingNode;
 import org.uitto.tools.commandline.SettingsRefused;
+import org.uitto.tools.server.ReplicaWatch;
+import org.uitto.tools.server.ServingNode;
 
 /**
  * The life of a node's {@link RedisServer}: tells it who leads, lets it serve once the store has said that its keys are in as many groups

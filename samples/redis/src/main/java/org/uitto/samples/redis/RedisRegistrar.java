@@ -9,7 +9,7 @@ import java.util.function.Function;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 
-/** Gives the state, its events and what is in messages their ids and layouts; named in {@code application.conf}. */
+/** Gives the state, its events and what is in messages their ids and layouts; named in {@code redis-kryo.conf}. */
 public final class RedisRegistrar implements KryoRegistrar {
     private static final int KEYSPACE = 1200;
     private static final int HAPPENED = 1201;

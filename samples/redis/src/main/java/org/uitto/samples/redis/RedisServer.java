@@ -1,6 +1,6 @@
 package org.uitto.samples.redis;
 
-import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;

@@ -1,10 +1,11 @@
 package org.uitto.samples.redis;
 
 import com.typesafe.config.Config;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Optional;
@@ -13,11 +14,11 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.uitto.node.Contact;
-import org.uitto.tools.commandline.ServiceSettings;
 import org.uitto.tools.commandline.SettingsRefused;
+import org.uitto.tools.server.ServiceSettings;
 
 /**
- * The block {@code uitto-redis} of a node's settings, explained in {@code application.conf}.
+ * The block {@code uitto-redis} of a node's settings, explained in {@code reference.conf}.
  *
  * @param addresses where each node serves clients, as far as that is said
  * @param slots over how many groups the keys are spread
@@ -74,8 +75,14 @@ record RedisSettings(
         return cluster;
     }
 
+    private static SslContextBuilder builder(ServiceSettings.TlsFiles files) {
+        SslContextBuilder builder = SslContextBuilder.forServer(files.certificate(), files.key());
+        files.trustedCa().ifPresent(ca -> builder.trustManager(ca).clientAuth(ClientAuth.REQUIRE));
+        return builder;
+    }
+
     private static Optional<Supplier<SSLEngine>> tls(ServiceSettings all) throws SSLException {
-        Optional<SslContextBuilder> tls = all.tls();
+        Optional<SslContextBuilder> tls = all.tls().map(RedisSettings::builder);
         if (tls.isEmpty()) {
             return Optional.empty();
         }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.Config;
-import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.Raft;
-import org.uitto.laboratory.cluster.LoopbackPorts;
-import org.uitto.laboratory.cluster.ReplicaWatch;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.tools.commandline.ActorSystems;
-import org.uitto.tools.commandline.ServiceSettings;
+import org.uitto.tools.server.LoopbackPorts;
+import org.uitto.tools.server.ReplicaWatch;
+import org.uitto.tools.server.ServiceSettings;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 

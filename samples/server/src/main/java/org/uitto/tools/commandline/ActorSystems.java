@@ -58,7 +58,12 @@ public final class ActorSystems {
 
     /** Resolves {@code own} over the defaults of the samples and of the libraries. */
     static Config withDefaults(Config own) {
-        return ConfigFactory.load(own.withFallback(ConfigFactory.parseResources("application.conf")));
+        return withServerDefaults(own.withFallback(ConfigFactory.parseResources("application.conf")));
+    }
+
+    /** Resolves {@code own} over the defaults of the libraries, without reading any {@code application.conf}. */
+    public static Config withServerDefaults(Config own) {
+        return ConfigFactory.load(own.withFallback(ConfigFactory.parseResources("server-defaults.conf")));
     }
 
     /**

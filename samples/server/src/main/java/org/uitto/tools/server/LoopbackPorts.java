@@ -1,4 +1,4 @@
-package org.uitto.laboratory.cluster;
+package org.uitto.tools.server;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,15 +1,14 @@
-package org.uitto.laboratory.cluster;
+package org.uitto.tools.server;
 
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.Raft;
+import org.uitto.concurrent.internal.Stages;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.tools.commandline.SettingsRefused;
@@ -22,7 +21,7 @@ public final class ReplicaWatch {
     private static final Duration PASSING = Duration.ofSeconds(10);
 
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(5);
-    private static final Executor LATER = CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private final CompletableFuture<?> caughtUp;
     private final CompletableFuture<String> halted = new CompletableFuture<>();
@@ -79,8 +78,7 @@ public final class ReplicaWatch {
                 .exceptionallyCompose(failure ->
                         system.getWhenTerminated().toCompletableFuture().isDone()
                                 ? CompletableFuture.failedStage(failure)
-                                : CompletableFuture.runAsync(() -> {}, LATER)
-                                        .thenCompose(waited -> answered(system, ask)));
+                                : Stages.after(system, RETRY_DELAY).thenCompose(waited -> answered(system, ask)));
     }
 
     /** Done when this node serves; fails with {@link SettingsRefused} if it never will. */

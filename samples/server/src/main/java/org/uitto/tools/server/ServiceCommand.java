@@ -1,4 +1,4 @@
-package org.uitto.tools.commandline;
+package org.uitto.tools.server;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
@@ -10,6 +10,9 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.uitto.access.internal.ListeningHost;
 import org.uitto.node.Contact;
+import org.uitto.tools.commandline.ActorSystems;
+import org.uitto.tools.commandline.EnvironmentSettings;
+import org.uitto.tools.commandline.ExitCode;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

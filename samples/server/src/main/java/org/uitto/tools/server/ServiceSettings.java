@@ -1,10 +1,8 @@
-package org.uitto.tools.commandline;
+package org.uitto.tools.server;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigUtil;
-import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import java.io.File;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -13,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import javax.net.ssl.SSLException;
 import org.uitto.node.Contact;
+import org.uitto.tools.commandline.SettingsRefused;
 
 /**
  * The block of a node's settings about clients that it serves, such as etcd's: what all such blocks have.
@@ -96,18 +95,23 @@ public record ServiceSettings(Config settings, String root) {
         return new Contact(host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host, address.getPort());
     }
 
-    /** The TLS that clients must speak, if any: with this node's certificate, and perhaps one of their own. */
-    public Optional<SslContextBuilder> tls() {
+    /**
+     * The PEM files for client connections.
+     *
+     * @param trustedCa the CA that must have signed a client's certificate; empty if clients need none
+     */
+    public record TlsFiles(File certificate, File key, Optional<File> trustedCa) {}
+
+    /** Returns the TLS files, or empty if clients connect without TLS. */
+    public Optional<TlsFiles> tls() {
         Config files = settings.getConfig(path("tls"));
         String authority = files.getString("trusted-ca-file");
         if ((files.getString("cert-file") + files.getString("key-file") + authority).isEmpty()) {
             return Optional.empty();
         }
-        SslContextBuilder tls = SslContextBuilder.forServer(
-                new File(files.getString("cert-file")), new File(files.getString("key-file")));
-        return Optional.of(
-                authority.isEmpty()
-                        ? tls
-                        : tls.trustManager(new File(authority)).clientAuth(ClientAuth.REQUIRE));
+        return Optional.of(new TlsFiles(
+                new File(files.getString("cert-file")),
+                new File(files.getString("key-file")),
+                authority.isEmpty() ? Optional.empty() : Optional.of(new File(authority))));
     }
 }

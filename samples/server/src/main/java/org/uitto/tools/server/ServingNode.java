@@ -1,7 +1,8 @@
-package org.uitto.tools.commandline;
+package org.uitto.tools.server;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigResolveOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -15,8 +16,10 @@ import java.util.function.Function;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.uitto.laboratory.cluster.ReplicaWatch;
+import org.uitto.tools.commandline.ActorSystems;
+import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.metrics.MonitoringRoutes;
+import org.uitto.tools.web.WebSettings;
 
 /** A node in this process that serves clients of some protocol from a replica: a system of its own, which ends with the replica. */
 public final class ServingNode implements AutoCloseable {
@@ -31,19 +34,37 @@ public final class ServingNode implements AutoCloseable {
     }
 
     /**
-     * The settings of a node that is alone.
+     * Returns the settings of a single node. Only the block {@code uitto-SERVICE} is taken from {@code application.conf}: the rest of
+     * that file configures the application's own actor system, and its Kryo ids may be the same as the server's.
      *
-     * @param data the folder for its data
-     * @param service the file of the class path with what its service needs
+     * @param data the data directory
+     * @param service {@code redis} or {@code etcd}
      */
     public static Config alone(Path data, String service) {
         Path folder = data.toAbsolutePath();
-        return ConfigFactory.load(ConfigFactory.parseMap(Map.of(
+        Config application = ConfigFactory.parseResources("application.conf")
+                .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true))
+                .withOnlyPath("uitto-" + service);
+        return ActorSystems.withServerDefaults(ConfigFactory.parseMap(Map.of(
                         "uitto.journal.directory", folder.resolve("journal").toString(),
                         "uitto.snapshot-store.directory",
                                 folder.resolve("snapshots").toString()))
-                .withFallback(ConfigFactory.parseResources(service))
-                .withFallback(ConfigFactory.parseResources("application.conf")));
+                .withFallback(ConfigFactory.parseResources(service + "-single.conf"))
+                .withFallback(ConfigFactory.parseResources(service + "-kryo.conf"))
+                .withFallback(application));
+    }
+
+    /**
+     * Checks that an application's actor system has registered the classes of {@code service}.
+     *
+     * @throws SettingsRefused if it has not
+     */
+    public static void requireKryoIds(Config settings, String service) {
+        if (!settings.hasPath("uitto.kryo.registrars.samples-" + service)) {
+            throw new SettingsRefused("The Kryo ids of the " + service
+                    + " server are not registered in this actor system. Add"
+                    + " this line to its configuration: include required(classpath(\"" + service + "-node.conf\"))");
+        }
     }
 
     /**
@@ -65,7 +86,7 @@ public final class ServingNode implements AutoCloseable {
         ActorSystem<Void> system = ActorSystems.start(settings, Behaviors.empty());
         try {
             ReplicaWatch replica = serve.apply(system);
-            MonitoringRoutes.serve(system);
+            serveMonitoring(system);
             replica.ready().get();
             // Clients find another node, and whoever looks after this one notices.
             replica.halted().thenRun(system::terminate);
@@ -77,6 +98,23 @@ public final class ServingNode implements AutoCloseable {
         } catch (ExecutionException | RuntimeException e) {
             ActorSystems.stop(system);
             throw refusal(name, e);
+        }
+    }
+
+    /** Pekko HTTP and Micrometer are optional dependencies: they are loaded only if this node has a web address. */
+    private static void serveMonitoring(ActorSystem<?> system) {
+        Config settings = system.settings().config();
+        if (WebSettings.of(settings, settings.getString("uitto.node")).own().isEmpty()) {
+            return;
+        }
+        try {
+            MonitoringRoutes.serve(system);
+        } catch (NoClassDefFoundError e) {
+            system.log()
+                    .warn(
+                            "/metrics, /ready and /live are not served: class {} is missing. Add pekko-http and"
+                                    + " micrometer-registry-prometheus to the class path, or remove this node from uitto-web.addresses.",
+                            e.getMessage());
         }
     }
 

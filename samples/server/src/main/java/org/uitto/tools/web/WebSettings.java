@@ -13,7 +13,7 @@ import org.uitto.access.internal.ListeningHost;
 import org.uitto.tools.commandline.SettingsRefused;
 
 /**
- * The block {@code uitto-web} of a node's settings, explained in {@code application.conf}.
+ * The block {@code uitto-web} of a node's settings, explained in {@code reference.conf}.
  *
  * @param node this node's id
  * @param addresses where each node serves its pages; a node that is not among them serves none
@@ -82,11 +82,12 @@ public record WebSettings(
             return Optional.empty();
         }
         String setting = bindHost().isPresent() ? BIND_HOST : ADDRESSES;
-        return Optional.of(setting + " (" + config.getValue(setting).origin().description()
-                + "): the pages of this node are open to the network at " + host
-                + ", by plain HTTP and without a login: whoever reaches them reads and writes in the chat, and sees the page of"
-                + " the cluster" + (actions ? ", where they move leadership" : "") + ". Set " + BIND_HOST
-                + " = \"127.0.0.1\", and put a proxy with a login and TLS in front of it, see docs/operate/security.md.");
+        return Optional.of(
+                setting + " (" + config.getValue(setting).origin().description()
+                        + "): the pages of this node are open to the network at " + host
+                        + ", by plain HTTP and without a login: whoever reaches them reads and writes in the chat, and sees the page of"
+                        + " the cluster" + (actions ? ", where they move leadership" : "") + ". Set " + BIND_HOST
+                        + " = \"127.0.0.1\", and put a proxy with a login and TLS in front of it, see docs/operate/security.md.");
     }
 
     /** Where this node serves its pages, if it does. */

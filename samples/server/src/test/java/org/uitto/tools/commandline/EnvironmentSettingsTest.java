@@ -68,8 +68,8 @@ class EnvironmentSettingsTest {
 
     @Test
     void remotingIsThatOfTheShippedFiles() {
-        Config files = ActorSystems.withDefaults(ConfigFactory.parseFile(new File("../config/tls.conf"))
-                .withFallback(ConfigFactory.parseFile(new File("../config/client.conf"))));
+        Config files = ActorSystems.withDefaults(ConfigFactory.parseFile(new File("../../config/tls.conf"))
+                .withFallback(ConfigFactory.parseFile(new File("../../config/client.conf"))));
 
         Config client = new EnvironmentSettings(Map.of("UITTO_TLS_TRUST_STORE", "tls/trust.p12")).client();
 

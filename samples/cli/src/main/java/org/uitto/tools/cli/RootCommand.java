@@ -1,0 +1,132 @@
+package org.uitto.tools.cli;
+
+import java.io.PrintWriter;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.LoggerFactory;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.tools.commandline.ExitCode;
+import org.uitto.tools.commandline.SettingsRefused;
+import org.uitto.tools.terminal.BrokenPipeException;
+import org.uitto.tools.terminal.Colours;
+import org.uitto.tools.terminal.LinePrinter;
+import org.uitto.tools.terminal.OneLine;
+import org.uitto.tools.terminal.StandardOutput;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.RunLast;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** The base of a top-level command: help, version, exit codes and error messages. A subclass lists the subcommands. */
+@Command(
+        mixinStandardHelpOptions = true,
+        scope = ScopeType.INHERIT,
+        versionProvider = RootCommand.Version.class,
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:success",
+            "1:the command failed or was rejected, the key is missing or has another value, the verdict is not ok, the"
+                    + " journal is corrupt, or the output was truncated",
+            "2:invalid command line",
+            "3:invalid settings, port or data, or a journal is in use; the message gives the remedy",
+            "4:no leader accepted the command; it had no effect",
+            "5:overloaded: too many commands are pending; this one had no effect",
+            "6:unknown outcome: the command may or may not have taken effect",
+            "130, 143:stopped gracefully by Ctrl-C or SIGTERM"
+        })
+public abstract class RootCommand {
+    /** Called by subclasses. */
+    protected RootCommand() {}
+
+    /** Runs the subcommand in {@code args} and exits the process with its exit code. */
+    protected final void runAndExit(String[] args) {
+        LoggerFactory.getILoggerFactory(); // Initializes logging before several threads need it.
+        StandardOutput.begin();
+        System.exit(parser().execute(args));
+    }
+
+    /** Returns a parser that runs this command's subcommands. */
+    public final CommandLine parser() {
+        return new CommandLine(this)
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setColorScheme(colours(Colours.inOutput()))
+                .setExecutionStrategy(RootCommand::execute)
+                .setParameterExceptionHandler((refusal, arguments) -> explain(refusal))
+                .setExecutionExceptionHandler((failure, command, parsed) -> explain(failure, command));
+    }
+
+    private static Help.ColorScheme colours(boolean enabled) {
+        return Help.defaultColorScheme(enabled ? Help.Ansi.ON : Help.Ansi.OFF);
+    }
+
+    private static int execute(ParseResult parsed) {
+        CommandLine command = parsed.commandSpec().commandLine();
+        command.setOut(LinePrinter.to(command.getOut()));
+        command.setErr(LinePrinter.to(command.getErr()));
+        int exitCode = new RunLast().execute(parsed);
+        return exitCode == ExitCode.OK && command.getOut().checkError() ? ExitCode.FAILED : exitCode;
+    }
+
+    /** Prints a usage error as picocli does, but keeps the echoed arguments on one line. */
+    private static int explain(ParameterException refusal) {
+        CommandLine command = refusal.getCommandLine();
+        PrintWriter err = command.getErr();
+        Help.ColorScheme colours = colours(Colours.inErrors());
+        err.print(colours.errorText(OneLine.of(String.valueOf(refusal.getMessage()))));
+        err.println();
+        if (!UnmatchedArgumentException.printSuggestions(refusal, err)) {
+            command.usage(err, colours);
+        }
+        return command.getCommandSpec().exitCodeOnInvalidInput();
+    }
+
+    private static int explain(Exception failure, CommandLine command) {
+        Throwable cause = failure instanceof CompletionException ? Objects.requireNonNull(failure.getCause()) : failure;
+        if (cause instanceof BrokenPipeException) {
+            return ExitCode.FAILED;
+        } else if (cause instanceof SettingsRefused) {
+            command.getErr().println(cause.getMessage());
+            return ExitCode.REFUSED;
+        } else if (cause instanceof ReplicationException replication) {
+            command.getErr().println(describe(replication));
+            return ExitCode.of(replication);
+        }
+        if (cause instanceof TimeoutException) { // Often includes the last output of the nodes.
+            LinePrinter.lines(command.getErr(), "Failed: " + cause);
+        } else {
+            command.getErr().println("Failed: " + cause);
+        }
+        return ExitCode.FAILED;
+    }
+
+    private static String describe(ReplicationException failure) {
+        String advice;
+        if (failure instanceof ReplicationException.Rejected) {
+            advice = "It was rejected and had no effect.";
+        } else if (failure.isWithoutEffect()) {
+            advice = "It had no effect and can be retried.";
+        } else {
+            advice = "It may have taken effect, or may still do so.";
+        }
+        return failure.getMessage() + ". " + advice;
+    }
+
+    static final class Version implements IVersionProvider {
+        @Spec
+        private CommandSpec command = CommandSpec.create();
+
+        @Override
+        public String[] getVersion() {
+            String version = RootCommand.class.getPackage().getImplementationVersion();
+            return new String[] {command.root().name() + " " + (version == null ? "of an unpackaged build" : version)};
+        }
+    }
+}

@@ -16,14 +16,14 @@ final class ClusterEventLog {
 
     private final RateLimitedLogger rateLimiter;
     private final LeaderChangeLogger leaders;
-    private final SilentPeers peers;
+    private final UnresponsivePeerLogger peers;
 
     /** @param electionTimeout the maximum election timeout; a peer that does not reply for twice as long is reported */
     ClusterEventLog(ActorSystem<?> system, Duration electionTimeout) {
         this.rateLimiter = RateLimitedLogger.of(system);
         Logger log = rateLimiter.on(LOG);
         this.leaders = new LeaderChangeLogger(log);
-        this.peers = new SilentPeers(log, System::nanoTime, electionTimeout.multipliedBy(2));
+        this.peers = new UnresponsivePeerLogger(log, System::nanoTime, electionTimeout.multipliedBy(2));
     }
 
     void onRoleChanged(RoleChanged changed) {

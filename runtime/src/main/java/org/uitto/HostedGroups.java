@@ -132,7 +132,7 @@ final class HostedGroups {
                     criticalActors.add(system.systemActorOf(
                             ReplicaForwarder.create(replica, onDemand), Members.gateName(group), Props.empty())));
         } else {
-            forwarder.tell(new ReplicaForwarder.Opens(replica));
+            forwarder.tell(new ReplicaForwarder.SwitchTo(replica));
         }
     }
 

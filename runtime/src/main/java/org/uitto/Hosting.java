@@ -204,7 +204,7 @@ final class Hosting {
                         settings.raft().electionTimeoutMax(),
                         System::nanoTime,
                         new SecureRandom(),
-                        settings.noticesCrashes())),
+                        settings.detectsCrashes())),
                 Members.HUB,
                 remotingProps(system));
     }
@@ -236,8 +236,8 @@ final class Hosting {
                                 + ". Set it to one of uitto.members, or use Raft.ref instead of Raft.start."));
         prepareData();
         actor.preferredNode().ifPresent(node -> preferredNodes.put(actor.group(), node));
-        actor.leadersTurn().ifPresent(turn -> leaderRotation.put(actor.group(), turn));
-        supervisor.remember(actor);
+        actor.leaderIndex().ifPresent(turn -> leaderRotation.put(actor.group(), turn));
+        supervisor.register(actor);
         Configuration bootstrap = bootstrapConfiguration(actor);
         ReplicatedBehavior<?, ?, ?> behavior = actor.newBehavior();
         requireSerializable(actor.group(), behavior);
@@ -245,12 +245,12 @@ final class Hosting {
     }
 
     private void onReplicaTerminated(GroupId group) {
-        supervisor.afterItsEnd(group);
+        supervisor.onUnexpectedTermination(group);
     }
 
     /** Stops this node's replica of {@code group}, if there is one, after transferring leadership. */
     CompletionStage<Done> stop(GroupId group) {
-        supervisor.forget(group);
+        supervisor.unregister(group);
         return hosted.stop(group);
     }
 
@@ -437,7 +437,7 @@ final class Hosting {
                 stateMachine,
                 System::nanoTime,
                 new SplittableRandom(),
-                new RoleChanges(group, self, this::publish)
+                new RoleChangePublisher(group, self, this::publish)
                         .and(tap.observer(group, self))
                         .and(supervisor.observer(group, own.start()))
                         .and(pluginWatcher)
@@ -494,7 +494,7 @@ final class Hosting {
 
     private void publish(RoleChanged changed) {
         system.eventStream().tell(new EventStream.Publish<>(changed));
-        tap.tell(changed);
+        tap.publish(changed);
         clusterLog.onRoleChanged(changed);
     }
 

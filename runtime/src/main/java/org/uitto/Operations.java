@@ -168,7 +168,7 @@ public final class Operations {
      * @param timeout the timeout of each of two requests; a missing reply makes the node not ready
      */
     public CompletionStage<Readiness> readiness(Duration timeout) {
-        ReadyCheck check = new ReadyCheck(
+        ReadinessCheck check = new ReadinessCheck(
                 adminClient,
                 backupAdapter::contactsOf,
                 node -> Optional.ofNullable(settings.members().contacts().get(node))
@@ -186,7 +186,7 @@ public final class Operations {
      */
     public void watch(Duration interval, ActorRef<? super StatusChange> listener) {
         system.systemActorOf(
-                StatusWatch.create(hosting::running, interval, listener),
+                StatusWatcher.create(hosting::running, interval, listener),
                 "uitto-watch-" + watches.incrementAndGet(),
                 DispatcherSelector.fromConfig(settings.raftDispatcher()));
     }
@@ -210,7 +210,7 @@ public final class Operations {
      * @return an action that unsubscribes the listener
      */
     public Runnable tapProgress(Consumer<? super ProtocolEvent> listener) {
-        return tap.addToProgress(listener);
+        return tap.addProgressListener(listener);
     }
 
     /**

@@ -32,46 +32,46 @@ import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 import org.uitto.role.internal.RoleObserver;
 
-/** Tells listeners what happens to this node in its groups; makes nothing, and costs a look, while there is none. */
+/**
+ * Publishes this node's protocol events to listeners. Without listeners it allocates nothing and costs one check per
+ * event.
+ */
 final class ProtocolTap {
     private static final Logger LOG = LoggerFactory.getLogger(ProtocolTap.class);
 
     private final List<Consumer<? super ProtocolEvent>> listeners = new CopyOnWriteArrayList<>();
-    private final List<Consumer<? super ProtocolEvent>> listenersToProgress = new CopyOnWriteArrayList<>();
+    private final List<Consumer<? super ProtocolEvent>> progressListeners = new CopyOnWriteArrayList<>();
 
-    /** Adds a listener, and hands out its end. */
+    /** Adds a listener, and returns the action that removes it. */
     Runnable add(Consumer<? super ProtocolEvent> listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);
     }
 
-    /** Adds one that is only told of roles and indexes, and hands out its end. */
-    Runnable addToProgress(Consumer<? super ProtocolEvent> listener) {
-        listenersToProgress.add(listener);
-        return () -> listenersToProgress.remove(listener);
+    /** Adds a listener for role and index changes only, and returns the action that removes it. */
+    Runnable addProgressListener(Consumer<? super ProtocolEvent> listener) {
+        progressListeners.add(listener);
+        return () -> progressListeners.remove(listener);
     }
 
-    void tell(ProtocolEvent event) {
-        listeners.forEach(listener -> tell(listener, event));
+    void publish(ProtocolEvent event) {
+        listeners.forEach(listener -> publish(listener, event));
         if (event instanceof RoleChanged || event instanceof LogMoved) {
-            listenersToProgress.forEach(listener -> tell(listener, event));
+            progressListeners.forEach(listener -> publish(listener, event));
         }
     }
 
-    private void tell(Consumer<? super ProtocolEvent> listener, ProtocolEvent event) {
+    private void publish(Consumer<? super ProtocolEvent> listener, ProtocolEvent event) {
         try {
             listener.accept(event);
         } catch (Throwable e) {
-            listenersToProgress.remove(listener);
-            listeners.remove(listener); // It would fail at every message, in the way of the protocol.
-            LOG.error(
-                    "A listener of Operations.tap failed at {}; it is told nothing more",
-                    event,
-                    UserFailures.contain(e));
+            progressListeners.remove(listener);
+            listeners.remove(listener); // It would fail on every message and slow down the protocol.
+            LOG.error("A listener of Operations.tap failed on {} and was unsubscribed", event, UserFailures.contain(e));
         }
     }
 
-    /** Watches the node in {@code group}. */
+    /** Returns the observer for this node in {@code group}. */
     RoleObserver observer(GroupId group, NodeId node) {
         return new Observer(group, node);
     }
@@ -108,7 +108,7 @@ final class ProtocolTap {
             if (!listeners.isEmpty() && !next.current().equals(before.current())) {
                 next.current()
                         .votedFor()
-                        .ifPresent(candidate -> tell(new VoteGiven(group, node, next.term(), candidate)));
+                        .ifPresent(candidate -> publish(new VoteGiven(group, node, next.term(), candidate)));
             }
         }
 
@@ -121,22 +121,22 @@ final class ProtocolTap {
         }
 
         private void logMoved() {
-            if (!listeners.isEmpty() || !listenersToProgress.isEmpty()) {
-                tell(new LogMoved(group, node, last, durable, commitIndex));
+            if (!listeners.isEmpty() || !progressListeners.isEmpty()) {
+                publish(new LogMoved(group, node, last, durable, commitIndex));
             }
         }
 
         @Override
         public void onReceived(PeerEnvelope envelope) {
             if (!listeners.isEmpty()) {
-                tell(message(Direction.RECEIVED, envelope.message().from(), envelope.message()));
+                publish(message(Direction.RECEIVED, envelope.message().from(), envelope.message()));
             }
         }
 
         @Override
         public void onSent(NodeId to, PeerMessage message) {
             if (!listeners.isEmpty()) {
-                tell(message(Direction.SENT, to, message));
+                publish(message(Direction.SENT, to, message));
             }
         }
 

@@ -22,73 +22,82 @@ import org.uitto.replicated.internal.ProxyAddress;
 import org.uitto.replicated.internal.ProxyMailbox;
 import org.uitto.tls.Certificates;
 
-/** The actors that stand for replicated actors in this system, one for each, made when it is first asked for. Thread-safe. */
+/** The proxies of this actor system: one for each replicated actor, created on first use. Thread-safe. */
 final class Proxies {
     private final ActorSystem<?> system;
     private final UittoSettings settings;
-    private final CriticalActorWatcher lasting;
-    private final Lookout lookout;
+    private final CriticalActorWatcher criticalActors;
+    private final Lookout reachability;
     private final Map<GroupId, ActorRef<Object>> proxies = new ConcurrentHashMap<>();
     private final Map<GroupId, KnownContacts> contacts = new ConcurrentHashMap<>();
-    private final AtomicLong endedProxies = new AtomicLong();
+    private final AtomicLong terminatedProxies = new AtomicLong();
 
-    Proxies(ActorSystem<?> system, UittoSettings settings, CriticalActorWatcher lasting, AdminClient inquiry) {
+    Proxies(
+            ActorSystem<?> system,
+            UittoSettings settings,
+            CriticalActorWatcher criticalActors,
+            AdminClient adminClient) {
         this.system = system;
         this.settings = settings;
-        this.lasting = lasting;
-        this.lookout = newLookout(inquiry);
+        this.criticalActors = criticalActors;
+        this.reachability = newProbe(adminClient);
     }
 
     /**
-     * Has the members of the groups asked for again and again, as long as this system is.
+     * Starts the periodic refresh of the groups' member lists, for the lifetime of the system.
      *
-     * @param hasToAsk whether this system would else not hear of them
+     * @param needsRefresh whether this system would otherwise not learn of a group's membership changes
      */
-    void watchContacts(Predicate<GroupId> hasToAsk) {
-        lasting.add(system.systemActorOf(
+    void startMemberRefresh(Predicate<GroupId> needsRefresh) {
+        criticalActors.add(system.systemActorOf(
                 MemberListRefresher.create(
                         () -> proxies.entrySet().stream()
-                                .filter(proxy -> hasToAsk.test(proxy.getKey()))
+                                .filter(proxy -> needsRefresh.test(proxy.getKey()))
                                 .map(Map.Entry::getValue)
                                 .toList(),
-                        settings.askAroundInterval()),
+                        settings.memberRefreshInterval()),
                 "uitto-contacts",
                 DispatcherSelector.fromConfig(settings.raftDispatcher())));
     }
 
-    private Lookout newLookout(AdminClient inquiry) {
-        Lookout newLookout = new Lookout(
+    private Lookout newProbe(AdminClient adminClient) {
+        Lookout newProbe = new Lookout(
                 settings.members().systemName(),
                 system.dispatchers().lookup(DispatcherSelector.blocking()),
-                contact -> inquiry.groups(contact.toString(), Duration.ofSeconds(1))
+                contact -> adminClient
+                        .groups(contact.toString(), Duration.ofSeconds(1))
                         .thenApply(groups -> groups.stream().map(GroupId::value).toList()),
                 Certificates.of(Adapter.toClassic(system)));
-        lasting.add(Adapter.toTyped(((ExtendedActorSystem) Adapter.toClassic(system))
-                .systemActorOf(Misaddressed.props(newLookout::found), Misaddressed.NAME)));
-        return newLookout;
+        criticalActors.add(Adapter.toTyped(((ExtendedActorSystem) Adapter.toClassic(system))
+                .systemActorOf(Misaddressed.props(newProbe::found), Misaddressed.NAME)));
+        return newProbe;
     }
 
-    /** Stands for the replicated actor of {@code group}. */
+    /** Returns the proxy for {@code group}. */
     <Command> ActorRef<Command> of(GroupId group) {
         return proxies.computeIfAbsent(group, this::newProxy).narrow();
     }
 
-    /** Where replicas of {@code group} may be, as far as this system knows. */
+    /** Returns the known candidate addresses of the replicas of {@code group}. */
     KnownContacts contactsOf(GroupId group) {
         return contacts.computeIfAbsent(group, added -> new KnownContacts(settings.contacts()));
     }
 
     private ActorRef<Object> newProxy(GroupId group) {
-        RemoteReplicas replicas = new RemoteReplicas(system, settings, group, contactsOf(group), Optional.of(lookout));
+        RemoteReplicas replicas =
+                new RemoteReplicas(system, settings, group, contactsOf(group), Optional.of(reachability));
         ProxySetup setup =
                 new ProxySetup(group.value(), replicas, settings.proxy(), System::nanoTime, UnaryOperator.identity());
-        long ended = endedProxies.get();
+        long terminatedCount = terminatedProxies.get();
         ActorRef<Object> proxy = system.systemActorOf(
                 Proxy.create(setup),
-                ProxyMailbox.PROXY + group + (ended == 0 ? "" : "~" + ended) + ProxyAddress.READS_LINEAGE,
+                ProxyMailbox.PROXY
+                        + group
+                        + (terminatedCount == 0 ? "" : "~" + terminatedCount)
+                        + ProxyAddress.READS_LINEAGE,
                 DispatcherSelector.fromConfig(settings.replicaDispatcher()).withMailboxFromConfig(ProxyMailbox.CONFIG));
-        return lasting.add(proxy, gone -> {
-            endedProxies.incrementAndGet();
+        return criticalActors.add(proxy, gone -> {
+            terminatedProxies.incrementAndGet();
             proxies.remove(group, gone);
         });
     }

@@ -35,17 +35,18 @@ import org.uitto.tls.internal.OperatorAccess;
 import org.uitto.tls.internal.OperatorGateway;
 
 /**
- * Replicated actors on this actor system: the one door. Thread-safe.
+ * The entry point to replicated actors, as an extension of the actor system. Thread-safe.
  *
- * <p>On a member (setting {@code uitto.node}) {@link #start} runs a replica; on any other system, with members or contact
- * points in its settings, {@link #ref} reaches the actors of others. {@link #operations()} is for whoever looks after them.
+ * <p>On a member (a system with the setting {@code uitto.node}), {@link #start} runs a replica. Any other system that
+ * has members or contact points in its configuration is a client, and reaches replicated actors through {@link #ref}.
+ * {@link #operations()} is the admin API.
  */
 public final class Raft implements Extension {
     private static final Id ID = new Id();
 
     private final ActorSystem<?> system;
     private final UittoSettings settings;
-    private final CriticalActorWatcher lasting;
+    private final CriticalActorWatcher criticalActors;
     private final Proxies proxies;
     private final Hosting hosting;
     private final Operations operations;
@@ -53,26 +54,26 @@ public final class Raft implements Extension {
     private Raft(ActorSystem<?> system) {
         this.system = system;
         this.settings = UittoSettings.of(system);
-        StartCheck.run(system, settings);
-        this.lasting = new CriticalActorWatcher(system, settings.node().isPresent());
-        lasting.add(LargeMessages.get(system).hub());
+        StartupCheck.run(system, settings);
+        this.criticalActors = new CriticalActorWatcher(system, settings.node().isPresent());
+        criticalActors.add(LargeMessages.get(system).hub());
         if (settings.node().isPresent() && OperatorAccess.get(system).isRequired()) {
-            lasting.add(system.systemActorOf(
+            criticalActors.add(system.systemActorOf(
                     OperatorGateway.create(), OperatorGateway.NAME, DispatcherSelector.blocking()));
         }
-        AdminClient inquiry = new AdminClient(system, settings);
+        AdminClient adminClient = new AdminClient(system, settings);
         ProtocolTap tap = new ProtocolTap();
-        this.proxies = new Proxies(system, settings, lasting, inquiry);
-        this.hosting = new Hosting(system, settings, lasting, proxies::contactsOf, tap);
-        proxies.watchContacts(hosting::needsMemberRefresh);
+        this.proxies = new Proxies(system, settings, criticalActors, adminClient);
+        this.hosting = new Hosting(system, settings, criticalActors, proxies::contactsOf, tap);
+        proxies.startMemberRefresh(hosting::needsMemberRefresh);
         this.operations = new Operations(
                 system,
                 settings,
                 hosting,
                 tap,
-                inquiry,
-                new LeaderSearch(inquiry, proxies::contactsOf),
-                new BackupAdapter(system, settings, hosting, inquiry, proxies::contactsOf));
+                adminClient,
+                new LeaderSearch(adminClient, proxies::contactsOf),
+                new BackupAdapter(system, settings, hosting, adminClient, proxies::contactsOf));
         CoordinatedShutdown.get(system)
                 .addTask(
                         CoordinatedShutdown.PhaseBeforeServiceUnbind(),
@@ -81,26 +82,27 @@ public final class Raft implements Extension {
     }
 
     /**
-     * The replicated actors of {@code system}.
+     * Returns the extension of {@code system}.
      *
-     * @throws InvalidSettings at the first call, if a setting can't be
+     * @throws InvalidSettings on the first call, if the configuration is invalid
      */
     public static Raft get(ActorSystem<?> system) {
         return ID.apply(system);
     }
 
-    /** This node's id; empty on a system that hosts no replica. */
+    /** Returns this node's id; empty on a system that hosts no replica. */
     public Optional<NodeId> node() {
         return settings.node();
     }
 
     /**
-     * Runs this node's replica of {@code actor}, unless it runs already, and refers to the actor as a whole. Commands may be
-     * sent at once: they wait until the group has a leader.
+     * Starts this node's replica of {@code actor}, unless it is already running. Commands may be sent immediately; they
+     * are buffered until the group has a leader.
      *
-     * @return refers to the actor wherever its leader is; to be used on this actor system, or sent to others
-     * @throws InvalidSettings if this system is no member, or an event or the state of the actor can't be stored, as far as its
-     *     types tell
+     * @return a reference that routes commands to the current leader; it can be used in this actor system or sent to
+     *     others
+     * @throws InvalidSettings if this system is not a member, or the declared event or state types of the actor cannot
+     *     be serialized
      */
     public <Command> ActorRef<Command> start(ReplicatedActor<Command> actor) {
         hosting.start(actor);
@@ -108,40 +110,42 @@ public final class Raft implements Extension {
     }
 
     /**
-     * Stops this node's replica of {@code name}, if there is one, after it has handed leadership over. Its data stays, and the
-     * node remains a member: {@link #start} brings it back. The other nodes go on, as long as enough of them are left.
+     * Stops this node's replica of {@code name}, if there is one, after transferring leadership. Its data is kept and
+     * the node remains a member; {@link #start} restarts the replica. The group stays available as long as the other
+     * nodes form a majority.
      *
-     * @return done when it has stopped
+     * @return completes when the replica has stopped
      */
     public CompletionStage<Done> stop(String name) {
         return hosting.stop(new GroupId(name));
     }
 
-    /** The groups of which this node runs a replica, in the order of their names. */
+    /** Returns the groups of which this node runs a replica, sorted by name. */
     public List<GroupId> groups() {
         return List.copyOf(hosting.running().keySet());
     }
 
     /**
-     * Refers to a replicated actor that runs on the members or behind the contact points, whether or not on this system.
+     * Returns a reference to a replicated actor, whether or not this system hosts a replica of it. The leader is found
+     * through the configured members or contact points.
      *
-     * @param commands what the actor is told
+     * @param commands the actor's command type
      * @param name the actor's name
-     * @throws InvalidSettings if neither members nor contact points are set
+     * @throws InvalidSettings if neither members nor contact points are configured
      */
     public <Command> ActorRef<Command> ref(Class<Command> commands, String name) {
         return proxies.of(new GroupId(name));
     }
 
     /**
-     * Asks a replicated actor for something that changes nothing, with the freshness that {@code consistency} says. An ordinary
-     * {@code ask} is answered by the leader; this is answered by this node's replica, or else by any other.
+     * Runs a read-only command on a replicated actor at the given consistency level. Unlike an ordinary {@code ask},
+     * which the leader serves, a read is served by this node's replica, or else by any other replica.
      *
-     * @param command makes the command, given whom it is to have answered; its handler must only reply
-     * @param timeout after which the answer fails with a {@link java.util.concurrent.TimeoutException}; {@code
-     *     uitto.proxy.give-up-after} bounds it too
-     * @return fails with a {@link org.uitto.replicated.ReplicationException}: rejected, if the command would change something
-     *     or has no reply; what else its effect asks for does not happen
+     * @param command creates the command from the reply-to reference; its handler must only reply
+     * @param timeout the time after which the read fails with a {@link java.util.concurrent.TimeoutException}; also
+     *     limited by {@code uitto.proxy.give-up-after}
+     * @return the reply; fails with a {@link org.uitto.replicated.ReplicationException}, which is a rejection if the
+     *     command persists events or does not reply. Other side effects of the command are not run
      */
     public <Command, Reply> CompletionStage<Reply> read(
             String name, Consistency consistency, Function<ActorRef<Reply>, Command> command, Duration timeout) {
@@ -153,8 +157,8 @@ public final class Raft implements Extension {
     }
 
     /**
-     * A token of everything that {@code name} has acknowledged to this actor system until now, or shown to it: a read {@link
-     * Consistency#after after} it, on any node, sees all of that.
+     * Returns a token that covers every write that {@code name} has acknowledged or shown to this actor system so far.
+     * A read {@link Consistency#after after} the token, on any node, sees all of these writes.
      */
     public CompletionStage<ReadToken> token(String name, Duration timeout) {
         return Stages.of(
@@ -163,12 +167,12 @@ public final class Raft implements Extension {
     }
 
     /**
-     * Says that this node is of no use without {@code actor}, which is to live as long as its system: should it end before, by a
-     * failure or by a message from outside, the node says so and ends, for whoever runs it to start it again. On a system that hosts no
-     * replica it is only said.
+     * Declares that this node cannot work without {@code actor}, which must live as long as the actor system. If the
+     * actor terminates earlier, through a failure or a remote message, the node logs an error and shuts down so that it
+     * can be restarted. A system that hosts no replica only logs the error.
      */
     public void dependOn(ActorRef<?> actor) {
-        lasting.add(actor);
+        criticalActors.add(actor);
     }
 
     Proxies proxies() {
@@ -176,26 +180,27 @@ public final class Raft implements Extension {
     }
 
     /**
-     * The committed events of {@code name} as bytes, page by page: what {@link org.uitto.events.Events} reads. For one reader at a time.
+     * Returns a pager over the serialized committed events of {@code name}, for {@link org.uitto.events.Events}.
+     * Supports one reader at a time.
      *
-     * @throws InvalidSettings if neither members nor contact points are set
+     * @throws InvalidSettings if neither members nor contact points are configured
      */
     @InternalApi
     public EventPages eventPages(String name) {
         GroupId group = new GroupId(name);
-        proxies.of(group); // Hears where members are, also when all that were named at first have been replaced.
+        proxies.of(group); // The proxy keeps the member list current, even if all configured nodes are replaced.
         return hosting.eventPages(group);
     }
 
-    /** What whoever looks after the cluster asks of it and has it do. */
+    /** Returns the admin API. */
     public Operations operations() {
         return operations;
     }
 
     /**
-     * The same as {@link Operations#groups(String, Duration)}.
+     * Lists the groups of a node.
      *
-     * @deprecated it is said there
+     * @deprecated use {@link Operations#groups(String, Duration)}
      */
     @Deprecated
     public CompletionStage<List<GroupId>> groups(String contact, Duration timeout) {
@@ -203,9 +208,9 @@ public final class Raft implements Extension {
     }
 
     /**
-     * The same as {@link Operations#contacts()}.
+     * Returns the configured addresses.
      *
-     * @deprecated it is said there
+     * @deprecated use {@link Operations#contacts()}
      */
     @Deprecated
     public List<String> contacts() {
@@ -213,9 +218,9 @@ public final class Raft implements Extension {
     }
 
     /**
-     * The same as {@link Operations#connections()}.
+     * Returns the connection security settings.
      *
-     * @deprecated it is said there
+     * @deprecated use {@link Operations#connections()}
      */
     @Deprecated
     public Connections connections() {
@@ -223,9 +228,9 @@ public final class Raft implements Extension {
     }
 
     /**
-     * The same as {@link Operations#certificates()}.
+     * Returns the state of the TLS certificates.
      *
-     * @deprecated it is said there
+     * @deprecated use {@link Operations#certificates()}
      */
     @Deprecated
     public Certificates certificates() {
@@ -233,9 +238,9 @@ public final class Raft implements Extension {
     }
 
     /**
-     * The same as {@link Operations#status(String, String, Duration)}.
+     * Requests the status of one replica.
      *
-     * @deprecated it is said there
+     * @deprecated use {@link Operations#status(String, String, Duration)}
      */
     @Deprecated
     public CompletionStage<ReplicaStatus> status(String name, String contact, Duration timeout) {
@@ -243,9 +248,9 @@ public final class Raft implements Extension {
     }
 
     /**
-     * The same as {@link Operations#statuses(Duration)}.
+     * Requests the status of this node's replicas.
      *
-     * @deprecated it is said there
+     * @deprecated use {@link Operations#statuses(Duration)}
      */
     @Deprecated
     public CompletionStage<NodeStatus> statuses(Duration timeout) {
@@ -253,9 +258,9 @@ public final class Raft implements Extension {
     }
 
     /**
-     * The same as {@link Operations#readiness(Duration)}.
+     * Checks whether this node is ready.
      *
-     * @deprecated it is said there
+     * @deprecated use {@link Operations#readiness(Duration)}
      */
     @Deprecated
     public CompletionStage<Readiness> readiness(Duration timeout) {
@@ -263,9 +268,9 @@ public final class Raft implements Extension {
     }
 
     /**
-     * The same as {@link Operations#statuses(String, Duration)}.
+     * Requests the status of another node's replicas.
      *
-     * @deprecated it is said there
+     * @deprecated use {@link Operations#statuses(String, Duration)}
      */
     @Deprecated
     public CompletionStage<NodeStatus> statuses(String contact, Duration timeout) {
@@ -273,9 +278,9 @@ public final class Raft implements Extension {
     }
 
     /**
-     * The same as {@link Operations#watch(Duration, ActorRef)}.
+     * Subscribes to status changes.
      *
-     * @deprecated it is said there
+     * @deprecated use {@link Operations#watch(Duration, ActorRef)}
      */
     @Deprecated
     public void watch(Duration interval, ActorRef<? super StatusChange> listener) {
@@ -283,9 +288,9 @@ public final class Raft implements Extension {
     }
 
     /**
-     * The same as {@link Operations#tap(Consumer)}.
+     * Subscribes to protocol events.
      *
-     * @deprecated it is said there
+     * @deprecated use {@link Operations#tap(Consumer)}
      */
     @Deprecated
     public Runnable tap(Consumer<? super ProtocolEvent> listener) {
@@ -293,9 +298,9 @@ public final class Raft implements Extension {
     }
 
     /**
-     * The same as {@link Operations#transferLeadership(String, Optional, Duration)}.
+     * Transfers leadership.
      *
-     * @deprecated it is said there
+     * @deprecated use {@link Operations#transferLeadership(String, Optional, Duration)}
      */
     @Deprecated
     public CompletionStage<TransferOutcome> transferLeadership(String name, Optional<NodeId> target, Duration timeout) {
@@ -303,9 +308,9 @@ public final class Raft implements Extension {
     }
 
     /**
-     * The same as {@link Operations#changeMembers(String, MembershipChange, Duration)}.
+     * Changes the members of a group.
      *
-     * @deprecated it is said there
+     * @deprecated use {@link Operations#changeMembers(String, MembershipChange, Duration)}
      */
     @Deprecated
     public CompletionStage<MembershipOutcome> changeMembers(String name, MembershipChange change, Duration timeout) {
@@ -313,9 +318,9 @@ public final class Raft implements Extension {
     }
 
     /**
-     * The same as {@link Operations#takeSnapshot(String, String, Duration)}.
+     * Makes a replica take a snapshot.
      *
-     * @deprecated it is said there
+     * @deprecated use {@link Operations#takeSnapshot(String, String, Duration)}
      */
     @Deprecated
     public CompletionStage<SnapshotOutcome> takeSnapshot(String name, String contact, Duration timeout) {

@@ -20,60 +20,62 @@ import org.slf4j.helpers.MessageFormatter;
 import org.uitto.log.GroupId;
 
 /**
- * Keeps the log of a node short when the same happens to a thousand groups at once: of lines that differ only in what they are about the first
- * few are logged as they come, and the others are counted, which a last line tells. So are the first few groups that they are about, lest one
- * that is restless should hide what happens to another. Thread-safe.
+ * Rate-limits a node's log for when the same thing happens to a thousand groups at once. Of the lines with the same
+ * format string, the first few in each time window are logged, and the rest are counted and summarized in one line. The
+ * first line of each of the first few groups is also logged, so that one noisy group cannot hide another. Thread-safe.
  */
 final class RateLimitedLogger {
-    /** How many lines of a kind are logged in each moment. */
-    static final int AT_ONCE = 3;
+    /** The number of lines with the same format that are logged per window. */
+    static final int LINES_PER_WINDOW = 3;
 
-    /** The next moment is twice as long as one that was too short, up to the longest. */
-    private static final Duration SHORTEST_MOMENT = Duration.ofSeconds(5);
+    /** A window in which lines were suppressed doubles the next one, up to the maximum. */
+    private static final Duration MIN_WINDOW = Duration.ofSeconds(5);
 
-    private static final Duration LONGEST_MOMENT = Duration.ofMinutes(5);
-    private static final Set<String> BOUNDED_LEVELS = Set.of("info", "warn");
+    private static final Duration MAX_WINDOW = Duration.ofMinutes(5);
+    private static final Set<String> LIMITED_LEVELS = Set.of("info", "warn");
 
     private final LongSupplier clock;
     private final BiConsumer<Duration, Runnable> scheduler;
-    private final Map<String, Kind> kinds = new ConcurrentHashMap<>();
+    private final Map<String, FormatCounter> counters = new ConcurrentHashMap<>();
 
-    /** What has come of one kind since a moment began. */
-    private static final class Kind {
-        Duration moment = SHORTEST_MOMENT;
-        long beganNanos;
+    /** The counts for one format string in the current window. */
+    private static final class FormatCounter {
+        Duration window = MIN_WINDOW;
+        long windowStartNanos;
         int count;
-        int untold;
+        int suppressed;
         final Set<GroupId> groups = new HashSet<>();
         String last = "";
     }
 
     /**
-     * Nothing has been logged yet.
+     * Creates a rate limiter.
      *
      * @param clock monotonic nanoseconds
-     * @param scheduler runs something later
+     * @param scheduler runs a task after a delay
      */
     RateLimitedLogger(LongSupplier clock, BiConsumer<Duration, Runnable> scheduler) {
         this.clock = clock;
         this.scheduler = scheduler;
     }
 
-    /** For the log of {@code system}. */
+    /** Creates a rate limiter that uses the scheduler of {@code system}. */
     static RateLimitedLogger of(ActorSystem<?> system) {
         return new RateLimitedLogger(
                 System::nanoTime,
                 (delay, task) -> system.scheduler().scheduleOnce(delay, task, system.executionContext()));
     }
 
-    /** Logs to {@code target}, but no more than a few lines of a kind. Errors are all logged. */
+    /**
+     * Returns a logger that rate-limits info and warning lines and writes to {@code target}. Errors are always logged.
+     */
     Logger on(Logger target) {
         return (Logger) Proxy.newProxyInstance(
                 Logger.class.getClassLoader(), new Class<?>[] {Logger.class}, (proxy, method, arguments) -> {
-                    boolean isBounded = BOUNDED_LEVELS.contains(method.getName())
+                    boolean isLimited = LIMITED_LEVELS.contains(method.getName())
                             && arguments != null
                             && arguments[0] instanceof String;
-                    if (isBounded && !isLogged(target, method.getName(), arguments)) {
+                    if (isLimited && !shouldLog(target, method.getName(), arguments)) {
                         return null;
                     }
                     try {
@@ -84,29 +86,30 @@ final class RateLimitedLogger {
                 });
     }
 
-    private boolean isLogged(Logger target, String level, @Nullable Object[] arguments) {
+    private boolean shouldLog(Logger target, String level, @Nullable Object[] arguments) {
         String format = (String) arguments[0];
-        Kind kind = kinds.computeIfAbsent(format, added -> new Kind());
-        synchronized (kind) {
+        FormatCounter counter = counters.computeIfAbsent(format, added -> new FormatCounter());
+        synchronized (counter) {
             long now = clock.getAsLong();
-            boolean isOver = now - kind.beganNanos >= kind.moment.toNanos();
-            if (kind.count == 0 || (isOver && kind.untold == 0)) {
-                kind.moment = kind.count == 0 ? kind.moment : SHORTEST_MOMENT;
-                kind.beganNanos = now;
-                kind.count = 0;
-                kind.groups.clear();
+            boolean isWindowOver = now - counter.windowStartNanos >= counter.window.toNanos();
+            if (counter.count == 0 || (isWindowOver && counter.suppressed == 0)) {
+                counter.window = counter.count == 0 ? counter.window : MIN_WINDOW;
+                counter.windowStartNanos = now;
+                counter.count = 0;
+                counter.groups.clear();
             }
-            kind.count++;
+            counter.count++;
             List<@Nullable Object> values = values(arguments);
-            boolean isOtherGroup = kind.groups.size() < AT_ONCE
-                    && group(values).filter(kind.groups::add).isPresent();
-            if (kind.count <= AT_ONCE || isOtherGroup) {
+            boolean isOtherGroup = counter.groups.size() < LINES_PER_WINDOW
+                    && group(values).filter(counter.groups::add).isPresent();
+            if (counter.count <= LINES_PER_WINDOW || isOtherGroup) {
                 return true;
             }
-            kind.last = MessageFormatter.arrayFormat(format, values.toArray()).getMessage();
-            kind.untold++;
-            if (kind.untold == 1) {
-                scheduler.accept(kind.moment, () -> tellOfRest(target, level, kind));
+            counter.last =
+                    MessageFormatter.arrayFormat(format, values.toArray()).getMessage();
+            counter.suppressed++;
+            if (counter.suppressed == 1) {
+                scheduler.accept(counter.window, () -> logSummary(target, level, counter));
             }
             return false;
         }
@@ -131,19 +134,19 @@ final class RateLimitedLogger {
         return values;
     }
 
-    private static void tellOfRest(Logger target, String level, Kind kind) {
-        String format = "{} more like this, the last of them: {}";
-        synchronized (kind) {
-            int rest = kind.untold;
-            kind.untold = 0;
-            kind.count = 0;
-            kind.groups.clear();
-            Duration longer = kind.moment.multipliedBy(2);
-            kind.moment = longer.compareTo(LONGEST_MOMENT) < 0 ? longer : LONGEST_MOMENT;
+    private static void logSummary(Logger target, String level, FormatCounter counter) {
+        String format = "{} similar messages suppressed; the last was: {}";
+        synchronized (counter) {
+            int suppressedCount = counter.suppressed;
+            counter.suppressed = 0;
+            counter.count = 0;
+            counter.groups.clear();
+            Duration longer = counter.window.multipliedBy(2);
+            counter.window = longer.compareTo(MAX_WINDOW) < 0 ? longer : MAX_WINDOW;
             if (level.equals("warn")) {
-                target.warn(format, rest, kind.last);
+                target.warn(format, suppressedCount, counter.last);
             } else {
-                target.info(format, rest, kind.last);
+                target.info(format, suppressedCount, counter.last);
             }
         }
     }

@@ -3,16 +3,19 @@ package org.uitto;
 import java.util.List;
 
 /**
- * Whether a node can be relied on, such as before the next one is restarted.
+ * The result of a readiness check, for example before the next node of a rolling restart.
  *
- * @param obstacles why not, a sentence each; empty if it can
+ * @param obstacles the reasons why the node is not ready, one sentence each; empty if it is ready
  */
 public record Readiness(List<String> obstacles) {
     public Readiness {
         obstacles = List.copyOf(obstacles);
     }
 
-    /** Whether the node takes part, with a say below a known leader in each group of which it is a member, and has caught up with these. */
+    /**
+     * Returns whether the node is ready: in each group of which it is a member, it knows the leader, is not still
+     * rejoining, and has caught up with the log.
+     */
     public boolean isReady() {
         return obstacles.isEmpty();
     }

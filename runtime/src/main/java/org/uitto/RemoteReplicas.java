@@ -19,12 +19,12 @@ import org.uitto.replicated.internal.ReplicaInput;
 import org.uitto.replicated.internal.ReplicaLocator;
 
 /**
- * Finds the replicas of a group: at first at the members and contact points of the settings, {@code host:port}, then where they
- * say that the leader is, {@code host:port~start}.
+ * Locates the replicas of a group: first at the configured members and contact points ({@code host:port}), then at the
+ * leader's address that these report ({@code host:port~incarnation}).
  */
 final class RemoteReplicas implements ReplicaLocator {
-    /** How long everybody may be silent before it is looked why. */
-    private static final Duration MAX_PATIENCE = Duration.ofSeconds(2);
+    /** How long all replicas may be unresponsive before their reachability is probed. */
+    private static final Duration MAX_PROBE_DELAY = Duration.ofSeconds(2);
 
     private final ActorSystem<?> system;
     private final ActorRefResolver resolver;
@@ -32,23 +32,26 @@ final class RemoteReplicas implements ReplicaLocator {
     private final GroupId group;
     private final KnownContacts contacts;
     private final Map<String, ActorRef<ReplicaInput>> remote = new ConcurrentHashMap<>();
-    private final Optional<Lookout> lookout;
-    /** Since when nobody has answered, by {@link System#nanoTime()}; empty if somebody was heard since the last question. */
+    private final Optional<Lookout> reachability;
+    /**
+     * The {@link System#nanoTime()} of the oldest request without a reply; empty if any replica has replied since the
+     * last request.
+     */
     private Optional<Long> silentSinceNanos = Optional.empty();
 
     /**
-     * The replicas of {@code group}.
+     * Creates a locator for {@code group}.
      *
-     * @param contacts where replicas may be; learns where others are
-     * @param lookout has a look at those that do not answer
+     * @param contacts the candidate addresses; updated with the addresses that are discovered
+     * @param reachability diagnoses addresses that do not reply
      */
     RemoteReplicas(
             ActorSystem<?> system,
             UittoSettings settings,
             GroupId group,
             KnownContacts contacts,
-            Optional<Lookout> lookout) {
-        this.lookout = lookout;
+            Optional<Lookout> reachability) {
+        this.reachability = reachability;
         this.system = system;
         this.resolver = ActorRefResolver.get(system);
         this.settings = settings;
@@ -58,8 +61,8 @@ final class RemoteReplicas implements ReplicaLocator {
             throw InvalidSettings.at(
                     system.settings().config(),
                     "uitto.contact-points",
-                    "nobody to ask for the leader of " + group
-                            + ". Name at least one member here as host:port, or all of them in uitto.members.");
+                    "no address is configured to find the leader of " + group
+                            + ". List at least one member here as host:port, or all of them in uitto.members.");
         }
     }
 
@@ -72,12 +75,12 @@ final class RemoteReplicas implements ReplicaLocator {
     public void learn(List<String> members) {
         contacts.learn(members);
         silentSinceNanos = Optional.empty();
-        lookout.ifPresent(Lookout::answered);
+        reachability.ifPresent(Lookout::answered);
     }
 
     @Override
     public String findings() {
-        return lookout.map(sees -> sees.report(contacts.all())).orElse("");
+        return reachability.map(probe -> probe.report(contacts.all())).orElse("");
     }
 
     @Override
@@ -92,36 +95,38 @@ final class RemoteReplicas implements ReplicaLocator {
             return known;
         }
         ReplicaAddress address = ReplicaAddress.parse(contact).orElseThrow();
-        // Without the number of its start this refers to nobody, though to nobody in the right actor system.
+        // Without an incarnation number, this resolves to a nonexistent actor in the right actor system.
         ActorRef<ReplicaInput> found =
                 resolver.resolveActorRef(settings.members().exactReplicaPath(group, address));
-        if (!isLocal(found)) { // A local ref is one of this very actor; before it has started there is none.
+        if (!isLocal(
+                found)) { // Local refs are not cached: they are bound to one actor instance, which may not have started
+            // yet.
             remote.put(contact, found);
         }
         return found;
     }
 
     @Override
-    public void ask(String contact, ReplicaInput question) {
-        lookout.ifPresent(sees -> lookIfSilent(sees, contact));
-        selection(contact).tell(question, org.apache.pekko.actor.ActorRef.noSender());
+    public void ask(String contact, ReplicaInput request) {
+        reachability.ifPresent(probe -> probeIfUnresponsive(probe, contact));
+        selection(contact).tell(request, org.apache.pekko.actor.ActorRef.noSender());
     }
 
-    private void lookIfSilent(Lookout sees, String contact) {
+    private void probeIfUnresponsive(Lookout probe, String contact) {
         long now = System.nanoTime();
         long since = silentSinceNanos.orElse(now);
         silentSinceNanos = Optional.of(since);
-        long patienceNanos =
-                Math.min(MAX_PATIENCE.toNanos(), settings.proxy().giveUpAfter().toNanos() / 4);
-        if (now - since >= patienceNanos) {
-            Contact.parse(contact).ifPresent(silent -> sees.lookAt(silent, group.value()));
+        long probeDelayNanos = Math.min(
+                MAX_PROBE_DELAY.toNanos(), settings.proxy().giveUpAfter().toNanos() / 4);
+        if (now - since >= probeDelayNanos) {
+            Contact.parse(contact).ifPresent(silent -> probe.lookAt(silent, group.value()));
         }
     }
 
     /**
-     * The replica at {@code contact}, by name. Artery quarantines the address of a system that has stopped in good order, until
-     * the one that is started there next is heard of; only a message to a selection goes there all the same. Whoever is not
-     * contacted by the nodes themselves would else never reach them again.
+     * Returns a selection for the replica at {@code contact}. After a graceful shutdown, Artery quarantines the address
+     * until it hears from a new system there, and lets only messages to selections through. Without them, a client that
+     * the nodes never contact could not reach a restarted node.
      */
     ActorSelection selection(String contact) {
         ReplicaAddress address = ReplicaAddress.parse(contact).orElseThrow();

@@ -17,51 +17,52 @@ import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
 /**
- * Hands on to a group's replica on this node what comes from those who do not know the number of its start: its own name is the same for
- * all starts. They select it by path; a pattern over the names of replicas would be matched against each of them, for each message.
+ * Forwards messages to the current incarnation of a group's replica, for senders that do not know the incarnation
+ * number. Its own name is stable, so they can select it by path. A wildcard selection would instead be matched against
+ * every replica's name for each message.
  */
 final class ReplicaForwarder extends AbstractBehavior<Object> {
-    /** From now on it leads to {@code replica}. */
-    record Opens(ActorRef<ReplicaInput> replica) implements NoSerializationVerificationNeeded {}
+    /** Switches forwarding to {@code replica}. */
+    record SwitchTo(ActorRef<ReplicaInput> replica) implements NoSerializationVerificationNeeded {}
 
-    private final Consumer<ActorPath> wanted;
+    private final Consumer<ActorPath> onDemand;
     private ActorPath replica;
 
-    private ReplicaForwarder(ActorContext<Object> context, ActorRef<ReplicaInput> first, Consumer<ActorPath> wanted) {
+    private ReplicaForwarder(ActorContext<Object> context, ActorRef<ReplicaInput> first, Consumer<ActorPath> onDemand) {
         super(context);
         this.replica = first.path();
-        this.wanted = wanted;
+        this.onDemand = onDemand;
     }
 
     /**
-     * A gate that leads to {@code first}.
+     * Creates a forwarder that initially forwards to {@code first}.
      *
-     * @param wanted is told by which actor the node takes part in the group, whenever somebody looks for its leader
+     * @param onDemand called with the path of the group's Raft actor whenever a proxy asks for the leader
      */
-    static Behavior<Object> create(ActorRef<ReplicaInput> first, Consumer<ActorPath> wanted) {
-        return Behaviors.setup(context -> new ReplicaForwarder(context, first, wanted));
+    static Behavior<Object> create(ActorRef<ReplicaInput> first, Consumer<ActorPath> onDemand) {
+        return Behaviors.setup(context -> new ReplicaForwarder(context, first, onDemand));
     }
 
     @Override
     public Receive<Object> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Opens.class, opens -> {
-                    replica = opens.replica().path();
+                .onMessage(SwitchTo.class, switchTo -> {
+                    replica = switchTo.replica().path();
                     return this;
                 })
-                .onMessage(WhoLeads.class, question -> {
-                    wanted.accept(replica.child(PeerTransport.RAFT));
-                    return handOn(replica, question);
+                .onMessage(WhoLeads.class, request -> {
+                    onDemand.accept(replica.child(PeerTransport.RAFT));
+                    return forward(replica, request);
                 })
-                .onMessage(ReplicaInput.class, message -> handOn(replica, message))
-                .onMessage(PeerEnvelope.class, message -> handOn(replica.child(PeerTransport.RAFT), message))
+                .onMessage(ReplicaInput.class, message -> forward(replica, message))
+                .onMessage(PeerEnvelope.class, message -> forward(replica.child(PeerTransport.RAFT), message))
                 .onMessage(
                         SnapshotTransfer.class,
-                        message -> handOn(replica.child(PeerTransport.RAFT).child(PeerTransport.SNAPSHOTS), message))
+                        message -> forward(replica.child(PeerTransport.RAFT).child(PeerTransport.SNAPSHOTS), message))
                 .build();
     }
 
-    private Behavior<Object> handOn(ActorPath to, Object message) {
+    private Behavior<Object> forward(ActorPath to, Object message) {
         Adapter.toClassic(getContext()).actorSelection(to).tell(message, org.apache.pekko.actor.ActorRef.noSender());
         return this;
     }

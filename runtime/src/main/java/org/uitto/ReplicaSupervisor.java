@@ -22,139 +22,140 @@ import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RoleObserver;
 
 /**
- * Starts a replica again that has lost its part because its journal or its snapshot store failed. Nothing is written twice: the
- * replica ends, and another one reads back what is durable, as after a restart of the process. The pauses between such starts
- * grow, until one of them has written something. Damage does not pass, so it is left to whoever looks at the disk.
+ * Restarts a replica whose journal or snapshot store has failed. No write is retried: the replica stops, and a new one
+ * recovers from durable data, as after a process restart. Restarts back off exponentially until a write succeeds.
+ * Corruption is permanent, so it causes no restart and is left to the operator.
  */
 final class ReplicaSupervisor {
-    private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+    private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
     private final ActorSystem<?> system;
     private final HostedGroups hosted;
-    private final CriticalActorWatcher lasting;
+    private final CriticalActorWatcher criticalActors;
     private final Consumer<ReplicatedActor<?>> start;
     private final Map<GroupId, ReplicatedActor<?>> actors = new ConcurrentHashMap<>();
-    private final Map<GroupId, Duration> pauses = new ConcurrentHashMap<>();
+    private final Map<GroupId, Duration> backoffs = new ConcurrentHashMap<>();
 
-    /** @param start starts a replica of an actor, once the one before has ended */
+    /** @param start starts a replica of an actor after the previous one has terminated */
     ReplicaSupervisor(
             ActorSystem<?> system,
             HostedGroups hosted,
-            CriticalActorWatcher lasting,
+            CriticalActorWatcher criticalActors,
             Consumer<ReplicatedActor<?>> start) {
         this.system = system;
-        this.lasting = lasting;
+        this.criticalActors = criticalActors;
         this.hosted = hosted;
         this.start = start;
     }
 
-    /** What is to be started again if need be. */
-    void remember(ReplicatedActor<?> actor) {
+    /** Registers {@code actor} for restarts. */
+    void register(ReplicatedActor<?> actor) {
         actors.put(actor.group(), actor);
     }
 
-    /** What runs as {@code group}; empty if nothing does, or is to. */
+    /** Returns the actor registered for {@code group}; empty if it was never started or was stopped. */
     Optional<ReplicatedActor<?>> actorOf(GroupId group) {
         return Optional.ofNullable(actors.get(group));
     }
 
-    /** It is not to be started again. */
-    void forget(GroupId group) {
+    /** Prevents further restarts of {@code group}. */
+    void unregister(GroupId group) {
         actors.remove(group);
     }
 
-    /**
-     * Starts the replica of {@code group} again, which has ended though nobody here has stopped it: by a failure, or by a message
-     * from whoever reaches the port for remoting.
-     */
-    void afterItsEnd(GroupId group) {
-        Duration pause = nextPause(group);
-        tellOfEnd("The replica of " + group, pause);
+    /** Schedules the restart of a replica that terminated unexpectedly, through a failure or a remote message. */
+    void onUnexpectedTermination(GroupId group) {
+        Duration backoff = nextBackoff(group);
+        logTermination("The replica of " + group, backoff);
         system.scheduler()
                 .scheduleOnce(
-                        pause,
+                        backoff,
                         () -> Optional.ofNullable(actors.get(group)).ifPresent(start),
                         system.executionContext());
     }
 
-    private void tellOfEnd(String what, Duration pause) {
+    private void logTermination(String subject, Duration backoff) {
         system.log()
                 .error(
-                        "{} has ended, and nothing in this process has ended it, unless a failure was logged before. Whoever"
-                                + " reaches the port for remoting can do so: let only members and clients reach it, see"
-                                + " docs/operate/security.md. The replica starts over in {} s, from what is durable.",
-                        what,
-                        pause.toSeconds());
+                        "{} terminated unexpectedly. If no failure is logged above, a remote message may have stopped it: restrict"
+                                + " the remoting port to members and clients, see docs/operate/security.md. The replica restarts in {} s"
+                                + " from its durable data.",
+                        subject,
+                        backoff.toSeconds());
     }
 
-    private Duration nextPause(GroupId group) {
-        Duration pause = pauses.getOrDefault(group, FIRST_PAUSE);
-        Duration next = pause.multipliedBy(2);
-        pauses.put(group, next.compareTo(LONGEST_PAUSE) < 0 ? next : LONGEST_PAUSE);
-        return pause;
+    private Duration nextBackoff(GroupId group) {
+        Duration backoff = backoffs.getOrDefault(group, MIN_BACKOFF);
+        Duration next = backoff.multipliedBy(2);
+        backoffs.put(group, next.compareTo(MAX_BACKOFF) < 0 ? next : MAX_BACKOFF);
+        return backoff;
     }
 
-    /** Watches one start of a replica. */
-    RoleObserver observer(GroupId group, int startNumber) {
-        return new Observer(group, startNumber);
+    /** Returns the observer for one incarnation of a replica. */
+    RoleObserver observer(GroupId group, int incarnation) {
+        return new Observer(group, incarnation);
     }
 
-    private void after(Duration pause, GroupId group, int startNumber) {
-        system.scheduler().scheduleOnce(pause, () -> startAgain(group, startNumber), system.executionContext());
+    private void scheduleRestart(Duration backoff, GroupId group, int incarnation) {
+        system.scheduler().scheduleOnce(backoff, () -> restart(group, incarnation), system.executionContext());
     }
 
-    /** Unless somebody has stopped it meanwhile, or started another. */
-    private void startAgain(GroupId group, int startNumber) {
+    /** Restarts the replica, unless it was stopped or restarted in the meantime. */
+    private void restart(GroupId group, int incarnation) {
         ReplicatedActor<?> actor = actors.get(group);
-        if (actor != null && isRunning(group, startNumber)) {
+        if (actor != null && isRunning(group, incarnation)) {
             hosted.stop(group);
             start.accept(actor);
         }
     }
 
-    private boolean isRunning(GroupId group, int startNumber) {
-        ActorRef<ReplicaInput> present = hosted.running().get(group);
-        return present != null && present.path().name().equals(Members.replicaName(group, startNumber));
+    private boolean isRunning(GroupId group, int incarnation) {
+        ActorRef<ReplicaInput> current = hosted.running().get(group);
+        return current != null && current.path().name().equals(Members.replicaName(group, incarnation));
     }
 
     private final class Observer implements RoleObserver {
         private final GroupId group;
-        private final int startNumber;
+        private final int incarnation;
         private boolean hasWritten;
         private volatile boolean hasFailed;
 
-        Observer(GroupId group, int startNumber) {
+        Observer(GroupId group, int incarnation) {
             this.group = group;
-            this.startNumber = startNumber;
+            this.incarnation = incarnation;
         }
 
-        /** The actors that keep its log and its snapshots are its own, and nobody else would notice their end. */
+        /** Watches the replica's log and snapshot actors, whose termination nothing else would detect. */
         @Override
         public void onStarted(RoleState initial, LogView log) {
-            String raft = "/system/" + Members.replicaName(group, startNumber) + "/" + PeerTransport.RAFT + "/";
+            String raft = "/system/" + Members.replicaName(group, incarnation) + "/" + PeerTransport.RAFT + "/";
             for (String part : List.of("log-*", PeerTransport.SNAPSHOTS)) {
                 Stages.of(
                                 system,
                                 Adapter.toClassic(system)
                                         .actorSelection(raft + part)
-                                        .resolveOne(LONGEST_PAUSE))
-                        .thenAccept(found -> lasting.whenTerminated(Adapter.toTyped(found), () -> partEnded(found)));
+                                        .resolveOne(MAX_BACKOFF))
+                        .thenAccept(found ->
+                                criticalActors.whenTerminated(Adapter.toTyped(found), () -> onChildTerminated(found)));
             }
         }
 
-        /** The end of the whole replica, and a failure that it knows of, go along with this: what they are is clear a moment later. */
-        private void partEnded(org.apache.pekko.actor.ActorRef part) {
-            if (lasting.isSystemTerminating()) {
+        /**
+         * Waits briefly before restarting: the child also terminates when the whole replica stops or reports a failure,
+         * which becomes apparent a moment later.
+         */
+        private void onChildTerminated(org.apache.pekko.actor.ActorRef part) {
+            if (criticalActors.isSystemTerminating()) {
                 return;
             }
             system.scheduler()
                     .scheduleOnce(
-                            FIRST_PAUSE,
+                            MIN_BACKOFF,
                             () -> {
-                                if (!hasFailed && isRunning(group, startNumber)) {
-                                    tellOfEnd("The actor " + part.path().toStringWithoutAddress(), Duration.ZERO);
-                                    startAgain(group, startNumber);
+                                if (!hasFailed && isRunning(group, incarnation)) {
+                                    logTermination("Actor " + part.path().toStringWithoutAddress(), Duration.ZERO);
+                                    restart(group, incarnation);
                                 }
                             },
                             system.executionContext());
@@ -174,7 +175,7 @@ final class ReplicaSupervisor {
         public void onDurable(Persisted persisted) {
             if (!hasWritten) {
                 hasWritten = true;
-                pauses.remove(group);
+                backoffs.remove(group);
             }
         }
 
@@ -184,9 +185,9 @@ final class ReplicaSupervisor {
             if (DamagedEvents.in(cause).isPresent() || DamagedSnapshot.isIn(cause)) {
                 return;
             }
-            Duration pause = nextPause(group);
-            system.log().warn("The replica of {} starts over in {} s, from what is durable.", group, pause.toSeconds());
-            after(pause, group, startNumber);
+            Duration backoff = nextBackoff(group);
+            system.log().warn("The replica of {} restarts in {} s from its durable data.", group, backoff.toSeconds());
+            scheduleRestart(backoff, group, incarnation);
         }
     }
 }

@@ -12,37 +12,37 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /**
- * A replicated actor to start: its name and how to make its behavior.
+ * The definition of a replicated actor, passed to {@link Raft#start}: its name and a factory for its behavior.
  *
- * @param <Command> what the actor is told
+ * @param <Command> the actor's command type
  */
 public final class ReplicatedActor<Command> {
     private final GroupId group;
     private final Supplier<? extends ReplicatedBehavior<Command, ?, ?>> factory;
     private final Set<NodeId> members;
     private final Optional<NodeId> preferredNode;
-    private final OptionalInt leadersTurn;
+    private final OptionalInt leaderIndex;
 
     private ReplicatedActor(
             GroupId group,
             Supplier<? extends ReplicatedBehavior<Command, ?, ?>> factory,
             Set<NodeId> members,
             Optional<NodeId> preferredNode,
-            OptionalInt leadersTurn) {
+            OptionalInt leaderIndex) {
         this.group = group;
         this.factory = factory;
         this.members = Set.copyOf(members);
         this.preferredNode = preferredNode;
-        this.leadersTurn = leadersTurn;
+        this.leaderIndex = leaderIndex;
     }
 
     /**
-     * A replicated actor.
+     * Defines a replicated actor.
      *
-     * @param name 1 to 100 letters, digits, dots, dashes or underscores; the same on every node, for ever: the data is found
-     *     by it
-     * @param factory makes a new behavior for each start of a replica
-     * @throws IllegalArgumentException if the name is not of that form
+     * @param name 1 to 100 letters, digits, dots, dashes or underscores. It identifies the stored data, so it must be
+     *     the same on every node and must never change
+     * @param factory creates a new behavior each time a replica starts
+     * @throws IllegalArgumentException if the name is invalid
      */
     public static <Command> ReplicatedActor<Command> of(
             String name, Supplier<? extends ReplicatedBehavior<Command, ?, ?>> factory) {
@@ -50,39 +50,39 @@ public final class ReplicatedActor<Command> {
     }
 
     /**
-     * The same, with these nodes as its first members instead of all of {@code uitto.members}. Who its members are later is for
-     * the group itself to say; this counts only until its group has begun, and is to be the same on every node.
+     * Returns a copy that bootstraps its group with these nodes instead of all of {@code uitto.members}. Must be the
+     * same on every node. Applies only to bootstrap; afterwards the group's own configuration determines its members.
      *
-     * @param nodes ids in {@code uitto.members}; at least one
-     * @throws IllegalArgumentException if there is none, or one is no id
+     * @param nodes ids from {@code uitto.members}; at least one
+     * @throws IllegalArgumentException if {@code nodes} is empty or contains an invalid id
      */
     public ReplicatedActor<Command> withFirstMembers(String... nodes) {
         if (nodes.length == 0) {
-            throw new IllegalArgumentException("Name at least one of the nodes in uitto.members");
+            throw new IllegalArgumentException("Specify at least one of the nodes in uitto.members");
         }
         return new ReplicatedActor<>(
                 group,
                 factory,
                 Arrays.stream(nodes).map(NodeId::new).collect(Collectors.toSet()),
                 preferredNode,
-                leadersTurn);
+                leaderIndex);
     }
 
     /**
-     * The same, led by {@code node} whenever it can: another leader hands over to it once it has been able to lead for
-     * {@code uitto.leaders.settle-after}. Say the same on every node.
+     * Returns a copy with {@code node} as its preferred leader. Another leader transfers leadership to that node once
+     * it has been eligible for {@code uitto.leaders.settle-after}. Must be the same on every node.
      *
-     * @throws IllegalArgumentException if {@code node} is not of the form of a node's id
+     * @throws IllegalArgumentException if {@code node} is not a valid node id
      */
     public ReplicatedActor<Command> withPreferredNode(String node) {
-        return new ReplicatedActor<>(group, factory, members, Optional.of(new NodeId(node)), leadersTurn);
+        return new ReplicatedActor<>(group, factory, members, Optional.of(new NodeId(node)), leaderIndex);
     }
 
     /**
-     * The same, one of several that are to have different leaders. Without a preferred node it is led by the voter whose turn it is, in the
-     * order of their ids.
+     * Returns a copy whose leader is assigned round-robin among the voters, in the order of their ids, unless it has a
+     * preferred node. Used for sets of actors that should have different leaders.
      *
-     * @param turn one more for each actor; the same on every node
+     * @param turn the actor's index in the set; the same on every node
      */
     @InternalApi
     public ReplicatedActor<Command> withLeaderInTurn(int turn) {
@@ -93,11 +93,11 @@ public final class ReplicatedActor<Command> {
         return preferredNode;
     }
 
-    OptionalInt leadersTurn() {
-        return leadersTurn;
+    OptionalInt leaderIndex() {
+        return leaderIndex;
     }
 
-    /** Who its first members are; empty for all. */
+    /** Returns the initial members; empty for all of {@code uitto.members}. */
     Set<NodeId> members() {
         return members;
     }

@@ -6,10 +6,10 @@ import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus;
 
 /**
- * This node's part in a group has changed, or who leads it: published on the actor system's event stream, and told to the
- * listeners of {@link Operations#tap}.
+ * A change of this node's role, term or known leader in a group. Published on the actor system's event stream and to
+ * the listeners of {@link Operations#tap}.
  *
- * @param leader the leader of {@code term} as far as this node knows
+ * @param leader the leader of {@code term}, if this node knows it
  */
 public record RoleChanged(GroupId group, NodeId node, GroupStatus.Role role, long term, Optional<NodeId> leader)
         implements ProtocolEvent {}

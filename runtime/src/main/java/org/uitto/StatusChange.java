@@ -4,15 +4,15 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicaStatus;
 
-/** A group of this node stands in another way than before, as {@link Operations#watch} tells it. */
+/** A change in the status of one of this node's groups, as reported by {@link Operations#watch}. */
 public sealed interface StatusChange extends NoSerializationVerificationNeeded {
-    /** The group. */
+    /** Returns the group. */
     GroupId group();
 
     /**
-     * The node's replica stands so, from now on or since the watch began.
+     * The new status of the node's replica, or its status when the watch started.
      *
-     * @param status without a checksum of its state
+     * @param status the status, without a state checksum
      */
     record Changed(ReplicaStatus status) implements StatusChange {
         @Override
@@ -21,6 +21,6 @@ public sealed interface StatusChange extends NoSerializationVerificationNeeded {
         }
     }
 
-    /** The node has no replica of the group any more. */
+    /** The node no longer runs a replica of the group. */
     record Ended(GroupId group) implements StatusChange {}
 }

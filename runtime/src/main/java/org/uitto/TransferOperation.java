@@ -15,19 +15,19 @@ import org.uitto.role.GroupStatus;
 import org.uitto.role.PeerStatus;
 
 /**
- * One attempt to have a group led by another node, from the question to the leader until it is known what came of it, and why. The leader
- * says what, in a word that every version knows; why is seen from how it stands.
+ * Drives one leadership transfer, from the request to the leader until its outcome is known. The leader replies with a
+ * result code that every version understands; the reason for a failure is derived from its status.
  */
 final class TransferOperation {
-    private final AdminClient inquiry;
+    private final AdminClient adminClient;
     private final LeaderSearch search;
     private final GroupId group;
     private final Optional<NodeId> target;
     private final Duration timeout;
 
     TransferOperation(
-            AdminClient inquiry, LeaderSearch search, GroupId group, Optional<NodeId> target, Duration timeout) {
-        this.inquiry = inquiry;
+            AdminClient adminClient, LeaderSearch search, GroupId group, Optional<NodeId> target, Duration timeout) {
+        this.adminClient = adminClient;
         this.search = search;
         this.group = group;
         this.target = target;
@@ -37,57 +37,61 @@ final class TransferOperation {
     CompletionStage<TransferOutcome> run() {
         return search.find(group, timeout)
                 .thenCompose(leader -> leader.isPresent()
-                        ? handOver(leader.get())
+                        ? transfer(leader.get())
                         : CompletableFuture.completedFuture(new TransferOutcome(
-                                Result.NOT_LEADER, Optional.empty(), "Nobody that answers leads " + group + ".")));
+                                Result.NOT_LEADER,
+                                Optional.empty(),
+                                "No reachable node is the leader of " + group + ".")));
     }
 
-    private CompletionStage<TransferOutcome> handOver(Leader leader) {
-        return inquiry.ask(
-                        group, leader.contact(), TransferOutcome.class, asker -> new HandOver(target, asker), timeout)
+    private CompletionStage<TransferOutcome> transfer(Leader leader) {
+        return adminClient
+                .ask(group, leader.contact(), TransferOutcome.class, replyTo -> new HandOver(target, replyTo), timeout)
                 .thenCompose(outcome -> {
-                    boolean leadsOn = outcome.result() == Result.NO_SUCCESSOR || outcome.result() == Result.ABANDONED;
-                    return leadsOn
-                            ? inquiry.status(group, leader.contact(), false, timeout)
+                    boolean isStillLeader =
+                            outcome.result() == Result.NO_SUCCESSOR || outcome.result() == Result.ABANDONED;
+                    return isStillLeader
+                            ? adminClient
+                                    .status(group, leader.contact(), false, timeout)
                                     .handle((status, failure) ->
                                             status == null ? outcome : outcome.because(reason(outcome, status.group())))
                             : CompletableFuture.completedFuture(outcome);
                 });
     }
 
-    /** Why the node that {@code status} is of leads on. */
+    /** Explains why the node with this status is still the leader. */
     private String reason(TransferOutcome outcome, GroupStatus status) {
         Optional<NodeId> other = status.transferTarget().filter(next -> !target.equals(Optional.of(next)));
         if (other.isPresent()) {
-            return "Leadership is being handed over to " + other.get() + " already. Try again when that has ended.";
+            return "A leadership transfer to " + other.get() + " is already in progress. Retry when it has finished.";
         } else if (target.isEmpty()) {
             return outcome.result() == Result.ABANDONED
-                    ? "No other voter took over in time: is one of them busy, or does its disk hang?"
-                    : "No other voter whose word counts has answered of late.";
+                    ? "No other voter took over in time. Check whether one is overloaded or its disk is stalled."
+                    : "No other eligible voter has replied recently.";
         }
         return reason(outcome, status, target.get());
     }
 
-    private static String reason(TransferOutcome outcome, GroupStatus status, NodeId wanted) {
+    private static String reason(TransferOutcome outcome, GroupStatus status, NodeId successor) {
         Configuration members = status.configuration();
         Optional<PeerStatus> peer = status.peers().stream()
-                .filter(each -> each.node().equals(wanted))
+                .filter(each -> each.node().equals(successor))
                 .findFirst();
-        if (!members.isMember(wanted)) {
-            return wanted + " is no other member: the voters are " + members + ".";
-        } else if (!members.voters().contains(wanted)) {
-            return wanted + " is no voter, or is about to leave: the voters are " + members + ".";
-        } else if (wanted.equals(status.node()) || peer.isEmpty()) {
-            return wanted + " leads already.";
+        if (!members.isMember(successor)) {
+            return successor + " is not a member: the voters are " + members + ".";
+        } else if (!members.voters().contains(successor)) {
+            return successor + " is not a voter, or is being removed: the voters are " + members + ".";
+        } else if (successor.equals(status.node()) || peer.isEmpty()) {
+            return successor + " is already the leader.";
         } else if (peer.get().standing() == PeerStatus.Standing.NEWCOMER
                 || peer.get().standing() == PeerStatus.Standing.FORGETFUL) {
-            return wanted + " has no say yet: it gets its data from the others first.";
+            return successor + " is rejoining and cannot vote yet: it must first catch up with the group.";
         } else if (outcome.result() == Result.ABANDONED) {
-            return wanted + " did not take over in time. It lacks " + peer.get().lagEntries()
-                    + " entries, and has answered " + peer.get().heardMillisAgo()
-                    + " ms ago: is it busy, or does its disk hang?";
+            return successor + " did not take over in time. It is " + peer.get().lagEntries()
+                    + " entries behind, and last replied " + peer.get().heardMillisAgo()
+                    + " ms ago. Check whether it is overloaded or its disk is stalled.";
         }
-        return "An attempt has just come to nothing, or " + wanted + " does not answer: it was heard "
-                + peer.get().heardMillisAgo() + " ms ago. Try again in a moment.";
+        return "A transfer has just timed out, or " + successor + " is unresponsive: it last replied "
+                + peer.get().heardMillisAgo() + " ms ago. Retry shortly.";
     }
 }

@@ -26,17 +26,17 @@ import org.uitto.replicated.internal.StateGuard;
 import org.uitto.role.internal.RaftSettings;
 
 /**
- * The block {@code uitto} of an actor system's configuration, checked.
+ * The validated {@code uitto} block of an actor system's configuration.
  *
  * @param node this node's id; empty on a system that hosts no replica
- * @param self where this node is reached; empty on a system that hosts no replica
+ * @param self this node's address; empty on a system that hosts no replica
  * @param members the nodes that host replicas; empty on a system that knows only contact points
- * @param contactPoints where a system that hosts no replica asks for the leader
+ * @param contactPoints the addresses at which a client or a joining node looks for the leader
  * @param expectedVoters the number of voters below which a group is reported; empty for {@code auto}
  * @param bootstrapDelay how long after its start a node looks for existing groups before it bootstraps one
- * @param askAroundInterval how often a system that hosts no replica asks for members
- * @param comparisonInterval how long a busy group goes on before its replicas' states are compared; zero for never
- * @param events how long committed events can be read
+ * @param memberRefreshInterval how often a system that hosts no replica refreshes the member list
+ * @param comparisonInterval the interval between comparisons of the replicas' states in a busy group; zero for never
+ * @param events the retention of committed events
  */
 record UittoSettings(
         Optional<NodeId> node,
@@ -45,34 +45,34 @@ record UittoSettings(
         List<Contact> contactPoints,
         OptionalInt expectedVoters,
         RaftSettings raft,
-        boolean noticesCrashes,
+        boolean detectsCrashes,
         Duration bootstrapDelay,
         String raftDispatcher,
         ReplicaSettings replica,
         String replicaDispatcher,
         ProxySettings proxy,
-        Duration askAroundInterval,
+        Duration memberRefreshInterval,
         LeaderSettings leaders,
         Duration comparisonInterval,
         EventSettings events) {
     private static final String EXPECTED_VOTERS = "uitto.expected-voters";
     private static final String TRANSPORT = "pekko.remote.artery.transport";
-    private static final Duration MIN_KEEP = Duration.ofMinutes(1);
+    private static final Duration MIN_RETENTION = Duration.ofMinutes(1);
 
-    /** Heartbeats, and the answers to them, may wait for those of other groups for half of it. */
-    private static final Duration SHORTEST_ELECTION_TIMEOUT = Duration.ofMillis(10);
+    /** Heartbeats and their replies may be delayed by half of this, to be batched with those of other groups. */
+    private static final Duration MIN_ELECTION_TIMEOUT = Duration.ofMillis(10);
 
     private static final long MAX_ARRAY_BYTES = 1 << 30;
 
-    /** The settings of {@code system}. */
+    /** Reads the settings of {@code system}. */
     static UittoSettings of(ActorSystem<?> system) {
         return of(system.settings().config(), system.name());
     }
 
     /**
-     * The settings in {@code config}.
+     * Reads the settings from {@code config}.
      *
-     * @throws InvalidSettings if they can't be, with where and why
+     * @throws InvalidSettings if they are invalid
      */
     static UittoSettings of(Config config, String systemName) {
         String membersSystem = config.getString("uitto.system-name");
@@ -82,8 +82,9 @@ record UittoSettings(
             throw InvalidSettings.at(
                     config,
                     "uitto.system-name",
-                    "this node is a member, and its actor system is \"" + systemName + "\", not \"" + membersSystem
-                            + "\": nobody would reach it. Give the actor systems of all members the same name, and that"
+                    "this node is a member, but its actor system is named \"" + systemName + "\", not \""
+                            + membersSystem
+                            + "\", so it would be unreachable. Give the actor systems of all members the same name, and set that name"
                             + " here.");
         }
         MessageSizes.requireValidChunkedSize(config, bytes(config, LargeMessages.MAX_BYTES));
@@ -98,7 +99,7 @@ record UittoSettings(
                 raft(config),
                 flag(config, "uitto.raft.notice-crashes")
                         && !flag(config, "uitto.raft.lease-reads")
-                        && !config.getString(TRANSPORT).equals("aeron-udp"), // Nobody takes connections then.
+                        && !config.getString(TRANSPORT).equals("aeron-udp"), // Crash detection needs TCP connections.
                 durationOrOff(config, "uitto.raft.bootstrap-delay"),
                 config.getString("uitto.raft.dispatcher"),
                 replica(config),
@@ -110,7 +111,10 @@ record UittoSettings(
                 events(config));
     }
 
-    /** Where members may be, {@code host:port}: all that the settings name, and this node if it hosts replicas. */
+    /**
+     * Returns the configured addresses ({@code host:port}) of members and contact points, and this node's if it hosts
+     * replicas.
+     */
     List<String> contacts() {
         return Stream.of(members.contacts().values().stream(), contactPoints.stream(), self.stream())
                 .flatMap(contacts -> contacts)
@@ -131,7 +135,7 @@ record UittoSettings(
                             config,
                             path,
                             "members " + other + " and " + node + " are both at " + contact
-                                    + ". Give each member an address of its own.");
+                                    + ". Give each member its own address.");
                 }
             });
             contacts.put(node, contact);
@@ -142,7 +146,7 @@ record UittoSettings(
     private static Contact contact(Config config, String path, String text) {
         return Contact.parse(text)
                 .orElseThrow(() -> InvalidSettings.at(
-                        config, path, "\"" + text + "\" is no address. " + AddressParser.advice(text)));
+                        config, path, "\"" + text + "\" is not a valid address. " + AddressParser.advice(text)));
     }
 
     private static Optional<NodeId> node(Config config, Map<NodeId, Contact> contacts) {
@@ -159,25 +163,25 @@ record UittoSettings(
             throw InvalidSettings.at(
                     config,
                     "uitto.node",
-                    "\"" + id + "\" is none of the members in uitto.members, which are "
+                    "\"" + id + "\" is not one of the members in uitto.members, which are "
                             + contacts.keySet().stream().sorted().toList()
-                            + ". Name one of them. If this node is to join groups that run"
-                            + " already, leave uitto.members empty and name some members in uitto.contact-points.");
+                            + ". Use one of them. To join existing groups instead,"
+                            + " leave uitto.members empty and list some members in uitto.contact-points.");
         }
         checkAddress(config, contacts.getOrDefault(node, new Contact("", 0)));
         return Optional.of(node);
     }
 
-    /** A node that is none of the first members: its groups are yet to add it, or have done so since. */
+    /** Checks a node that is not an initial member: it will be added to its groups, or already has been. */
     private static void checkJoining(Config config, NodeId node) {
         if (AddressParser.points(config).isEmpty()) {
             throw InvalidSettings.at(
                     config,
                     "uitto.contact-points",
                     "node " + node
-                            + " is to host replicas, but knows nobody. Name the first members in uitto.members, on"
-                            + " every node; or, if this node is to join groups that run already, some of their members"
-                            + " here, as host:port.");
+                            + " should host replicas, but no other node is configured. List the initial members in uitto.members on"
+                            + " every node or, to join existing groups, list some of their members"
+                            + " here as host:port.");
         }
         checkAddress(config, ownContact(config));
     }
@@ -186,8 +190,7 @@ record UittoSettings(
         String host = "pekko.remote.artery.canonical.hostname";
         String port = "pekko.remote.artery.canonical.port";
         if (config.getInt(port) == 0) {
-            throw InvalidSettings.at(
-                    config, port, "the others must know where this node is. Give it a port of its own.");
+            throw InvalidSettings.at(config, port, "other nodes must know this node's address. Set a fixed port.");
         }
         return contact(config, host, config.getString(host) + ":" + config.getInt(port));
     }
@@ -198,7 +201,7 @@ record UittoSettings(
             throw InvalidSettings.at(
                     config,
                     "pekko.actor.provider",
-                    "members talk over Pekko remoting. Set it to \"remote\", or to \"cluster\" if you use Pekko"
+                    "members communicate over Pekko remoting. Set it to \"remote\", or to \"cluster\" if you use Pekko"
                             + " Cluster.");
         }
         String hostPath = "pekko.remote.artery.canonical.hostname";
@@ -207,14 +210,14 @@ record UittoSettings(
             throw InvalidSettings.at(
                     config,
                     hostPath,
-                    "\"" + config.getString(hostPath) + "\" is not where uitto.members says that this node is, "
+                    "\"" + config.getString(hostPath) + "\" does not match this node's address in uitto.members, "
                             + contact + ". Set it to \"" + contact.host() + "\".");
         }
         if (config.getInt(portPath) != contact.port()) {
             throw InvalidSettings.at(
                     config,
                     portPath,
-                    config.getInt(portPath) + " is not where uitto.members says that this node is, " + contact
+                    config.getInt(portPath) + " does not match this node's address in uitto.members, " + contact
                             + ". Set it to " + contact.port() + ".");
         }
     }
@@ -231,14 +234,14 @@ record UittoSettings(
         Duration heartbeat = duration(config, "uitto.raft.heartbeat-interval");
         Duration electionMin = duration(config, "uitto.raft.election-timeout.min");
         Duration electionMax = duration(config, "uitto.raft.election-timeout.max");
-        if (electionMin.compareTo(SHORTEST_ELECTION_TIMEOUT) < 0) {
+        if (electionMin.compareTo(MIN_ELECTION_TIMEOUT) < 0) {
             String path = "uitto.raft.election-timeout.min";
             throw InvalidSettings.at(
                     config,
                     path,
                     config.getString(path)
-                            + " is less than a heartbeat may be under way: there would be one election after"
-                            + " the other. Set it to 500 ms, at least to " + SHORTEST_ELECTION_TIMEOUT.toMillis()
+                            + " is shorter than a heartbeat can take to arrive, which would cause constant"
+                            + " elections. Set it to 500 ms, or at least " + MIN_ELECTION_TIMEOUT.toMillis()
                             + " ms.");
         }
         if (electionMin.compareTo(heartbeat.multipliedBy(4)) < 0) {
@@ -246,7 +249,8 @@ record UittoSettings(
                     config,
                     "uitto.raft.election-timeout.min",
                     electionMin.toMillis() + " ms is less than four times uitto.raft.heartbeat-interval ("
-                            + heartbeat.toMillis() + " ms): a single late heartbeat would cost an election. Set it to "
+                            + heartbeat.toMillis()
+                            + " ms): a single late heartbeat would trigger an election. Set it to "
                             + heartbeat.toMillis() * 4 + " ms or more, or the interval to " + electionMin.toMillis() / 4
                             + " ms or less.");
         }
@@ -255,8 +259,8 @@ record UittoSettings(
                     config,
                     "uitto.raft.election-timeout.max",
                     electionMax.toMillis() + " ms is too close to uitto.raft.election-timeout.min ("
-                            + electionMin.toMillis() + " ms): nodes would stand for election at the same time and split"
-                            + " the votes. Set it to " + electionMin.toMillis() * 2 + " ms, at least to "
+                            + electionMin.toMillis() + " ms): nodes would start elections at the same time and split"
+                            + " the vote. Set it to " + electionMin.toMillis() * 2 + " ms, or at least "
                             + electionMin.toMillis() * 3 / 2 + " ms.");
         }
         return new RaftSettings(
@@ -264,19 +268,19 @@ record UittoSettings(
                 electionMin,
                 electionMax,
                 duration(config, "uitto.raft.resend-interval"),
-                framed(config, "uitto.raft.max-append-bytes"),
+                messageBytes(config, "uitto.raft.max-append-bytes"),
                 count(config, "uitto.raft.max-in-flight-messages"),
                 bytes(config, "uitto.raft.max-in-flight-bytes"),
                 bytes(config, "uitto.snapshot.retained-log-bytes"),
                 lease(config, electionMin),
                 arrayBytes(config, "uitto.snapshot.part-bytes"),
-                framed(config, "uitto.snapshot.chunk-bytes"),
+                messageBytes(config, "uitto.snapshot.chunk-bytes"),
                 arrayBytes(config, "uitto.snapshot.buffer-bytes"),
                 durationOrOff(config, "uitto.raft.quiesce-after"),
                 ProtocolVersion.PRESENT);
     }
 
-    /** Zero if it is off. */
+    /** Returns the duration at {@code path}, or zero if it is {@code off}. */
     private static Duration durationOrOff(Config config, String path) {
         return config.getString(path).equals("off") ? Duration.ZERO : duration(config, path);
     }
@@ -284,8 +288,7 @@ record UittoSettings(
     private static Duration lease(Config config, Duration electionMin) {
         String path = "uitto.raft.max-clock-drift";
         String problem =
-                "no part of a second that a clock may gain or lose in one. Set it from 0 to less than 1, such as"
-                        + " 0.05.";
+                "not a valid clock drift rate. It must be at least 0 and less than 1, for example" + " 0.05 (5 %).";
         double drift = parsed(config, path, () -> config.getDouble(path), problem);
         if (!(drift >= 0 && drift < 1)) {
             throw InvalidSettings.at(config, path, drift + " is " + problem);
@@ -300,8 +303,8 @@ record UittoSettings(
         return new ReplicaSettings(
                 count(config, "uitto.replica.max-uncommitted-commands"),
                 bytes(config, "uitto.replica.max-uncommitted-bytes"),
-                framed(config, "uitto.replica.max-event-bytes"),
-                framed(config, "uitto.replica.max-answer-bytes"),
+                messageBytes(config, "uitto.replica.max-event-bytes"),
+                messageBytes(config, "uitto.replica.max-answer-bytes"),
                 bytes(config, "uitto.snapshot.after-log-bytes"),
                 arrayBytes(config, "uitto.snapshot.buffer-bytes"),
                 duration(config, "uitto.sessions.expire-after"),
@@ -312,8 +315,8 @@ record UittoSettings(
         return new ProxySettings(
                 count(config, "uitto.proxy.max-waiting-commands"),
                 count(config, "uitto.proxy.max-batch-commands"),
-                framed(config, "uitto.proxy.max-batch-bytes"),
-                framed(config, "uitto.proxy.max-command-bytes"),
+                messageBytes(config, "uitto.proxy.max-batch-bytes"),
+                messageBytes(config, "uitto.proxy.max-command-bytes"),
                 count(config, "uitto.proxy.max-batches-in-flight"),
                 duration(config, "uitto.proxy.search-interval"),
                 duration(config, "uitto.proxy.suspect-after"),
@@ -327,9 +330,9 @@ record UittoSettings(
         if (keep.equals("log") || keep.equals("all")) {
             return new EventSettings(keep.equals("all"), Optional.empty());
         }
-        String problem = "neither log, nor all, nor a time from a minute on. Write a number and a unit, such as 7d.";
+        String problem = "not log, all, or a duration of at least one minute. Write a number and a unit, such as 7d.";
         Duration time = parsed(config, path, () -> config.getDuration(path), problem);
-        if (time.compareTo(MIN_KEEP) < 0) {
+        if (time.compareTo(MIN_RETENTION) < 0) {
             throw InvalidSettings.at(config, path, "\"" + keep + "\" is " + problem);
         }
         return new EventSettings(true, Optional.of(time));
@@ -342,26 +345,29 @@ record UittoSettings(
                 duration(config, "uitto.leaders.settle-after"));
     }
 
-    private static int framed(Config config, String path) {
+    private static int messageBytes(Config config, String path) {
         return MessageSizes.effectiveSize(config, path, bytes(config, path));
     }
 
-    /** The duration at {@code path}, which has to be one. */
+    /** Returns the duration at {@code path}, which must be positive. */
     static Duration duration(Config config, String path) {
         Duration duration = parsed(
                 config,
                 path,
                 () -> config.getDuration(path),
-                "no duration. Write a number and a unit, such as \"100 ms\".");
+                "not a duration. Write a number and a unit, such as \"100 ms\".");
         if (duration.isZero() || duration.isNegative()) {
-            throw InvalidSettings.at(config, path, "must be longer than nothing, such as \"100 ms\".");
+            throw InvalidSettings.at(config, path, "must be a positive duration, such as \"100 ms\".");
         }
         return duration;
     }
 
     private static long bytes(Config config, String path) {
         long size = parsed(
-                config, path, () -> config.getBytes(path), "no size. Write a number and a unit, such as \"64 KiB\".");
+                config,
+                path,
+                () -> config.getBytes(path),
+                "not a size. Write a number and a unit, such as \"64 KiB\".");
         if (size < 1) {
             throw InvalidSettings.at(config, path, "must be positive, such as \"64 KiB\".");
         }
@@ -371,7 +377,7 @@ record UittoSettings(
     private static int arrayBytes(Config config, String path) {
         long size = bytes(config, path);
         if (size > MAX_ARRAY_BYTES) {
-            throw InvalidSettings.at(config, path, size + " bytes are more than 1 GiB. Set it to 1 MiB or so.");
+            throw InvalidSettings.at(config, path, size + " bytes exceeds the limit of 1 GiB. Set it to about 1 MiB.");
         }
         return (int) size;
     }
@@ -380,9 +386,9 @@ record UittoSettings(
         return parsed(config, path, () -> config.getBoolean(path), "neither on nor off.");
     }
 
-    /** The count at {@code path}, which has to be 1 at least. */
+    /** Returns the count at {@code path}, which must be at least 1. */
     static int count(Config config, String path) {
-        int count = parsed(config, path, () -> config.getInt(path), "no count. Write a whole number, such as 1000.");
+        int count = parsed(config, path, () -> config.getInt(path), "not a count. Write a whole number, such as 1000.");
         if (count < 1) {
             throw InvalidSettings.at(config, path, count + " must be 1 or more.");
         }

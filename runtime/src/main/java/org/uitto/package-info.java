@@ -1,4 +1,4 @@
-/** The one door from an application: {@link org.uitto.Raft}. */
+/** The entry point for applications, {@link org.uitto.Raft}, and the admin API, {@link org.uitto.Operations}. */
 @NullMarked
 package org.uitto;
 

@@ -290,9 +290,9 @@ class UittoSettingsTest {
 
     @Test
     void noticesNoCrashesWhereNobodyTakesConnections() throws IOException {
-        assertTrue(UittoSettings.of(config(""), "system").noticesCrashes());
+        assertTrue(UittoSettings.of(config(""), "system").detectsCrashes());
         assertFalse(UittoSettings.of(config("pekko.remote.artery.transport = aeron-udp"), "system")
-                .noticesCrashes());
+                .detectsCrashes());
     }
 
     @Test

@@ -10,22 +10,23 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.StateGuard;
 
 /**
- * The entities that have changed or were asked last, with their states and handlers. Each has its place by its id, and whoever comes to it
- * puts the one before to rest. Not thread-safe.
+ * A direct-mapped cache of the most recently used entities, with their deserialized states and behaviors. An entity's
+ * id determines its bucket, and activating it passivates the previous occupant. Not thread-safe.
  */
 final class ActiveEntityCache<Command> {
     private static final Logger LOG = LoggerFactory.getLogger(ActiveEntityCache.class);
 
     /**
-     * An entity that is awake.
+     * An active entity.
      *
-     * @param cell null if it has had no event yet
-     * @param hasChanged whether it has had an event since it was woken
+     * @param record null if it has no events yet
+     * @param hasChanged whether it has applied an event since it was activated
      */
-    record Awake<Command>(@Nullable EntityRecord cell, Object state, EntityInstance<Command> life, boolean hasChanged) {
-        /** Whether its state is that of {@code other}. */
+    record ActiveEntity<Command>(
+            @Nullable EntityRecord record, Object state, EntityInstance<Command> instance, boolean hasChanged) {
+        /** Returns whether this entry holds the state of {@code other}. */
         boolean isOf(@Nullable EntityRecord other) {
-            return cell == null ? other == null : cell.isSameAs(other);
+            return record == null ? other == null : record.isSameAs(other);
         }
     }
 
@@ -33,15 +34,15 @@ final class ActiveEntityCache<Command> {
     private final Function<String, ReplicatedBehavior<Command, ?, ?>> behaviors;
     private final KryoCodec codec;
     private final StateGuard guard;
-    private final @Nullable Awake<Command>[] awake;
+    private final @Nullable ActiveEntity<Command>[] entries;
 
-    // Of each place. Whoever is there is mostly another, and far from the processor: these tell without fetching it.
+    // Per bucket. The occupant is usually another entity and not in the CPU cache; these arrays avoid dereferencing it.
     private final int[] hashes;
-    private final boolean[] isToBePutToRest;
+    private final boolean[] needsPassivation;
 
-    private boolean hasSaidSleepless;
+    private boolean hasLoggedPassivationFailure;
 
-    @SuppressWarnings({"unchecked", "rawtypes"}) // There are no arrays of generic types.
+    @SuppressWarnings({"unchecked", "rawtypes"}) // Java cannot create arrays of generic types.
     ActiveEntityCache(
             EntityTypeKey<Command> key,
             Function<String, ReplicatedBehavior<Command, ?, ?>> behaviors,
@@ -52,108 +53,110 @@ final class ActiveEntityCache<Command> {
         this.behaviors = behaviors;
         this.codec = codec;
         this.guard = guard;
-        this.awake = new Awake[count];
+        this.entries = new ActiveEntity[count];
         this.hashes = new int[count];
-        this.isToBePutToRest = new boolean[count];
+        this.needsPassivation = new boolean[count];
     }
 
-    private int placeOf(String id) {
-        int hash =
-                id.hashCode() * 0x9E3779B9; // Ids that differ in their last characters only have hashes side by side.
-        return (int) ((Integer.toUnsignedLong(hash) * awake.length) >>> 32);
+    private int bucketOf(String id) {
+        int hash = id.hashCode()
+                * 0x9E3779B9; // Spreads the adjacent hash codes of ids that differ only in their last characters.
+        return (int) ((Integer.toUnsignedLong(hash) * entries.length) >>> 32);
     }
 
-    private @Nullable Awake<Command> find(String id) {
-        int place = placeOf(id);
-        Awake<Command> known = hashes[place] == id.hashCode() ? awake[place] : null;
-        return known != null && known.life.isOf(id) ? known : null;
+    private @Nullable ActiveEntity<Command> find(String id) {
+        int bucket = bucketOf(id);
+        ActiveEntity<Command> known = hashes[bucket] == id.hashCode() ? entries[bucket] : null;
+        return known != null && known.instance.isOf(id) ? known : null;
     }
 
     /**
-     * Wakes an entity, if it rests. One without a cell is in its first state.
+     * Activates an entity if it is passivated. An entity without a record has its empty state.
      *
-     * <p>A leader has two cells of one that is written to: reads are given the committed one, and commands the one ahead of it. Both have the
-     * same life, and the one ahead keeps its place.
+     * <p>On a leader, an entity with uncommitted events has two records: reads use the committed one and commands the
+     * speculative one. Both share one behavior instance, and the speculative one stays in the cache.
      */
-    Awake<Command> wake(@Nullable EntityRecord cell, String id) {
-        Awake<Command> known = find(id);
-        if (known != null && known.isOf(cell)) {
+    ActiveEntity<Command> activate(@Nullable EntityRecord record, String id) {
+        ActiveEntity<Command> known = find(id);
+        if (known != null && known.isOf(record)) {
             return known;
         }
-        Awake<Command> woken;
+        ActiveEntity<Command> activated;
         if (known != null) {
-            woken = wakeWith(known.life, cell);
+            activated = activateWith(known.instance, record);
             if (known.hasChanged) {
-                return woken;
+                return activated;
             }
         } else {
-            woken = wakeWith(new EntityInstance<>(id, behaviors.apply(id), guard), cell);
+            activated = activateWith(new EntityInstance<>(id, behaviors.apply(id), guard), record);
         }
-        put(id, woken);
-        return woken;
+        put(id, activated);
+        return activated;
     }
 
-    private Awake<Command> wakeWith(EntityInstance<Command> life, @Nullable EntityRecord cell) {
-        return new Awake<>(cell, cell == null ? life.behavior().emptyState() : stateOf(cell), life, false);
+    private ActiveEntity<Command> activateWith(EntityInstance<Command> instance, @Nullable EntityRecord record) {
+        return new ActiveEntity<>(
+                record, record == null ? instance.behavior().emptyState() : stateOf(record), instance, false);
     }
 
-    private Object stateOf(EntityRecord cell) {
+    private Object stateOf(EntityRecord record) {
         try {
-            return cell.state(codec);
+            return record.state(codec);
         } catch (KryoSerializationException e) {
-            throw new IllegalStateException("The state of an entity can't be read: " + e.getMessage(), e);
+            throw new IllegalStateException("Cannot deserialize the state of an entity: " + e.getMessage(), e);
         }
     }
 
-    /** The entity has ended: one that begins under its id has a life of its own. */
-    void forget(String id) {
+    /** Evicts a deleted entity, so that a new entity with the same id gets a new behavior instance. */
+    void evict(String id) {
         if (find(id) != null) {
-            awake[placeOf(id)] = null;
+            entries[bucketOf(id)] = null;
         }
     }
 
     /**
-     * What takes the place of the cell of {@code before}, after an event. With the first since the entity was woken its bytes are made at
-     * once: most likely it is one of very many, and will have been put to rest before the next.
+     * Returns the record that replaces that of {@code before} after an event. The first event after activation
+     * serializes the state immediately, because the entity is probably one of very many and will be passivated before
+     * its next event.
      */
-    EntityRecord next(String id, Awake<Command> before, Object state, long[] times) {
-        EntityRecord cell = EntityRecord.of(state, times);
+    EntityRecord next(String id, ActiveEntity<Command> before, Object state, long[] times) {
+        EntityRecord record = EntityRecord.of(state, times);
         if (!before.hasChanged) {
-            rest(cell);
+            passivate(record);
         }
-        put(id, new Awake<>(cell, state, before.life, true));
-        return cell;
+        put(id, new ActiveEntity<>(record, state, before.instance, true));
+        return record;
     }
 
-    /** What takes the place of {@code cell} when its timers are set. Nobody is woken for that. */
-    EntityRecord withTimes(String id, EntityRecord cell, long[] times) {
-        EntityRecord next = cell.withTimes(times);
-        Awake<Command> known = find(id);
-        if (known != null && known.isOf(cell)) {
-            put(id, new Awake<>(next, known.state, known.life, known.hasChanged));
+    /** Returns the record that replaces {@code record} when its timers are set. Does not activate the entity. */
+    EntityRecord withTimes(String id, EntityRecord record, long[] times) {
+        EntityRecord next = record.withTimes(times);
+        ActiveEntity<Command> known = find(id);
+        if (known != null && known.isOf(record)) {
+            put(id, new ActiveEntity<>(next, known.state, known.instance, known.hasChanged));
         }
         return next;
     }
 
-    private void put(String id, Awake<Command> next) {
-        int place = placeOf(id);
-        Awake<Command> last = awake[place];
-        if (isToBePutToRest[place] && last != null && last.life != next.life && last.cell != null) {
-            rest(last.cell);
+    private void put(String id, ActiveEntity<Command> next) {
+        int bucket = bucketOf(id);
+        ActiveEntity<Command> last = entries[bucket];
+        if (needsPassivation[bucket] && last != null && last.instance != next.instance && last.record != null) {
+            passivate(last.record);
         }
-        awake[place] = next;
-        hashes[place] = id.hashCode();
-        isToBePutToRest[place] = next.cell != null && !next.cell.isAtRest();
+        entries[bucket] = next;
+        hashes[bucket] = id.hashCode();
+        needsPassivation[bucket] = next.record != null && !next.record.isAtRest();
     }
 
-    private void rest(EntityRecord cell) {
+    private void passivate(EntityRecord record) {
         try {
-            cell.rest(codec);
+            record.rest(codec);
         } catch (KryoSerializationException e) {
-            if (!hasSaidSleepless) {
-                hasSaidSleepless = true;
+            if (!hasLoggedPassivationFailure) {
+                hasLoggedPassivationFailure = true;
                 LOG.error(
-                        "A state of {} can't be turned to bytes: it stays in memory as it is, and there can be no snapshot",
+                        "Cannot serialize an entity state of {}: it stays in memory unserialized, and snapshots will fail",
                         key.group(),
                         e);
             }

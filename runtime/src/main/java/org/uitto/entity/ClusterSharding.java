@@ -20,8 +20,8 @@ import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
 
 /**
- * Entities by the million, each a small replicated actor of its own, in one group or a few for each type of them. Named like Pekko's, whose
- * programs need other imports and little else. Thread-safe.
+ * The entry point to entities: millions of small replicated actors, hosted by one or a few Raft groups per entity type.
+ * Named after Pekko's class, so that programs migrate mostly by changing imports. Thread-safe.
  */
 public final class ClusterSharding implements Extension {
     private static final Id ID = new Id();
@@ -29,27 +29,28 @@ public final class ClusterSharding implements Extension {
 
     private final ActorSystem<?> system;
 
-    /** The classes of each type that this node hosts, by its name. */
+    /** The classes of each hosted entity type, by type name. */
     private final Map<String, List<Class<?>>> hosted = new ConcurrentHashMap<>();
 
-    /** The groups of each type that was asked for, by its name. */
+    /** The groups of each entity type in use, by type name. */
     private final Map<String, GroupsOfType> groups = new ConcurrentHashMap<>();
 
     private ClusterSharding(ActorSystem<?> system) {
         this.system = system;
     }
 
-    /** The entities that {@code system} hosts or reaches. */
+    /** Returns the extension of {@code system}. */
     public static ClusterSharding get(ActorSystem<?> system) {
         return ID.apply(system);
     }
 
     /**
-     * Hosts the entities of a type on this node. On a system that hosts no replica it only refers to them. To be called on every member.
+     * Starts hosting an entity type on this node. Call it on every member. On a system that hosts no replica, it only
+     * returns the reference.
      *
-     * @return takes commands for all entities of the type
-     * @throws IllegalArgumentException if no behavior can be made for them, or another type has their name
-     * @throws org.apache.pekko.ConfigurationException if their events or states can't be stored, as far as their types tell
+     * @return a reference that accepts commands for all entities of the type
+     * @throws IllegalArgumentException if their behavior cannot be created, or another type has the same name
+     * @throws org.apache.pekko.ConfigurationException if their declared event or state types cannot be serialized
      */
     public <Command, E> ActorRef<E> init(Entity<Command, E> entity) {
         EntityTypeKey<Command> key = entity.typeKey();
@@ -59,15 +60,15 @@ public final class ClusterSharding implements Extension {
             HostedType<Command> type = new HostedType<>(system, entity, groupsOf(key));
             List<Class<?>> earlier = hosted.putIfAbsent(key.name(), classes);
             if (earlier != null && !earlier.equals(classes)) {
-                throw new IllegalArgumentException("Entities of " + key.name() + " are hosted as "
-                        + earlier.get(0).getName() + " already, and can't be "
-                        + classes.get(0).getName() + " too: give one of them another name.");
+                throw new IllegalArgumentException("Entity type " + key.name() + " is already hosted as "
+                        + earlier.get(0).getName() + " and cannot also be "
+                        + classes.get(0).getName() + ": give one of them another name.");
             }
             type.start(earlier == null);
             if (!entity.needless().isEmpty()) {
                 system.log()
                         .info(
-                                "Entities of {}: {} changes nothing here and can be left out",
+                                "Entity type {}: {} has no effect in Uitto and can be removed",
                                 key.name(),
                                 String.join(", ", entity.needless()));
             }
@@ -80,10 +81,10 @@ public final class ClusterSharding implements Extension {
     }
 
     /**
-     * Refers to an entity.
+     * Returns a reference to an entity.
      *
      * @param entityId 1 to 1,000 characters
-     * @throws IllegalArgumentException if it is shorter or longer
+     * @throws IllegalArgumentException if the id is empty or too long
      */
     public <Command> EntityRef<Command> entityRefFor(EntityTypeKey<Command> typeKey, String entityId) {
         ShardingEnvelope.checkId(entityId);
@@ -91,71 +92,76 @@ public final class ClusterSharding implements Extension {
     }
 
     /**
-     * The replicated actors that host the entities of a type, in the order of their slots: one, or as many as {@link Entity#withGroups} or
-     * {@code uitto.entities.groups} said when the first of them began.
+     * Returns the groups that host an entity type, in slice order. There is one group, or as many as
+     * {@link Entity#withGroups} or {@code uitto.entities.groups} specified when the type was first started.
      */
     public CompletionStage<List<EntityGroup>> groups(EntityTypeKey<?> typeKey, Duration timeout) {
         return groupsOf(typeKey)
                 .ask(
                         timeout,
-                        (count, left) -> CompletableFuture.completedFuture(IntStream.range(0, count)
+                        (count, remaining) -> CompletableFuture.completedFuture(IntStream.range(0, count)
                                 .mapToObj(number -> EntityGroup.of(typeKey, new SliceRange(number, count)))
                                 .toList()));
     }
 
-    /** How many entities of a type there are: those that have had an event and were not deleted. */
+    /** Counts the entities of a type that have persisted an event and were not deleted. */
     public CompletionStage<Integer> count(EntityTypeKey<?> typeKey, Duration timeout) {
-        return ofEach(
+        return askAllGroups(
                 typeKey,
                 timeout,
-                (group, left) -> Stages.of(
+                (group, remaining) -> Stages.of(
                         system,
                         Raft.get(system)
                                 .<EntityCommand<?>, Integer>read(
-                                        group, Consistency.linearizable(), EntityCommand.Count::new, left)),
+                                        group, Consistency.linearizable(), EntityCommand.Count::new, remaining)),
                 counts -> counts.stream().mapToInt(Integer::intValue).sum());
     }
 
     /**
-     * Asks all groups of a type the same.
+     * Sends the same request to all groups of a type.
      *
-     * @param sum makes one of the answers, which are in the order of the groups
+     * @param combine merges the replies, which are in group order
      */
-    private <T, R> CompletionStage<R> ofEach(
+    private <T, R> CompletionStage<R> askAllGroups(
             EntityTypeKey<?> typeKey,
             Duration timeout,
-            BiFunction<String, Duration, CompletionStage<T>> question,
-            Function<List<T>, R> sum) {
-        return groupsOf(typeKey).ask(timeout, (count, left) -> {
-            List<CompletableFuture<T>> answers = IntStream.range(0, count)
-                    .mapToObj(number -> question.apply(new SliceRange(number, count).groupOf(typeKey), left)
+            BiFunction<String, Duration, CompletionStage<T>> request,
+            Function<List<T>, R> combine) {
+        return groupsOf(typeKey).ask(timeout, (count, remaining) -> {
+            List<CompletableFuture<T>> replies = IntStream.range(0, count)
+                    .mapToObj(number -> request.apply(new SliceRange(number, count).groupOf(typeKey), remaining)
                             .toCompletableFuture())
                     .toList();
-            return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                    .thenApply(all -> sum.apply(
-                            answers.stream().map(CompletableFuture::join).toList()));
+            return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
+                    .thenApply(all -> combine.apply(
+                            replies.stream().map(CompletableFuture::join).toList()));
         });
     }
 
     /**
-     * Some of the entities of a type. Those that come and go while one page after the other is asked for may be among them or not; all others
-     * are, once.
+     * Lists one page of the entity ids of a type. Entities that are created or deleted during paging may or may not be
+     * listed; all others are listed exactly once.
      *
-     * @param after what the page before has as {@link EntityPage#next}; empty for the first page
-     * @param limit how many at most, from 1 to 1,000
+     * @param after the {@link EntityPage#next} of the previous page; empty for the first page
+     * @param limit the maximum number of ids, from 1 to 1,000
      */
     public CompletionStage<EntityPage> entityIds(
             EntityTypeKey<?> typeKey, Optional<String> after, int limit, Duration timeout) {
         if (limit < 1 || limit > MAX_PAGE) {
-            throw new IllegalArgumentException("A page has 1 to " + MAX_PAGE + " entities, not " + limit);
+            throw new IllegalArgumentException("The page size must be from 1 to " + MAX_PAGE + ", but is " + limit);
         }
         return groupsOf(typeKey)
-                .ask(timeout, (count, left) -> new EntityIdPager(system, typeKey, count, left).page(after, limit));
+                .ask(
+                        timeout,
+                        (count, remaining) -> new EntityIdPager(system, typeKey, count, remaining).page(after, limit));
     }
 
-    /** A token of all that entities of a type have acknowledged to this system, for {@link Consistency#after}. */
+    /**
+     * Returns a token for {@link Consistency#after} that covers every write that entities of a type have acknowledged
+     * to this system.
+     */
     public CompletionStage<ReadToken> token(EntityTypeKey<?> typeKey, Duration timeout) {
-        return ofEach(typeKey, timeout, Raft.get(system)::token, ReadToken::ofAll);
+        return askAllGroups(typeKey, timeout, Raft.get(system)::token, ReadToken::ofAll);
     }
 
     private static final class Id extends ExtensionId<ClusterSharding> {

@@ -1,10 +1,10 @@
 package org.uitto.entity;
 
 /**
- * For the behavior of an entity that can end by itself: an event after which its state {@linkplain #isDeleted says so} deletes it. Whoever
- * tells it something later finds an entity without a past.
+ * Implemented by the behavior of an entity that can delete itself. The entity is deleted by an event that leads to a
+ * {@linkplain #isDeleted deleted state}. A later command finds a new entity with the empty state.
  */
 public interface Deletable<State> {
-    /** Whether nothing of the entity is to be kept. A pure function, like an event handler. */
+    /** Returns whether an entity in {@code state} is deleted. Must be a pure function, like an event handler. */
     boolean isDeleted(State state);
 }

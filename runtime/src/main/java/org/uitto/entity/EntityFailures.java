@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.uitto.entity.ActiveEntityCache.Awake;
+import org.uitto.entity.ActiveEntityCache.ActiveEntity;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.failure.internal.UserFailures;
 import org.uitto.kryo.ClassShapes;
@@ -65,13 +65,13 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
     }
 
     /** Returns the entity with its current state, or throws an {@link IllegalStateException} that names it. */
-    Awake<Command> activate(Entities entities, String id, @Nullable EntityRecord found) {
+    ActiveEntity<Command> activate(Entities entities, String id, @Nullable EntityRecord found) {
         EntityRecord cell = found instanceof FailedCell failed ? find(retry(entities, id, failed, false), id) : found;
         if (cell instanceof FailedCell failed) {
             throw unavailable(failed.failure(), null);
         }
         try {
-            Awake<Command> entity = awake.wake(cell, id);
+            ActiveEntity<Command> entity = awake.activate(cell, id);
             if (!notActivated.isEmpty()) {
                 notActivated.remove(id);
             }

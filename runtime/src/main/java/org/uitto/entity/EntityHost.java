@@ -17,7 +17,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.uitto.entity.ActiveEntityCache.Awake;
+import org.uitto.entity.ActiveEntityCache.ActiveEntity;
 import org.uitto.entity.EntityCommand.Count;
 import org.uitto.entity.EntityCommand.Delete;
 import org.uitto.entity.EntityCommand.ForgetImport;
@@ -260,7 +260,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         if (!ImportedEvents.isNext(order, standing)) {
             return Effect().reply(order.replyTo(), standing);
         }
-        Awake<Command> entity = failures.activate(entities, id, cell);
+        ActiveEntity<Command> entity = failures.activate(entities, id, cell);
         Told told = new Told(id, entity, isToBeDivided(entities));
         told.isChanged = order.isLast();
         List<EntityEvent> events = new ArrayList<>();
@@ -341,8 +341,8 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
 
     /** Brings forward the times that were set by a clock that was ahead. */
     private Effect<EntityEvent, Entities> correctTimers(EntityRecord cell, String id, long now) {
-        Awake<Command> entity = awake.wake(cell, id);
-        HostedTimers<Command, Object> timers = entity.life().timers();
+        ActiveEntity<Command> entity = awake.activate(cell, id);
+        HostedTimers<Command, Object> timers = entity.instance().timers();
         long[] times = timers == null ? cell.times() : timers.after(entity.state(), cell.times(), entity.state(), now);
         return Arrays.equals(times, cell.times()) ? Effect().none() : set(id, times);
     }
@@ -372,12 +372,12 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         private boolean isChanged;
 
         /** @param isTooEarly whether it is yet to be said in which group the entity is */
-        Told(String id, Awake<Command> entity, boolean isTooEarly) {
+        Told(String id, ActiveEntity<Command> entity, boolean isTooEarly) {
             this.id = id;
             this.isTooEarly = isTooEarly;
-            this.life = entity.life();
+            this.life = entity.instance();
             this.state = entity.state();
-            this.timesBefore = timesOf(entity.cell());
+            this.timesBefore = timesOf(entity.record());
             this.times = timesBefore;
             foreseen.clear();
         }
@@ -469,9 +469,9 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
             Entities entities, int slot, @Nullable EntityRecord cell, EntityEvent event, @Nullable Foreseen proposed) {
         String id = event.entityId();
         if (event instanceof Happened happened) {
-            Awake<Command> before = awake.wake(cell, id);
+            ActiveEntity<Command> before = awake.activate(cell, id);
             Object after = after(before, happened.event(), proposed);
-            return before.life().isOver(after)
+            return before.instance().isOver(after)
                     ? without(entities, slot, id, cell)
                     : entities.with(slot, id, cell, awake.next(id, before, after, timesOf(cell)));
         } else if (event instanceof TimersSet set && cell != null) {
@@ -482,14 +482,14 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     }
 
     private Entities without(Entities entities, int slot, String id, @Nullable EntityRecord cell) {
-        awake.forget(id);
+        awake.evict(id);
         return entities.without(slot, id, cell);
     }
 
-    private Object after(Awake<Command> before, Object event, @Nullable Foreseen proposed) {
-        Object after = proposed != null && proposed.life() == before.life() && proposed.before() == before.state()
+    private Object after(ActiveEntity<Command> before, Object event, @Nullable Foreseen proposed) {
+        Object after = proposed != null && proposed.life() == before.instance() && proposed.before() == before.state()
                 ? proposed.after()
-                : before.life().apply(before.state(), event);
+                : before.instance().apply(before.state(), event);
         if (after == null) { // It could be written, and not be read again.
             throw new IllegalStateException("The event handler of " + key.name() + " has no state after "
                     + event.getClass().getName()

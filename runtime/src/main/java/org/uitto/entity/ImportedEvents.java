@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.ActiveEntityCache.Awake;
+import org.uitto.entity.ActiveEntityCache.ActiveEntity;
 import org.uitto.entity.EntityCommand.Import;
 import org.uitto.entity.EntityEvent.Imported;
 import org.uitto.failure.internal.UserFailures;
@@ -74,7 +74,7 @@ final class ImportedEvents {
      */
     static <Command> ImportAnswer tell(
             Import<Command> order,
-            Awake<Command> entity,
+            ActiveEntity<Command> entity,
             HostedBehavior.Whole<Object, Object, EntityEvent> whole,
             List<EntityEvent> events,
             boolean allowsSnapshots) {
@@ -83,7 +83,7 @@ final class ImportedEvents {
         try {
             for (OldEvent old : order.events()) {
                 for (Object event : old.events()) {
-                    EntityInstance<?> life = entity.life();
+                    EntityInstance<?> life = entity.instance();
                     if (event instanceof ImportedState snapshot) {
                         check(life, snapshot.state(), allowsSnapshots);
                     }
@@ -95,8 +95,8 @@ final class ImportedEvents {
         } catch (Refusal e) {
             return refused(order.after(), String.valueOf(e.getMessage()));
         }
-        boolean isThere = entity.cell() != null || !all.isEmpty();
-        if (isThere && (order.isLast() || entity.cell() instanceof TimedEntityRecord)) {
+        boolean isThere = entity.record() != null || !all.isEmpty();
+        if (isThere && (order.isLast() || entity.record() instanceof TimedEntityRecord)) {
             whole.inAddition(state).ifPresent(all::add);
         }
         if (!order.events().isEmpty()) {

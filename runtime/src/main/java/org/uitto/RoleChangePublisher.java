@@ -11,14 +11,14 @@ import org.uitto.log.internal.LogView;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.internal.RoleObserver;
 
-/** Tells of a node's changes of role, term and leader in one group, each once. */
-final class RoleChanges implements RoleObserver {
+/** Publishes each change of a node's role, term or leader in one group exactly once. */
+final class RoleChangePublisher implements RoleObserver {
     private final GroupId group;
     private final NodeId node;
     private final Consumer<RoleChanged> listener;
     private @Nullable RoleChanged last;
 
-    RoleChanges(GroupId group, NodeId node, Consumer<RoleChanged> listener) {
+    RoleChangePublisher(GroupId group, NodeId node, Consumer<RoleChanged> listener) {
         this.group = group;
         this.node = node;
         this.listener = listener;
@@ -26,30 +26,30 @@ final class RoleChanges implements RoleObserver {
 
     @Override
     public void onStarted(RoleState initial, LogView log) {
-        note(initial);
+        publishIfChanged(initial);
     }
 
     @Override
     public void onTransition(RoleState before, Transition transition, LogView log) {
-        note(transition.next());
+        publishIfChanged(transition.next());
     }
 
     @Override
     public void onHalted(RoleState state, String reason, Throwable cause) {
-        tell(new RoleChanged(group, node, Role.HALTED, state.term(), Optional.empty()));
+        publish(new RoleChanged(group, node, Role.HALTED, state.term(), Optional.empty()));
     }
 
-    private void note(RoleState state) {
+    private void publishIfChanged(RoleState state) {
         boolean same = last != null
                 && last.term() == state.term()
                 && last.role() == RoleObserver.roleIn(state)
                 && last.leader().equals(state.leader());
         if (!same) {
-            tell(new RoleChanged(group, node, RoleObserver.roleIn(state), state.term(), state.leader()));
+            publish(new RoleChanged(group, node, RoleObserver.roleIn(state), state.term(), state.leader()));
         }
     }
 
-    private void tell(RoleChanged changed) {
+    private void publish(RoleChanged changed) {
         last = changed;
         listener.accept(changed);
     }

@@ -22,97 +22,97 @@ import org.uitto.replicated.internal.ReplicaInput;
 import org.uitto.replicated.internal.ReplicaInput.GetReplicaStatus;
 
 /**
- * Tells one listener how the groups of this node stand, whenever that has changed. It looks at fixed intervals, for indexes
- * move with every command, and at once when a role changes. Ends with its listener.
+ * Sends one listener the status of this node's groups whenever it changes. Polls at a fixed interval, because indexes
+ * change with every command, and immediately after a role change. Stops when the listener terminates.
  */
-final class StatusWatch extends AbstractBehavior<StatusWatch.Input> {
-    /** What a watch hears. */
+final class StatusWatcher extends AbstractBehavior<StatusWatcher.Input> {
+    /** The messages of this actor. */
     sealed interface Input extends NoSerializationVerificationNeeded {}
 
-    private enum Look implements Input {
+    private enum Poll implements Input {
         INSTANCE
     }
 
-    private record Seen(ReplicaStatus status) implements Input {}
+    private record StatusReceived(ReplicaStatus status) implements Input {}
 
-    private record RoleSeen(RoleChanged changed) implements Input {}
+    private record RoleChangeReceived(RoleChanged changed) implements Input {}
 
     private final Supplier<? extends Map<GroupId, ActorRef<ReplicaInput>>> replicas;
     private final ActorRef<? super StatusChange> listener;
-    private final ActorRef<ReplicaStatus> answers;
+    private final ActorRef<ReplicaStatus> statusAdapter;
     private final Map<GroupId, ReplicaStatus> known = new HashMap<>();
-    private Map<GroupId, ActorRef<ReplicaInput>> present = Map.of();
+    private Map<GroupId, ActorRef<ReplicaInput>> current = Map.of();
 
-    private StatusWatch(
+    private StatusWatcher(
             ActorContext<Input> context,
             Supplier<? extends Map<GroupId, ActorRef<ReplicaInput>>> replicas,
             ActorRef<? super StatusChange> listener) {
         super(context);
         this.replicas = replicas;
         this.listener = listener;
-        this.answers = context.messageAdapter(ReplicaStatus.class, Seen::new);
+        this.statusAdapter = context.messageAdapter(ReplicaStatus.class, StatusReceived::new);
         context.watch(listener);
         context.getSystem()
                 .eventStream()
                 .tell(new EventStream.Subscribe<>(
-                        RoleChanged.class, context.messageAdapter(RoleChanged.class, RoleSeen::new)));
+                        RoleChanged.class, context.messageAdapter(RoleChanged.class, RoleChangeReceived::new)));
     }
 
     /**
-     * A watch.
+     * Creates the behavior.
      *
-     * @param replicas the replicas of this node at this moment
+     * @param replicas supplies the current replicas of this node
      */
     static Behavior<Input> create(
             Supplier<? extends Map<GroupId, ActorRef<ReplicaInput>>> replicas,
             Duration interval,
             ActorRef<? super StatusChange> listener) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            timers.startTimerWithFixedDelay(Look.INSTANCE, Duration.ZERO, interval);
-            return new StatusWatch(context, replicas, listener);
+            timers.startTimerWithFixedDelay(Poll.INSTANCE, Duration.ZERO, interval);
+            return new StatusWatcher(context, replicas, listener);
         }));
     }
 
     @Override
     public Receive<Input> createReceive() {
         return newReceiveBuilder()
-                .onMessageEquals(Look.INSTANCE, this::onLook)
-                .onMessage(Seen.class, this::onSeen)
-                .onMessage(RoleSeen.class, this::onRoleSeen)
+                .onMessageEquals(Poll.INSTANCE, this::onPoll)
+                .onMessage(StatusReceived.class, this::onStatus)
+                .onMessage(RoleChangeReceived.class, this::onRoleChange)
                 .onSignal(Terminated.class, signal -> Behaviors.stopped())
                 .build();
     }
 
-    private Behavior<Input> onLook() {
-        present = replicas.get();
+    private Behavior<Input> onPoll() {
+        current = replicas.get();
         for (GroupId group : List.copyOf(known.keySet())) {
-            if (!present.containsKey(group)) {
+            if (!current.containsKey(group)) {
                 known.remove(group);
                 listener.tell(new Ended(group));
             }
         }
-        present.values().forEach(this::ask);
+        current.values().forEach(this::requestStatus);
         return this;
     }
 
-    private Behavior<Input> onRoleSeen(RoleSeen seen) {
-        present = replicas.get();
-        ActorRef<ReplicaInput> replica = present.get(seen.changed().group());
+    private Behavior<Input> onRoleChange(RoleChangeReceived received) {
+        current = replicas.get();
+        ActorRef<ReplicaInput> replica = current.get(received.changed().group());
         if (replica != null) {
-            ask(replica);
+            requestStatus(replica);
         }
         return this;
     }
 
-    private void ask(ActorRef<ReplicaInput> replica) {
-        replica.tell(new GetReplicaStatus(answers, false));
+    private void requestStatus(ActorRef<ReplicaInput> replica) {
+        replica.tell(new GetReplicaStatus(statusAdapter, false));
     }
 
-    private Behavior<Input> onSeen(Seen seen) {
-        GroupId group = seen.status().group().group();
-        ReplicaStatus now = seen.status().withoutTimes();
-        if (present.containsKey(group) && !now.equals(known.put(group, now))) {
-            listener.tell(new Changed(seen.status()));
+    private Behavior<Input> onStatus(StatusReceived received) {
+        GroupId group = received.status().group().group();
+        ReplicaStatus now = received.status().withoutTimes();
+        if (current.containsKey(group) && !now.equals(known.put(group, now))) {
+            listener.tell(new Changed(received.status()));
         }
         return this;
     }

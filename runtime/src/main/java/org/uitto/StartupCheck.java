@@ -14,8 +14,8 @@ import org.uitto.settings.Finding;
 import org.uitto.settings.SettingsReview;
 import org.uitto.tls.TlsReview;
 
-/** What is looked at before anything is started, besides the values of single settings. */
-final class StartCheck {
+/** Checks the configuration as a whole at startup. {@link UittoSettings} validates the individual values. */
+final class StartupCheck {
     private static final String PROVIDER = "pekko.actor.provider";
     private static final String ARTERY = "pekko.remote.artery.enabled";
     private static final String UNTRUSTED = "pekko.remote.artery.untrusted-mode";
@@ -29,16 +29,17 @@ final class StartCheck {
             "uitto.snapshot-store.plugin-dispatcher",
             "uitto.snapshot-store.io-dispatcher");
 
-    private static final Set<String> ASKED_FOR_BY_NAME =
+    private static final Set<String> NAME_REQUIRED =
             Set.of("uitto.journal.replay-dispatcher", "uitto.snapshot-store.io-dispatcher");
 
-    private StartCheck() {}
+    private StartupCheck() {}
 
     /**
-     * Refuses settings that can't work, or that would work otherwise than they read; warns of others.
+     * Rejects settings that cannot work or would not do what they appear to, and warns about questionable ones.
      *
-     * @throws InvalidSettings if a setting is refused
-     * @throws org.apache.pekko.ConfigurationException if the embedded journal or snapshot store can't be opened with them
+     * @throws InvalidSettings if a setting is rejected
+     * @throws org.apache.pekko.ConfigurationException if the embedded journal or snapshot store cannot be opened with
+     *     these settings
      */
     static void run(ActorSystem<?> system, UittoSettings settings) {
         Config config = system.settings().config();
@@ -53,9 +54,9 @@ final class StartCheck {
         if (!settings.contacts().isEmpty()) {
             findings.addAll(SecurityConfigCheck.of(config));
         }
-        refuseAny(config, findings); // The next check reads a setting that must be valid.
+        throwIfRejected(config, findings); // The next check reads a setting that must be valid.
         TlsReview.ofOperators(config).ifPresent(findings::add);
-        refuseAny(config, findings);
+        throwIfRejected(config, findings);
         for (Finding finding : findings) {
             system.log()
                     .warn(
@@ -68,7 +69,7 @@ final class StartCheck {
         }
     }
 
-    private static void refuseAny(Config config, List<Finding> findings) {
+    private static void throwIfRejected(Config config, List<Finding> findings) {
         for (Finding finding : findings) {
             if (finding.isRefused()) {
                 throw InvalidSettings.at(config, finding.path(), finding.text());
@@ -80,14 +81,14 @@ final class StartCheck {
         Config config = system.settings().config();
         for (String path : DISPATCHERS) {
             String name = config.getString(path);
-            boolean isThere = name.isEmpty()
-                    ? !ASKED_FOR_BY_NAME.contains(path) // Pekko takes its own for the others.
+            boolean exists = name.isEmpty()
+                    ? !NAME_REQUIRED.contains(path) // For the others, empty means Pekko's default.
                     : Adapter.toClassic(system).dispatchers().hasDispatcher(name);
-            if (!isThere) {
+            if (!exists) {
                 throw InvalidSettings.at(
                         config,
                         path,
-                        "there is no dispatcher \"" + name + "\". Name a block of settings that has one, such"
+                        "there is no dispatcher \"" + name + "\". Specify the path of a dispatcher configuration, such"
                                 + " as \"pekko.actor.default-dispatcher\".");
             }
         }
@@ -107,7 +108,7 @@ final class StartCheck {
                             + " Cluster; config/client.conf has all that a client needs.");
         }
         if (!config.getBoolean(ARTERY)) {
-            throw InvalidSettings.at(config, ARTERY, "members talk over Artery, and over nothing else. Set it to on.");
+            throw InvalidSettings.at(config, ARTERY, "members communicate only over Artery. Set it to on.");
         }
         boolean isAddressedByOthers =
                 settings.node().isPresent() && settings.members().contacts().size() != 1;
@@ -117,8 +118,8 @@ final class StartCheck {
             throw InvalidSettings.at(
                     config,
                     UNTRUSTED,
-                    "with it Pekko drops what members and clients say to this node. Set it to off, and let only those"
-                            + " connect that have a certificate: see docs/operate/security.md.");
+                    "in untrusted mode Pekko drops the messages that members and clients send to this node. Set it to off, and"
+                            + " authenticate connections with TLS certificates instead: see docs/operate/security.md.");
         }
     }
 }

@@ -24,8 +24,8 @@ import org.uitto.node.GroupDirectory.Groups;
 import org.uitto.node.GroupDirectory.ListGroups;
 import org.uitto.node.ReplicaAddress;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.internal.ReplicaInput;
-import org.uitto.replicated.internal.ReplicaInput.GetReplicaStatus;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
 import org.uitto.tls.internal.OperatorLogins;
 
 /**

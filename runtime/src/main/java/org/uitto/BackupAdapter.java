@@ -29,8 +29,8 @@ import org.uitto.recovery.RecoveryMessage.Order;
 import org.uitto.recovery.RecoveryMessage.Outcome;
 import org.uitto.recovery.internal.RecoveryAgent;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.internal.EntryTimes;
-import org.uitto.replicated.internal.KnownContacts;
+import org.uitto.replicated.internal.proxy.KnownContacts;
+import org.uitto.replicated.internal.session.EntryTimes;
 import org.uitto.role.GroupStatus;
 
 /** Gives backups and recoveries access to the cluster. */

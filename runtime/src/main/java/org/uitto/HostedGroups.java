@@ -26,9 +26,9 @@ import org.uitto.log.GroupId;
 import org.uitto.node.Members;
 import org.uitto.node.ReplicaAddress;
 import org.uitto.replicated.TransferOutcome;
-import org.uitto.replicated.internal.ReplicaInput;
-import org.uitto.replicated.internal.ReplicaInput.HandOver;
-import org.uitto.replicated.internal.ReplicaInput.StopReplica;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.HandOver;
+import org.uitto.replicated.internal.protocol.ReplicaInput.StopReplica;
 
 /** Starts, stops and tracks the replicas of one node, each independently of the others. Thread-safe. */
 final class HostedGroups {

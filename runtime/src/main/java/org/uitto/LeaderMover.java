@@ -15,9 +15,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.TransferOutcome;
-import org.uitto.replicated.internal.ReplicaInput;
-import org.uitto.replicated.internal.ReplicaInput.GetReplicaStatus;
-import org.uitto.replicated.internal.ReplicaInput.HandOver;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
+import org.uitto.replicated.internal.protocol.ReplicaInput.HandOver;
 import org.uitto.role.GroupStatus;
 
 /**

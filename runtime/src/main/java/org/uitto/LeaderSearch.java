@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.internal.KnownContacts;
+import org.uitto.replicated.internal.proxy.KnownContacts;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 

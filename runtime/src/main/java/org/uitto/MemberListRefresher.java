@@ -7,7 +7,7 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.uitto.replicated.internal.ProxyInput.AskAround;
+import org.uitto.replicated.internal.protocol.ProxyInput.AskAround;
 
 /**
  * Periodically makes the proxies of groups that this system is not a member of refresh their member lists. Otherwise an

@@ -19,7 +19,7 @@ import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.MembershipOutcome.Result;
-import org.uitto.replicated.internal.ReplicaInput.ChangeMembers;
+import org.uitto.replicated.internal.protocol.ReplicaInput.ChangeMembers;
 import org.uitto.role.GroupStatus;
 import org.uitto.tls.internal.OperatorRefusedException;
 

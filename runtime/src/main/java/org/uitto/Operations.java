@@ -25,10 +25,10 @@ import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.TransferOutcome;
-import org.uitto.replicated.internal.CommandTracer;
-import org.uitto.replicated.internal.CommandTracing;
-import org.uitto.replicated.internal.Overloads;
-import org.uitto.replicated.internal.ReplicaInput.TakeSnapshot;
+import org.uitto.replicated.internal.protocol.Overloads;
+import org.uitto.replicated.internal.protocol.ReplicaInput.TakeSnapshot;
+import org.uitto.replicated.internal.tracing.CommandTracer;
+import org.uitto.replicated.internal.tracing.CommandTracing;
 import org.uitto.tls.Certificates;
 
 /**

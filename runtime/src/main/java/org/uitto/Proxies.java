@@ -15,11 +15,11 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.uitto.log.GroupId;
 import org.uitto.reach.Lookout;
 import org.uitto.reach.Misaddressed;
-import org.uitto.replicated.internal.KnownContacts;
-import org.uitto.replicated.internal.Proxy;
-import org.uitto.replicated.internal.Proxy.ProxySetup;
-import org.uitto.replicated.internal.ProxyAddress;
-import org.uitto.replicated.internal.ProxyMailbox;
+import org.uitto.replicated.internal.protocol.ProxyAddress;
+import org.uitto.replicated.internal.proxy.KnownContacts;
+import org.uitto.replicated.internal.proxy.Proxy;
+import org.uitto.replicated.internal.proxy.Proxy.ProxySetup;
+import org.uitto.replicated.internal.proxy.ProxyMailbox;
 import org.uitto.tls.Certificates;
 
 /** The proxies of this actor system: one for each replicated actor, created on first use. Thread-safe. */

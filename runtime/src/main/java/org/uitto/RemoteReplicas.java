@@ -14,9 +14,9 @@ import org.uitto.log.GroupId;
 import org.uitto.node.Contact;
 import org.uitto.node.ReplicaAddress;
 import org.uitto.reach.Lookout;
-import org.uitto.replicated.internal.KnownContacts;
-import org.uitto.replicated.internal.ReplicaInput;
-import org.uitto.replicated.internal.ReplicaLocator;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.proxy.KnownContacts;
+import org.uitto.replicated.internal.proxy.ReplicaLocator;
 
 /**
  * Locates the replicas of a group: first at the configured members and contact points ({@code host:port}), then at the

@@ -11,8 +11,8 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.uitto.log.store.SnapshotTransfer;
-import org.uitto.replicated.internal.ReplicaInput;
-import org.uitto.replicated.internal.ReplicaInput.WhoLeads;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.WhoLeads;
 import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 

@@ -17,7 +17,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.internal.LogView;
 import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.node.Members;
-import org.uitto.replicated.internal.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RoleObserver;
 

@@ -18,8 +18,8 @@ import org.uitto.StatusChange.Changed;
 import org.uitto.StatusChange.Ended;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.internal.ReplicaInput;
-import org.uitto.replicated.internal.ReplicaInput.GetReplicaStatus;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
 
 /**
  * Sends one listener the status of this node's groups whenever it changes. Polls at a fixed interval, because indexes

@@ -10,7 +10,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.TransferOutcome.Result;
-import org.uitto.replicated.internal.ReplicaInput.HandOver;
+import org.uitto.replicated.internal.protocol.ReplicaInput.HandOver;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.PeerStatus;
 

@@ -20,9 +20,9 @@ import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.node.Contact;
 import org.uitto.node.Members;
 import org.uitto.pieces.LargeMessages;
-import org.uitto.replicated.internal.ProxySettings;
-import org.uitto.replicated.internal.ReplicaSettings;
-import org.uitto.replicated.internal.StateGuard;
+import org.uitto.replicated.internal.behavior.StateGuard;
+import org.uitto.replicated.internal.proxy.ProxySettings;
+import org.uitto.replicated.internal.state.ReplicaSettings;
 import org.uitto.role.internal.RaftSettings;
 
 /**

@@ -11,8 +11,8 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 import org.uitto.core.RulesBenchmark;
-import org.uitto.replicated.internal.AskReferenceBenchmark;
-import org.uitto.replicated.internal.CommandPathBenchmark;
+import org.uitto.replicated.internal.replica.AskReferenceBenchmark;
+import org.uitto.replicated.internal.replica.CommandPathBenchmark;
 
 /** The benchmarks of single parts can be run; what they measure is for whoever runs them. */
 class BenchmarksTest {

@@ -22,13 +22,13 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
 import org.uitto.log.Lineage;
-import org.uitto.replicated.internal.CommandRouter;
-import org.uitto.replicated.internal.CommandTracer;
-import org.uitto.replicated.internal.HostedBehavior;
-import org.uitto.replicated.internal.HostedTimers;
-import org.uitto.replicated.internal.HostingBehavior;
-import org.uitto.replicated.internal.StateGuard;
-import org.uitto.replicated.internal.TransitionCheck;
+import org.uitto.replicated.internal.behavior.HostedBehavior;
+import org.uitto.replicated.internal.behavior.HostedTimers;
+import org.uitto.replicated.internal.behavior.HostingBehavior;
+import org.uitto.replicated.internal.behavior.StateGuard;
+import org.uitto.replicated.internal.codec.TransitionCheck;
+import org.uitto.replicated.internal.proxy.CommandRouter;
+import org.uitto.replicated.internal.tracing.CommandTracer;
 
 /** Lower floors know nothing of higher ones. */
 @AnalyzeClasses(packages = "org.uitto", importOptions = DoNotIncludeTests.class)

@@ -13,8 +13,8 @@ import org.apache.pekko.serialization.Serializers;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.Test;
 import org.uitto.kryo.KryoSerializer;
-import org.uitto.replicated.internal.ProxyMailbox;
-import org.uitto.replicated.internal.ReplicaInput.WhoLeads;
+import org.uitto.replicated.internal.protocol.ReplicaInput.WhoLeads;
+import org.uitto.replicated.internal.proxy.ProxyMailbox;
 
 /** Settings that name classes as the first release did are in force. */
 class FormerNamesTest {

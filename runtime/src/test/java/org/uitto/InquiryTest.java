@@ -10,7 +10,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.GroupId;
-import org.uitto.replicated.internal.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
 
 class InquiryTest {
     /** As a map looks from which something is taken while it is copied. */

@@ -225,7 +225,8 @@ class PortedBehaviorTest {
     @Test
     void referencesThatHoldRepliesBackWorkLikeTheirOriginals(@TempDir Path data) throws Exception {
         try (LoopbackCluster cluster = cluster(data);
-                LoggedLines log = new LoggedLines(Class.forName("org.uitto.replicated.internal.HeldReplies"))) {
+                LoggedLines log =
+                        new LoggedLines(Class.forName("org.uitto.replicated.internal.behavior.HeldReplies"))) {
             Node node = new Node(cluster.startNode("a"), false);
             ActorSystem<Void> client = cluster.startClient("client");
             ActorRef<Command> wallet = Raft.get(client).ref(Command.class, "wallet");

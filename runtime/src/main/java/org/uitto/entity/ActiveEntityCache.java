@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.StateGuard;
+import org.uitto.replicated.internal.behavior.StateGuard;
 
 /**
  * A direct-mapped cache of the most recently used entities, with their deserialized states and behaviors. An entity's

@@ -17,7 +17,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.HostedBehavior;
+import org.uitto.replicated.internal.behavior.HostedBehavior;
 
 /**
  * A type of entities and how the behavior of one is made. Immutable.

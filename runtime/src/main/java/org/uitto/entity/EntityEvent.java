@@ -13,7 +13,7 @@ public sealed interface EntityEvent extends KryoSerializable {
     /** An event of an entity. */
     record Happened(String entityId, Object event) implements EntityEvent {}
 
-    /** When the timers of an entity ring next: two numbers for each, see {@link org.uitto.replicated.internal.HostedTimers}. */
+    /** When the timers of an entity ring next: two numbers for each, see {@link org.uitto.replicated.internal.behavior.HostedTimers}. */
     record TimersSet(String entityId, List<Long> times) implements EntityEvent {
         /** Copies the list. */
         public TimersSet {

@@ -20,8 +20,8 @@ import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.FailedEntities.Failure;
-import org.uitto.replicated.internal.HostedTimers;
-import org.uitto.replicated.internal.HostingBehavior;
+import org.uitto.replicated.internal.behavior.HostedTimers;
+import org.uitto.replicated.internal.behavior.HostingBehavior;
 
 /**
  * Confines the failure of an entity to that entity. When a committed event cannot be applied, the entity becomes a {@link FailedCell}, which collects

@@ -40,12 +40,12 @@ import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
-import org.uitto.replicated.internal.HostedBehavior;
-import org.uitto.replicated.internal.HostedTimers;
-import org.uitto.replicated.internal.HostedTimers.Due;
-import org.uitto.replicated.internal.HostingBehavior;
-import org.uitto.replicated.internal.StateGuard;
-import org.uitto.replicated.internal.TransitionCheck;
+import org.uitto.replicated.internal.behavior.HostedBehavior;
+import org.uitto.replicated.internal.behavior.HostedTimers;
+import org.uitto.replicated.internal.behavior.HostedTimers.Due;
+import org.uitto.replicated.internal.behavior.HostingBehavior;
+import org.uitto.replicated.internal.behavior.StateGuard;
+import org.uitto.replicated.internal.codec.TransitionCheck;
 
 /**
  * All entities of a type, or of some of its slots, as one replicated actor. Each command and event concerns one of them, whose own handlers are

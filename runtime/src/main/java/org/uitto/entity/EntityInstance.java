@@ -7,9 +7,9 @@ import org.slf4j.LoggerFactory;
 import org.uitto.failure.internal.UserFailures;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.HostedBehavior;
-import org.uitto.replicated.internal.HostedTimers;
-import org.uitto.replicated.internal.StateGuard;
+import org.uitto.replicated.internal.behavior.HostedBehavior;
+import org.uitto.replicated.internal.behavior.HostedTimers;
+import org.uitto.replicated.internal.behavior.StateGuard;
 
 /** The handlers of one entity, made for it when it is woken. Not thread-safe. */
 final class EntityInstance<Command> {

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
-import org.uitto.replicated.internal.HostedTimers;
+import org.uitto.replicated.internal.behavior.HostedTimers;
 
 /**
  * What an entity has come to, between two events: a value, or its bytes. A value may turn to bytes, which is a matter of memory alone.

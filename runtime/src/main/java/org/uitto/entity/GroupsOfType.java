@@ -16,7 +16,7 @@ import org.uitto.Raft;
 import org.uitto.concurrent.internal.Stages;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.replicated.internal.CommandRouter;
+import org.uitto.replicated.internal.proxy.CommandRouter;
 
 /**
  * The groups of a type as this system reaches them. Nobody need tell it how many there are: it asks the first one, once, for the answer never

@@ -8,7 +8,7 @@ import org.uitto.entity.ActiveEntityCache.ActiveEntity;
 import org.uitto.entity.EntityCommand.Import;
 import org.uitto.entity.EntityEvent.Imported;
 import org.uitto.failure.internal.UserFailures;
-import org.uitto.replicated.internal.HostedBehavior;
+import org.uitto.replicated.internal.behavior.HostedBehavior;
 
 /**
  * What an {@link Import} comes to: old events go through the event handler of their entity, and how far it has come is written with them. So

@@ -1,7 +1,7 @@
 package org.uitto.entity;
 
 import java.util.Comparator;
-import org.uitto.replicated.internal.HostedTimers;
+import org.uitto.replicated.internal.behavior.HostedTimers;
 
 /**
  * The next ring of an entity's timers. The earliest comes first.

@@ -10,8 +10,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.history.EventPage;
-import org.uitto.replicated.internal.EventPages;
-import org.uitto.replicated.internal.EventReader;
+import org.uitto.replicated.internal.events.EventPages;
+import org.uitto.replicated.internal.events.EventReader;
 
 /** One run of a stream: asks for a page when the events of the one before have been taken. */
 final class EventStream {

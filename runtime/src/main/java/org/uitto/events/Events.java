@@ -10,7 +10,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.Raft;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.replicated.internal.EventPages;
+import org.uitto.replicated.internal.events.EventPages;
 
 /**
  * Committed events as streams, in the order of the log: each once, none left out. On a node they come from its own replica, elsewhere from any

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.uitto.replicated.internal.Step;
+import org.uitto.replicated.internal.effect.Step;
 
 /**
  * The result of a command handler: events to replicate, and side effects that run once these events and everything the

@@ -3,8 +3,8 @@ package org.uitto.replicated;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import org.uitto.replicated.internal.Step;
-import org.uitto.replicated.internal.Timer;
+import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.effect.Timer;
 
 /**
  * Internal API: gives the runtime access to package-private members of the public types. Not for users.

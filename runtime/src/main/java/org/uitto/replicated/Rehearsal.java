@@ -7,11 +7,11 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
-import org.uitto.replicated.internal.BehaviorClasses;
-import org.uitto.replicated.internal.GuardedBehavior;
-import org.uitto.replicated.internal.StateGuard;
-import org.uitto.replicated.internal.Step;
-import org.uitto.replicated.internal.StoredValueCodec;
+import org.uitto.replicated.internal.behavior.BehaviorClasses;
+import org.uitto.replicated.internal.behavior.GuardedBehavior;
+import org.uitto.replicated.internal.behavior.StateGuard;
+import org.uitto.replicated.internal.codec.StoredValueCodec;
+import org.uitto.replicated.internal.effect.Step;
 
 /**
  * A synchronous test kit that runs a behavior's handlers one command at a time, without a Raft group. It also defines

@@ -5,7 +5,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.japi.function.Function2;
 import org.apache.pekko.stream.javadsl.Flow;
-import org.uitto.replicated.internal.CommandStage;
+import org.uitto.replicated.internal.proxy.CommandStage;
 
 /** Pekko Streams operators that send commands to a replicated actor. */
 public final class ReplicatedFlow {

@@ -6,4 +6,4 @@ package org.uitto.replicated;
  * @deprecated remove {@code uitto.kryo.registrars.uitto-replicated} from your configuration
  */
 @Deprecated
-public final class ReplicatedRegistrar extends org.uitto.replicated.internal.ReplicatedRegistrar {}
+public final class ReplicatedRegistrar extends org.uitto.replicated.internal.protocol.ReplicatedRegistrar {}

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.uitto.replicated.internal.Timer;
+import org.uitto.replicated.internal.effect.Timer;
 
 /**
  * An immutable set of timers, each of which sends a command to the replicated actor. Returned by

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.internal.StateGuard;
-import org.uitto.replicated.internal.WatchedBehavior;
+import org.uitto.replicated.internal.behavior.StateGuard;
+import org.uitto.replicated.internal.behavior.WatchedBehavior;
 import org.uitto.testkit.Finding.Kind;
 import org.uitto.testkit.UserValues.Print;
 

@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.entity.ShardingEnvelope;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.Consistency;
-import org.uitto.replicated.internal.Read;
+import org.uitto.replicated.internal.proxy.Read;
 import org.uitto.testkit.Ledger.Appended;
 import org.uitto.testkit.Ledger.Receipt;
 

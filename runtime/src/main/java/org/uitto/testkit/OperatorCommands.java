@@ -45,8 +45,8 @@ import org.uitto.recovery.RecoveryPlan;
 import org.uitto.recovery.internal.RecoveryAgent;
 import org.uitto.recovery.internal.RecoveryAgent.BeginningsSetup;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.internal.EntryTimes;
-import org.uitto.replicated.internal.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.session.EntryTimes;
 import org.uitto.role.GroupStatus;
 
 /**

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.uitto.kryo.Omission;
-import org.uitto.replicated.internal.StoredValueCodec;
+import org.uitto.replicated.internal.codec.StoredValueCodec;
 
 /**
  * Holds your commands, events and states to what their released classes have written: some values rest as bytes in a file of your project, and

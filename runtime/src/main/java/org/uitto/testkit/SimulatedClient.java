@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.replicated.internal.ProxyInput;
-import org.uitto.replicated.internal.Read;
+import org.uitto.replicated.internal.protocol.ProxyInput;
+import org.uitto.replicated.internal.proxy.Read;
 
 /** Asks a register store one thing after the other, by way of a proxy, and records what it saw. */
 final class SimulatedClient {

@@ -14,7 +14,7 @@ import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.recovery.RecoveryOutcome;
 import org.uitto.recovery.RecoveryPlan;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.internal.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.testkit.Ledger.Appended;

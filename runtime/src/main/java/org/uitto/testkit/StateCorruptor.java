@@ -7,7 +7,7 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.internal.WatchedBehavior;
+import org.uitto.replicated.internal.behavior.WatchedBehavior;
 
 /**
  * Replicas whose state is made another than the others': each of them forgets one event, as if its memory had gone bad. Nothing in

@@ -7,7 +7,7 @@ import io.opentelemetry.context.Context;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.replicated.internal.CommandTracer.Call;
+import org.uitto.replicated.internal.tracing.CommandTracer.Call;
 
 /** From a caller's ask to its reply. */
 final class CallSpan implements Call {

@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.uitto.log.LogPosition;
-import org.uitto.replicated.internal.CommandTracer.Handling;
-import org.uitto.replicated.internal.CommandTracer.Place;
+import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
+import org.uitto.replicated.internal.tracing.CommandTracer.Place;
 
 /**
  * From when the leader begins to handle a command to its answer. What happens in between is told in spans of its own, made afterwards:

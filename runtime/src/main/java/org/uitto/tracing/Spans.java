@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.uitto.log.GroupId;
-import org.uitto.replicated.internal.CommandTracer;
+import org.uitto.replicated.internal.tracing.CommandTracer;
 
 /** Makes the spans of commands, of those that the sampler wants. */
 final class Spans implements CommandTracer {

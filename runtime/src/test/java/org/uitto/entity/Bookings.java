@@ -15,7 +15,7 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
-import org.uitto.replicated.internal.HostingBehavior;
+import org.uitto.replicated.internal.behavior.HostingBehavior;
 
 /** Seats that are held until a time, each with a timer of its own. */
 final class Bookings extends ReplicatedBehavior<Bookings.Command, Bookings.Event, Bookings.Held> {

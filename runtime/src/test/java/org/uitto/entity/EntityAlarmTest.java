@@ -14,8 +14,8 @@ import org.uitto.entity.Bookings.Hold;
 import org.uitto.entity.Bookings.Version;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.replicated.Rehearsal;
-import org.uitto.replicated.internal.HostedBehavior;
-import org.uitto.replicated.internal.HostedTimers;
+import org.uitto.replicated.internal.behavior.HostedBehavior;
+import org.uitto.replicated.internal.behavior.HostedTimers;
 
 /** When the timers of one entity ring, by hand: on one node and then on another, which may have another version of it. */
 class EntityAlarmTest {

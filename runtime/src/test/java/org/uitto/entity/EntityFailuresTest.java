@@ -33,7 +33,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.LargeObjects;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.Rehearsal;
-import org.uitto.replicated.internal.HostingBehavior;
+import org.uitto.replicated.internal.behavior.HostingBehavior;
 import org.uitto.testkit.Models;
 import org.uitto.testkit.ReplicatedTestKit;
 

@@ -24,7 +24,7 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.SignalHandler;
-import org.uitto.replicated.internal.StateGuard;
+import org.uitto.replicated.internal.behavior.StateGuard;
 
 /** The host of entities by hand: one command after the other, with no group around it. */
 class EntityHostTest {

@@ -10,7 +10,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.Test;
-import org.uitto.replicated.internal.Step;
+import org.uitto.replicated.internal.effect.Step;
 
 /** Behaviors in the ways in which people write an {@code EventSourcedBehavior}, with their imports and their superclass changed. */
 @SuppressWarnings("SameNameButDifferent") // As each of them would have it in a file of its own.

@@ -16,10 +16,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.internal.ProxyInput.ReadAnswers;
-import org.uitto.replicated.internal.ProxyInput.RepliedHere;
-import org.uitto.replicated.internal.ReplicaInput;
-import org.uitto.replicated.internal.WatchedBehavior;
+import org.uitto.replicated.internal.behavior.WatchedBehavior;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadAnswers;
+import org.uitto.replicated.internal.protocol.ProxyInput.RepliedHere;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
 
 /** A divergent state gets into a snapshot while a third node is down, so that no majority can replace it. Nothing is written afterwards. */
 class DivergentSnapshotTest extends ScriptedGroup {

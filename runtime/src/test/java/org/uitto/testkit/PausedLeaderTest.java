@@ -16,7 +16,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.Consistency;
-import org.uitto.replicated.internal.Read;
+import org.uitto.replicated.internal.proxy.Read;
 import org.uitto.role.internal.RaftSettings;
 
 /** A leader that stands still, as in a long collection of garbage, and goes on as if nothing had been. */

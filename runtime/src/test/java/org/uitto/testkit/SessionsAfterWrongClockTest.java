@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.internal.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
 
 /** Session expiry after a leader whose clock was a year ahead. */
 class SessionsAfterWrongClockTest extends ScriptedGroup {

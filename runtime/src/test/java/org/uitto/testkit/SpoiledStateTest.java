@@ -12,7 +12,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.internal.WatchedBehavior;
+import org.uitto.replicated.internal.behavior.WatchedBehavior;
 
 /** A replica whose state has come to differ from the others' is found within seconds, and gets theirs. */
 class SpoiledStateTest extends ScriptedGroup {

@@ -49,7 +49,7 @@ import org.uitto.recovery.RecoveryOutcome;
 import org.uitto.recovery.RecoveryPlan;
 import org.uitto.recovery.internal.RecoveryAgent;
 import org.uitto.replicated.MembershipOutcome;
-import org.uitto.replicated.internal.ReplicaInput.ChangeMembers;
+import org.uitto.replicated.internal.protocol.ReplicaInput.ChangeMembers;
 import org.uitto.samples.docs.OneNode;
 import org.uitto.tls.OperatorKeys;
 import org.uitto.tls.OperatorKeys.Proof;

@@ -11,11 +11,11 @@ import org.uitto.role.GroupStatus;
 import org.uitto.role.LogStatus;
 
 /** Statuses for tests that don't care for what is in them. */
-final class Statuses {
+public final class Statuses {
     private Statuses() {}
 
     /** Of a follower whose log ends with {@code last}, all of it committed. */
-    static GroupStatus follower(LogPosition last) {
+    public static GroupStatus follower(LogPosition last) {
         NodeId self = new NodeId("a");
         return new GroupStatus(
                 new GroupId("g"),

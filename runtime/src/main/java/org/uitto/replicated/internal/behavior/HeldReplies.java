@@ -1,0 +1,247 @@
+package org.uitto.replicated.internal.behavior;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.internal.adapter.ActorRefAdapter;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.kryo.internal.ClassFields;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.Inside;
+import org.uitto.replicated.internal.copy.TypeLayout;
+import org.uitto.replicated.internal.effect.Step;
+
+/**
+ * Turns {@code replyTo.tell(...)} in a command handler into a step of its effect, so that the message leaves only after the state that
+ * the handler saw is committed. The handler gets a copy of the command in which each typed actor reference is replaced by an equal one
+ * that collects messages while a handler runs on the calling thread.
+ */
+@SuppressWarnings("ReferenceEquality") // A part without references is the identical object.
+final class HeldReplies {
+    private static final Logger LOG = LoggerFactory.getLogger(HeldReplies.class);
+
+    /** The nesting of classes up to which a command is searched for references. */
+    private static final int MAX_DEPTH = 4;
+
+    /** The messages told by the handler that runs on each thread. */
+    private static final ThreadLocal<Outbox> OUTBOX = ThreadLocal.withInitial(Outbox::new);
+
+    private static final ClassValue<RefFields> REF_FIELDS = new ClassValue<>() {
+        @Override
+        protected RefFields computeValue(Class<?> type) {
+            return new RefFields(type);
+        }
+    };
+
+    private record Told(ActorRef<Object> target, Object message) {}
+
+    /** The function of the step that sends a message which a handler has told. */
+    private record Delivery<State>(Told told) implements Function<State, Object>, Consumer<State> {
+        @Override
+        public Object apply(State state) {
+            return told.message;
+        }
+
+        @Override
+        public void accept(State state) {
+            told.target.tell(told.message);
+        }
+    }
+
+    private static final class Outbox {
+        final List<Told> told = new ArrayList<>();
+        boolean isOpen;
+        boolean sendsAtOnce;
+        int heldCount;
+    }
+
+    /** The parts of a class that can hold an actor reference. */
+    private static final class RefFields {
+        final boolean hasRefs;
+        final AtomicBoolean hasWarned = new AtomicBoolean();
+        volatile int @Nullable [] indexes;
+
+        RefFields(Class<?> type) {
+            hasRefs = mentionsRef(type, new HashSet<>());
+        }
+    }
+
+    /** Equal to the original reference, and serialized like it. Outside of a handler it sends at once. */
+    private static final class HeldRef extends ActorRefAdapter<Object> {
+        private static final long serialVersionUID = 1;
+
+        private final ActorRef<Object> original;
+
+        HeldRef(ActorRefAdapter<Object> original) {
+            super(original.classicRef());
+            this.original = unwrap(original);
+        }
+
+        @Override
+        public void tell(Object message) {
+            Outbox outbox = OUTBOX.get();
+            if (outbox.isOpen) {
+                outbox.told.add(new Told(original, Objects.requireNonNull(message, "the message is null")));
+            }
+            if (!outbox.isOpen || outbox.sendsAtOnce) {
+                original.tell(message);
+            }
+        }
+    }
+
+    private HeldReplies() {}
+
+    /**
+     * Calls {@code handler}, and returns its effect with steps for the messages that it told. If it throws, they are dropped.
+     *
+     * @param sendsAtOnce whether these messages are also sent at once, for a caller that runs no steps
+     */
+    @SuppressWarnings("unchecked")
+    static <Command, Event, State> Effect<Event, State> handle(
+            CommandHandler<Command, Event, State> handler, State state, Command command, boolean sendsAtOnce) {
+        Outbox outbox = OUTBOX.get();
+        if (outbox.isOpen) { // A handler calls another behavior, and the outer call holds the messages of both.
+            return handler.apply(state, command);
+        }
+        outbox.isOpen = true;
+        outbox.sendsAtOnce = sendsAtOnce;
+        outbox.heldCount = 0;
+        try {
+            Effect<Event, State> effect = handler.apply(state, (Command) withHeldRefs(command, outbox, 0));
+            if (!outbox.told.isEmpty()) {
+                return Inside.effect(Inside.events(effect), stepsFor(outbox.told, Inside.steps(effect)));
+            }
+            if (Inside.steps(effect).isEmpty()
+                    && (outbox.heldCount == 0 || Inside.events(effect).isEmpty())) {
+                warnOnce(command);
+            }
+            return effect;
+        } finally {
+            outbox.isOpen = false;
+            outbox.told.clear();
+        }
+    }
+
+    /** Returns the reference of the command that {@code ref} replaces. Comparing the two would register the path of an ask. */
+    static ActorRef<Object> unwrap(ActorRef<Object> ref) {
+        return ref instanceof HeldRef held ? held.original : ref;
+    }
+
+    /** Returns whether the step sends a message that the handler has told, and so calls no application code. */
+    static boolean isTold(Step<?> step) {
+        return (step instanceof Step.Reply<?> reply && reply.message() instanceof Delivery)
+                || (step instanceof Step.Run<?> run && run.callback() instanceof Delivery);
+    }
+
+    /** The only message for a target is its reply. Several are all sent directly, because a reply by way of the proxy could be overtaken. */
+    private static <State> List<Step<State>> stepsFor(List<Told> told, List<Step<State>> own) {
+        IdentityHashMap<ActorRef<Object>, Integer> counts = new IdentityHashMap<>();
+        told.forEach(each -> counts.merge(each.target, 1, Integer::sum));
+        for (Step<State> step : own) {
+            if (step instanceof Step.Reply<State> reply) {
+                counts.merge(unwrap(reply.replyTo()), 1, Integer::sum);
+            }
+        }
+        List<Step<State>> steps = new ArrayList<>();
+        for (Told each : told) {
+            steps.add(
+                    counts.getOrDefault(each.target, 0) == 1
+                            ? new Step.Reply<State>(each.target, new Delivery<>(each))
+                            : new Step.Run<State>(new Delivery<>(each)));
+        }
+        steps.addAll(own);
+        return steps;
+    }
+
+    @SuppressWarnings("unchecked")
+    private static Object withHeldRefs(Object value, Outbox outbox, int depth) {
+        if (value instanceof ActorRefAdapter<?> ref) {
+            outbox.heldCount++;
+            return new HeldRef((ActorRefAdapter<Object>) ref);
+        }
+        TypeLayout layout = TypeLayout.of(value);
+        int[] indexes = layout.isObject() ? refIndexes(value, layout) : null;
+        if (depth > MAX_DEPTH || (indexes == null ? !layout.isJdkContainer() : indexes.length == 0)) {
+            return value;
+        }
+        @Nullable Object[] parts = layout.partsOf(value);
+        int heldBefore = outbox.heldCount;
+        for (int i = 0; i < (indexes == null ? parts.length : indexes.length); i++) {
+            int index = indexes == null ? i : indexes[i];
+            Object part = parts[index];
+            parts[index] = part == null ? null : withHeldRefs(part, outbox, depth + 1);
+        }
+        return outbox.heldCount == heldBefore ? value : layout.withParts(value, parts);
+    }
+
+    private static int[] refIndexes(Object value, TypeLayout layout) {
+        RefFields fields = REF_FIELDS.get(value.getClass());
+        int[] indexes = fields.indexes;
+        if (indexes == null) {
+            indexes = IntStream.iterate(0, i -> layout.fieldAt(i) != null, i -> i + 1)
+                    .filter(i -> mayHoldRef(Objects.requireNonNull(layout.fieldAt(i))))
+                    .toArray();
+            fields.indexes = indexes;
+        }
+        return indexes;
+    }
+
+    /** A field of an open type, such as the payload of an envelope, may hold a command with a reference. */
+    private static boolean mayHoldRef(Field field) {
+        Class<?> type = field.getType();
+        boolean isOpen = type == Object.class
+                || (Modifier.isAbstract(type.getModifiers())
+                        && !type.isSealed()
+                        && !type.isArray()
+                        && !ClassFields.isJdk(type));
+        return isOpen ? ClassFields.isSerialized(field) : mentionsRef(field, new HashSet<>());
+    }
+
+    private static boolean mentionsRef(Field field, Set<Class<?>> seen) {
+        return ClassFields.isSerialized(field) && mentionsRef(field.getGenericType(), seen);
+    }
+
+    private static boolean mentionsRef(Type type, Set<Class<?>> seen) {
+        if (type instanceof ParameterizedType generic) {
+            return Stream.concat(Stream.of(generic.getRawType()), Arrays.stream(generic.getActualTypeArguments()))
+                    .anyMatch(part -> mentionsRef(part, seen));
+        } else if (!(type instanceof Class<?> plain) || !seen.add(plain)) {
+            return false;
+        } else if (plain.isAssignableFrom(ActorRef.class) || plain == org.apache.pekko.actor.ActorRef.class) {
+            return !ClassFields.isJdk(plain);
+        } else if (plain.isSealed()
+                && Arrays.stream(plain.getPermittedSubclasses()).anyMatch(sub -> mentionsRef(sub, seen))) {
+            return true;
+        } else {
+            return ClassFields.of(plain).stream().anyMatch(field -> mentionsRef(field, seen));
+        }
+    }
+
+    private static void warnOnce(Object command) {
+        RefFields fields = REF_FIELDS.get(command.getClass());
+        if (fields.hasRefs && !fields.hasWarned.getAndSet(true)) {
+            LOG.warn(
+                    "The handler of {} returned an effect without a reply, although the command has an actor reference. A reply"
+                            + " that is sent from another thread or actor, or through a classic ActorRef, cannot be held back and"
+                            + " may reveal uncommitted state. Use Effect().reply(...), thenReply(...) or thenRun(...).",
+                    command.getClass().getName());
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package org.uitto.replicated.internal.codec;
+
+import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.serialization.Serializer;
+import org.apache.pekko.util.ByteString;
+import org.uitto.failure.internal.UserFailures;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.KryoSerializer;
+import org.uitto.kryo.internal.RoundTripRules;
+import org.uitto.kryo.internal.ValueSites;
+import org.uitto.kryo.internal.ValueSize;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+
+/**
+ * Checks that the values of one role (the events, the states or the replies of a group) are read back as they were written.
+ *
+ * <p>Every value is scanned for classes that are new at their place, and is serialized, deserialized and compared if it has one.
+ * Scans of large collections, and checks of values without a new class, are paid from a budget of 0.1 % of the elapsed time. Costs
+ * are estimated, not measured, so that a simulation stays deterministic. Not thread-safe.
+ */
+public final class RoundTripCheck {
+    private static final long BUDGET_NANOS_PER_MILLI = 1_000;
+    private static final long MAX_CREDIT_NANOS = 100_000_000;
+    private static final long SCAN_NANOS_PER_ELEMENT = 20;
+    private static final long CHECK_NANOS_PER_OBJECT = 250;
+
+    /** A check creates a codec and runs code that is rarely compiled, which costs far more than its few objects. */
+    private static final long CHECK_NANOS = 60_000;
+
+    /** The elements that every scan may visit, and those that it may visit while there is credit. */
+    private static final int FREE_ELEMENTS = 16;
+
+    private static final int MAX_ELEMENTS = 250_000;
+
+    /** The size of the largest value that is checked as a whole. Of a larger one, only the new parts are. */
+    private static final int MAX_CHECKED_OBJECTS = 20_000;
+
+    private static final int MAX_SAMPLED_OBJECTS = 2_000;
+    private static final int MAX_BYTES_PER_OBJECT = 64;
+
+    /** Under load the clock is read for one of so many values. */
+    private static final int VALUES_PER_POLL = 32;
+
+    /** A value that would not be read back as it was. The message names the class, the field and the remedy. */
+    public static final class Refusal extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        Refusal(String message) {
+            super(message);
+        }
+    }
+
+    private final String role;
+    private final ActorSystem<?> system;
+    private final boolean isKryoOnly;
+    private final LongSupplier clock;
+    private final KryoCodec kryo;
+    private final ValueSites sites;
+    private final Set<String> unchecked;
+    private final int maxObjects;
+    private long creditNanos = MAX_CREDIT_NANOS;
+    private long polledAtMillis = Long.MAX_VALUE;
+    private int valuesUntilPoll;
+
+    /**
+     * Creates a check that has seen no class yet.
+     *
+     * @param role "event", "state" or "reply", for messages
+     * @param isKryoOnly whether the values are written by Kryo whatever their bindings, as those of entities are
+     * @param clock milliseconds
+     */
+    public RoundTripCheck(String role, ActorSystem<?> system, boolean isKryoOnly, LongSupplier clock) {
+        this.role = role;
+        this.system = system;
+        this.isKryoOnly = isKryoOnly;
+        this.clock = clock;
+        this.kryo = KryoCodec.get(system);
+        this.sites = new ValueSites(kryo::hasCustomSerializer, kryo.limits().maxDepth());
+        this.unchecked = Set.copyOf(system.settings().config().getStringList(RoundTripRules.SETTING));
+        this.maxObjects = Math.min(MAX_CHECKED_OBJECTS, kryo.limits().maxMessageBytes() / MAX_BYTES_PER_OBJECT);
+    }
+
+    /**
+     * Checks a value if it has a new class or the budget allows.
+     *
+     * @param isSuspect whether to scan large collections regardless of the budget, as after an event with a new class
+     * @return whether it had a new class
+     * @throws Refusal if it would not be read back as it is
+     */
+    public boolean require(Object value, boolean isSuspect) {
+        boolean isSampled = --valuesUntilPoll < 0 && poll();
+        boolean hasPassed = false;
+        try {
+            int visited = sites.scan(value, isSuspect || creditNanos > 0 ? MAX_ELEMENTS : FREE_ELEMENTS);
+            if (visited > FREE_ELEMENTS && creditNanos > 0) {
+                creditNanos -= visited * SCAN_NANOS_PER_ELEMENT;
+            }
+            boolean isDue = sites.isDue();
+            if ((isDue || isSampled) && !unchecked.contains(value.getClass().getName())) {
+                check(value, isDue);
+            }
+            hasPassed = true;
+            return isDue;
+        } finally {
+            sites.finish(hasPassed);
+        }
+    }
+
+    /** Adds the credit earned since the last call, and returns whether there is a surplus for a sample. */
+    private boolean poll() {
+        long nowMillis = clock.getAsLong();
+        long elapsedMillis = nowMillis > polledAtMillis ? Math.min(nowMillis - polledAtMillis, Integer.MAX_VALUE) : 0;
+        polledAtMillis = nowMillis;
+        creditNanos = Math.min(MAX_CREDIT_NANOS, creditNanos + elapsedMillis * BUDGET_NANOS_PER_MILLI);
+        valuesUntilPoll = elapsedMillis > 0 ? 0 : VALUES_PER_POLL;
+        return creditNanos == MAX_CREDIT_NANOS;
+    }
+
+    private void check(Object value, boolean isDue) {
+        int max = isDue ? maxObjects : Math.min(maxObjects, MAX_SAMPLED_OBJECTS);
+        int size = ValueSize.estimate(value, max);
+        if (!isDue) {
+            creditNanos -= CHECK_NANOS + size * CHECK_NANOS_PER_OBJECT;
+        }
+        if (size <= max || sites.isTooDeep()) {
+            requireSame(value, value);
+        } else if (isDue && (isKryoOnly || ValueCodec.serializerFor(system, value) instanceof KryoSerializer)) {
+            for (Object part : sites.dueParts()) {
+                if (!kryo.isRegistered(part.getClass()) || ValueSize.estimate(part, max) <= max) {
+                    requireSame(value, part);
+                }
+            }
+        }
+    }
+
+    /**
+     * Serializes a value of any size, and returns the deserialized copy.
+     *
+     * @throws Refusal if the copy cannot be made, or cannot replace the value
+     */
+    public Object copyOf(Object value) {
+        return requireSame(value, value);
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private Object requireSame(Object whole, Object part) {
+        Optional<String> loss;
+        try {
+            Serializer serializer =
+                    ValueCodec.serializerFor(system, Objects.requireNonNullElse(ValueCodec.contentOf(whole), whole));
+            boolean isKryo = isKryoOnly || serializer instanceof KryoSerializer;
+            Object copy = isKryoOnly || part != whole ? kryo.wake(kryo.rest(part)) : readBack(part);
+            loss = unchecked.contains(whole.getClass().getName())
+                    ? Optional.empty()
+                    : rules(isKryo, serializer).loss(part, copy);
+            if (loss.isEmpty()) {
+                return copy;
+            }
+        } catch (CodecException | KryoSerializationException e) {
+            if (role.equals("state") && !isKryoOnly && isTooLarge(e)) {
+                return part; // A snapshot is streamed, so it may exceed the size of a message.
+            }
+            throw new Refusal(subject(whole) + " cannot be stored and read back: " + e.getMessage());
+        } catch (Throwable thrown) { // The comparison calls equals, hashCode and accessors of the application.
+            throw new Refusal(subject(whole) + " cannot be used after it is read back: " + UserFailures.describe(thrown)
+                    + ". Check that its methods do not depend on a transient field or an enclosing object.");
+        }
+        throw new Refusal(subject(whole) + " would not be read back as it was: " + loss.get());
+    }
+
+    private static boolean isTooLarge(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(KryoBufferOverflowException.class::isInstance);
+    }
+
+    private Object readBack(Object value) throws CodecException {
+        ValueCodec codec = new ValueCodec(system);
+        return codec.readAlone(ByteString.fromArrayUnsafe(codec.write(List.of(value))));
+    }
+
+    /** Jackson maps fields, like Kryo. Nothing is known of how any other serializer treats the fields of a class. */
+    private RoundTripRules rules(boolean isKryo, Serializer serializer) {
+        if (isKryo) {
+            return new RoundTripRules(kryo::hasCustomSerializer, false, unchecked);
+        }
+        boolean isJackson =
+                serializer.getClass().getName().toLowerCase(Locale.ROOT).contains("jackson");
+        return new RoundTripRules(type -> !isJackson, true, unchecked);
+    }
+
+    private String subject(Object value) {
+        return "The " + role + " " + value.getClass().getName();
+    }
+}

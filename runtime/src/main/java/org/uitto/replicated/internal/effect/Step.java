@@ -1,0 +1,23 @@
+package org.uitto.replicated.internal.effect;
+
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** Something to do once an effect is committed. */
+public sealed interface Step<State> {
+    /** Runs {@code callback}. */
+    record Run<State>(Consumer<State> callback) implements Step<State> {}
+
+    /** Tells {@code replyTo} what {@code message} makes of the state. */
+    record Reply<State>(ActorRef<Object> replyTo, Function<State, Object> message) implements Step<State> {
+        /** Returns the reply for {@code state}; Pekko cannot send null. */
+        public Object messageFor(State state) {
+            return Objects.requireNonNull(message.apply(state), "the reply is null");
+        }
+    }
+
+    /** Stops the replica. */
+    record Stop<State>() implements Step<State> {}
+}

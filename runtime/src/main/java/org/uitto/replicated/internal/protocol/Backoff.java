@@ -1,0 +1,58 @@
+package org.uitto.replicated.internal.protocol;
+
+import java.time.Duration;
+
+/** Exponential backoff with an upper bound. Resets itself after a long period without attempts. Not thread-safe. */
+public final class Backoff {
+    private static final int MAX_DOUBLINGS = 4;
+    private static final int POSTPONED_DOUBLINGS = 6;
+
+    private final long firstNanos;
+    private int doublings;
+    private boolean attempted;
+    private boolean isPostponed;
+    private long lastAttemptNanos;
+
+    /** @param first the delay after the first attempt */
+    public Backoff(Duration first) {
+        this.firstNanos = first.toNanos();
+    }
+
+    /** Returns the delay after {@code attempts} attempts, which must be at least 1. */
+    public static long nanosAfter(Duration first, int attempts) {
+        return first.toNanos() << Math.min(attempts - 1, MAX_DOUBLINGS);
+    }
+
+    /** Returns whether the next attempt is due. */
+    public boolean isDue(long nowNanos) {
+        return !attempted || nowNanos - lastAttemptNanos >= waitNanos();
+    }
+
+    /** Returns the delay between the last attempt and the next. */
+    public long waitNanos() {
+        return firstNanos << (isPostponed ? POSTPONED_DOUBLINGS : doublings);
+    }
+
+    public void attempted(long nowNanos) {
+        // Compare with the maximum delay, not the current one: on an overloaded machine every attempt is late, which
+        // must not reset the backoff.
+        boolean isConsecutive =
+                attempted && nowNanos - lastAttemptNanos < 4 * Math.max(waitNanos(), firstNanos << MAX_DOUBLINGS);
+        doublings = isConsecutive ? Math.min(doublings + 1, MAX_DOUBLINGS) : 0;
+        attempted = true;
+        lastAttemptNanos = nowNanos;
+        isPostponed = false;
+    }
+
+    /** Quadruples the next delay if it is already at its maximum. For a retry that is unlikely to be needed. */
+    public void postpone() {
+        isPostponed = doublings == MAX_DOUBLINGS;
+    }
+
+    /** Makes the next attempt due immediately. */
+    public void reset() {
+        attempted = false;
+        doublings = 0;
+        isPostponed = false;
+    }
+}

@@ -1,0 +1,37 @@
+package org.uitto.replicated.internal.protocol;
+
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import org.uitto.history.EventPage;
+import org.uitto.kryo.KryoLimits;
+import org.uitto.log.Lineage;
+import org.uitto.log.internal.LineageFormat;
+import org.uitto.log.store.LogLayout;
+
+/** Writes and reads a lineage, and a page with its origin, as parts of messages. */
+final class LineageSerializer {
+    private LineageSerializer() {}
+
+    static void write(Output output, Lineage lineage) {
+        byte[] bytes = LineageFormat.toBytes(lineage);
+        output.writeVarInt(bytes.length, true);
+        output.writeBytes(bytes);
+    }
+
+    static Lineage read(Input input, KryoLimits limits) {
+        byte[] bytes = input.readBytes(limits.readLength(input));
+        return LogLayout.valid(() -> LineageFormat.ofBytes(bytes));
+    }
+
+    static void writePage(Output output, SourcedPage sourced) {
+        sourced.page().write(output);
+        write(output, sourced.origin().lineage());
+        output.writeBoolean(sourced.origin().isCurrent());
+        output.writeBoolean(sourced.origin().isUpgraded());
+    }
+
+    static SourcedPage readPage(Input input, KryoLimits limits) {
+        return new SourcedPage(
+                EventPage.read(input), new PageOrigin(read(input, limits), input.readBoolean(), input.readBoolean()));
+    }
+}

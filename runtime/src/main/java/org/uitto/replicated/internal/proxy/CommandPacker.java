@@ -1,0 +1,159 @@
+package org.uitto.replicated.internal.proxy;
+
+import com.esotericsoftware.kryo.io.Output;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.apache.pekko.util.ByteString;
+import org.uitto.kryo.AskHome;
+import org.uitto.kryo.SizeLimit;
+import org.uitto.replicated.internal.codec.BufferTrimmer;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.protocol.CommandContexts;
+import org.uitto.replicated.internal.protocol.ReplicaInput.CommandPayload;
+import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
+import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
+
+/**
+ * Packs waiting commands into one message, up to a maximum count and size. A message holds either retries with
+ * consecutive sequence numbers, or new commands, which are numbered when they are sent. Not thread-safe.
+ */
+public final class CommandPacker {
+    /** The commands of one message, and its payload. */
+    public record Packed(List<PendingCommand> commands, CommandPayload payload) {
+        public Packed {
+            commands = List.copyOf(commands);
+        }
+    }
+
+    private final ValueCodec codec;
+    private final AskHome home;
+    private final ProxySettings settings;
+    private final BiConsumer<PendingCommand, CodecException> rejected;
+    private final Output buffer = new Output(4096, -1);
+    private final SizeLimit limit;
+    /** The trace contexts of the chosen commands, by position. */
+    private final Map<Integer, byte[]> contexts = new HashMap<>();
+
+    private int contextsBytes;
+
+    /**
+     * Creates a packer.
+     *
+     * @param home shortens the reply-to paths of this process
+     * @param rejected receives the commands that cannot be serialized or are too large
+     */
+    public CommandPacker(
+            ValueCodec codec,
+            AskHome home,
+            ProxySettings settings,
+            BiConsumer<PendingCommand, CodecException> rejected) {
+        this.codec = codec;
+        this.home = home;
+        this.settings = settings;
+        this.rejected = rejected;
+        this.limit = new SizeLimit(settings.maxCommandBytes(), "uitto.proxy.max-command-bytes");
+    }
+
+    /** Removes a batch from the head of {@code waiting}, unserialized, for a replica in this process. */
+    Packed local(ArrayDeque<PendingCommand> waiting) {
+        List<PendingCommand> chosen = new ArrayList<>();
+        List<Object> commands = new ArrayList<>();
+        while (canAddNext(waiting, chosen)) {
+            PendingCommand next = waiting.remove();
+            addContext(chosen.size(), next.asker().context());
+            chosen.add(next);
+            commands.add(next.command());
+        }
+        return new Packed(chosen, new LocalCommands(commands, takeContexts()));
+    }
+
+    /** Returns the size limit for a command in an unchunked message. */
+    SizeLimit limit() {
+        return limit;
+    }
+
+    /** Removes and serializes a batch from the head of {@code waiting}; empty if every command tried was rejected. */
+    public Optional<Packed> serialized(ArrayDeque<PendingCommand> waiting) {
+        return serialized(waiting, limit);
+    }
+
+    /**
+     * Like {@link #serialized(ArrayDeque)}, but accepts commands up to {@code maxSize}. A command that exceeds the
+     * batch size is sent alone.
+     */
+    Optional<Packed> serialized(ArrayDeque<PendingCommand> waiting, SizeLimit maxSize) {
+        BufferTrimmer.reset(buffer);
+        codec.takeShapes();
+        home.beginRun();
+        codec.beginRun();
+        try {
+            return serializedInRun(waiting, maxSize);
+        } finally {
+            codec.endRun();
+        }
+    }
+
+    private Optional<Packed> serializedInRun(ArrayDeque<PendingCommand> waiting, SizeLimit maxSize) {
+        List<PendingCommand> chosen = new ArrayList<>();
+        while (canAddNext(waiting, chosen)) {
+            int start = buffer.position();
+            try {
+                append(waiting.element(), maxSize);
+            } catch (CodecException e) {
+                buffer.setPosition(start);
+                home.takeBack();
+                rejected.accept(waiting.remove(), e);
+                continue;
+            }
+            byte[] context = waiting.element().asker().context();
+            int trailerBytes = contextsBytes + context.length + codec.shapesLengthBytes();
+            if (buffer.position() + trailerBytes > settings.maxBatchBytes() && start > 0) {
+                buffer.setPosition(start);
+                break;
+            }
+            addContext(chosen.size(), context);
+            chosen.add(waiting.remove());
+        }
+        takeContexts().write(buffer);
+        codec.takeShapes().write(buffer);
+        return chosen.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Packed(
+                        chosen, new SerializedCommands(chosen.size(), ByteString.fromArrayUnsafe(buffer.toBytes()))));
+    }
+
+    private void addContext(int position, byte[] context) {
+        if (context.length > 0) {
+            contexts.put(position, context);
+            contextsBytes += context.length + CommandContexts.OVERHEAD_BYTES;
+        }
+    }
+
+    private CommandContexts takeContexts() {
+        CommandContexts taken = CommandContexts.of(contexts);
+        contexts.clear();
+        contextsBytes = 0;
+        return taken;
+    }
+
+    private boolean canAddNext(ArrayDeque<PendingCommand> waiting, List<PendingCommand> chosen) {
+        return !waiting.isEmpty()
+                && chosen.size() < settings.maxBatchCommands()
+                && (chosen.isEmpty() || chosen.get(chosen.size() - 1).isFollowedBy(waiting.element()));
+    }
+
+    private void append(PendingCommand command, SizeLimit maxSize) throws CodecException {
+        int start = buffer.position();
+        codec.appendCommand(command.command(), buffer, home, maxSize);
+        int lengthBytes = buffer.position() - start;
+        if (lengthBytes > maxSize.maxBytes()) {
+            throw new CodecException("The command has " + lengthBytes + " bytes; " + maxSize.inWords());
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package org.uitto.replicated.internal.replica;
+
+import com.esotericsoftware.kryo.io.Input;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.kryo.AskHome;
+import org.uitto.kryo.ClassShapes;
+import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.protocol.CommandContexts;
+import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
+import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
+import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
+import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
+import org.uitto.replicated.internal.protocol.ReplyTargets;
+import org.uitto.replicated.internal.session.Origin;
+import org.uitto.replicated.internal.state.Leadership;
+import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
+import org.uitto.replicated.internal.tracing.CommandTracer.Place;
+import org.uitto.replicated.internal.tracing.CommandTracing;
+
+/** Passes the commands of a batch, local or serialized, to the {@link Leadership} in order. */
+final class CommandBatchHandler<Command, Event, State> {
+    private final ValueCodec codec;
+    private final GroupId group;
+    private final NodeId self;
+    private final CommandTracing tracing;
+
+    /** @param self this node */
+    CommandBatchHandler(ValueCodec codec, GroupId group, NodeId self, CommandTracing tracing) {
+        this.codec = codec;
+        this.group = group;
+        this.self = self;
+        this.tracing = tracing;
+    }
+
+    /** Handles a batch that {@code leadership} has admitted. */
+    void handle(Leadership<Command, Event, State> leadership, CommandBatch batch) {
+        codec.beginRun();
+        try {
+            handleEach(leadership, batch);
+        } finally {
+            codec.endRun();
+        }
+    }
+
+    private void handleEach(Leadership<Command, Event, State> leadership, CommandBatch batch) {
+        if (batch.payload() instanceof LocalCommands local) {
+            long number = batch.sending().firstNumber();
+            leadership.expect(local.commands());
+            for (Object command : local.commands()) {
+                handle(leadership, origin(batch, number++, command, local.contexts()), command);
+            }
+        } else {
+            handleSerialized(leadership, batch, (SerializedCommands) batch.payload());
+        }
+    }
+
+    private void handleSerialized(
+            Leadership<Command, Event, State> leadership, CommandBatch batch, SerializedCommands serialized) {
+        Input input = new Input(serialized.bytes().toArrayUnsafe());
+        AskHome home = AskHome.of(batch.proxy());
+        long number = batch.sending().firstNumber();
+        long end = number + serialized.count();
+        try {
+            int start = input.position();
+            input.setPosition(codec.behind(input, serialized.count()));
+            CommandContexts contexts = CommandContexts.read(input);
+            ClassShapes shapes = codec.shapes(input.getBuffer(), input.position(), input.limit() - input.position());
+            input.setPosition(start);
+            List<Object> commands = codec.readCommands(input, serialized.count(), shapes, home);
+            leadership.expect(commands);
+            for (Object command : commands) {
+                if (command instanceof CodecException unreadable) {
+                    reject(leadership, batch, number, unreadable);
+                } else {
+                    handle(leadership, origin(batch, number, command, contexts), command);
+                }
+                number++;
+            }
+        } catch (CodecException e) {
+            while (number < end) {
+                reject(leadership, batch, number++, e);
+            }
+        }
+    }
+
+    private void reject(
+            Leadership<Command, Event, State> leadership, CommandBatch batch, long number, CodecException reason) {
+        Origin unreadable = new Origin(batch.proxy(), batch.sending(), number, Optional.empty(), false);
+        if (isNew(leadership, unreadable)) {
+            leadership.reject(unreadable, String.valueOf(reason.getMessage()));
+        }
+    }
+
+    private Origin origin(CommandBatch batch, long number, Object command, CommandContexts contexts) {
+        boolean isLocal = batch.payload() instanceof LocalCommands;
+        Handling handling = contexts.isEmpty() ? Handling.NONE : startTrace(batch.sending(), number, contexts);
+        // 0.1 does not recognize a reply target in a field, and would drop a reply to it.
+        Optional<ActorRef<Object>> replyTo =
+                isLocal || batch.sending().takesPieces() ? ReplyTargets.of(command) : ReplyTargets.returnedBy(command);
+        return new Origin(batch.proxy(), batch.sending(), number, replyTo, isLocal, handling);
+    }
+
+    private Handling startTrace(Sending sending, long number, CommandContexts contexts) {
+        byte[] context = contexts.at((int) (number - sending.firstNumber()));
+        return context.length == 0
+                ? Handling.NONE
+                : tracing.tracer().handled(new Place(group, self, sending.term(), sending.session(), number), context);
+    }
+
+    /**
+     * Returns whether no leader has handled the command before. A duplicate gets the original reply, even if that
+     * leader had other classes.
+     */
+    private static boolean isNew(Leadership<?, ?, ?> leadership, Origin origin) {
+        return !origin.sending().again() || !leadership.repeats().isKnown(origin.key(), origin.proxy());
+    }
+
+    @SuppressWarnings("unchecked")
+    private void handle(Leadership<Command, Event, State> leadership, Origin origin, Object command) {
+        if (isNew(leadership, origin)) {
+            leadership.handle(origin, (Command) command);
+        } else {
+            origin.handling().ended("repeated");
+        }
+    }
+}

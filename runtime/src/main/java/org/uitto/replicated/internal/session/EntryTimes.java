@@ -1,0 +1,35 @@
+package org.uitto.replicated.internal.session;
+
+import com.esotericsoftware.kryo.io.Input;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.uitto.log.internal.EntryBatch;
+import org.uitto.log.internal.EntryKind;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+
+/** When commands were handled, as the log tells. */
+public final class EntryTimes {
+    private EntryTimes() {}
+
+    /** When the last command in {@code batches} was handled, by the group's time; empty if none is there. */
+    public static Optional<Instant> last(List<EntryBatch> batches) {
+        long[] last = {0};
+        for (EntryBatch batch : batches) {
+            batch.payloads().forEach((kind, array, offset, length) -> {
+                if (kind == EntryKind.EVENTS) {
+                    last[0] = Math.max(last[0], timeMillis(new Input(array, offset, length)));
+                }
+            });
+        }
+        return last[0] == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(last[0]));
+    }
+
+    private static long timeMillis(Input entry) {
+        try {
+            return CommandEntry.read(entry).timeMillis();
+        } catch (CodecException e) {
+            return 0; // Of a version that writes them otherwise: nothing depends on it.
+        }
+    }
+}

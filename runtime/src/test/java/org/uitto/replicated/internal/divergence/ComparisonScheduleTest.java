@@ -1,0 +1,85 @@
+package org.uitto.replicated.internal.divergence;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** How often states are compared, and what it may cost. */
+class ComparisonScheduleTest {
+    private static final long MILLI = 1_000_000;
+    private static final long SECOND = 1_000 * MILLI;
+
+    private final ComparisonSchedule schedule =
+            new ComparisonSchedule(Duration.ofSeconds(10), Duration.ofMillis(500), 0);
+
+    @Test
+    void nothingIsDueUntilSomethingChanges() {
+        assertEquals(ComparisonSchedule.NEVER, schedule.nanosUntilDue(SECOND));
+
+        schedule.changed(SECOND);
+        schedule.begun(SECOND);
+
+        assertEquals(ComparisonSchedule.NEVER, schedule.nanosUntilDue(9 * SECOND));
+    }
+
+    @Test
+    void isDueSoonAfterABurstAndInTheMidstOfOneThatDoesNotEnd() {
+        schedule.changed(SECOND);
+        assertEquals(500 * MILLI, schedule.nanosUntilDue(SECOND));
+
+        for (long now = SECOND; now <= 10 * SECOND; now += 100 * MILLI) {
+            schedule.changed(now);
+            assertTrue(schedule.nanosUntilDue(now) > 0);
+        }
+        schedule.changed(11 * SECOND);
+
+        assertEquals(0, schedule.nanosUntilDue(11 * SECOND));
+    }
+
+    @Test
+    void aStateThatTakesLongIsComparedSeldom() {
+        schedule.changed(SECOND);
+        schedule.begun(2 * SECOND);
+        schedule.took(2 * SECOND, 4 * SECOND);
+
+        schedule.changed(5 * SECOND);
+
+        assertEquals(199 * SECOND, schedule.nanosUntilDue(5 * SECOND));
+    }
+
+    @Test
+    void aNodeSpendsNoMoreThanASmallPartOfAProcessorOnAllItsGroups() {
+        AtomicLong now = new AtomicLong();
+        ComparisonBudget budget = new ComparisonBudget(Duration.ofSeconds(10), Duration.ofSeconds(2), now::get);
+        long spentNanos = 0;
+
+        while (now.get() < 60 * SECOND) {
+            if (budget.book().isPresent()) {
+                budget.spend(4 * MILLI);
+                spentNanos += 4 * MILLI;
+            }
+            now.addAndGet(MILLI);
+        }
+
+        assertTrue(spentNanos > 60 * SECOND / 100 && spentNanos < 60 * SECOND / 45, spentNanos + " ns of a minute");
+    }
+
+    @Test
+    void groupsThatWantToCompareAtOnceTakeTurns() {
+        ComparisonBudget budget = new ComparisonBudget(Duration.ofSeconds(10), Duration.ofSeconds(2), () -> 0);
+        List<Duration> turns = Stream.generate(budget::book)
+                .limit(1_000)
+                .flatMap(Optional::stream)
+                .toList();
+
+        assertEquals(Duration.ZERO, turns.get(0));
+        assertEquals(turns.size(), turns.stream().distinct().count());
+        assertTrue(turns.size() < 100, turns::toString);
+    }
+}

@@ -1,0 +1,301 @@
+package org.uitto.replicated.internal.events;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import com.esotericsoftware.kryo.io.Output;
+import com.typesafe.config.ConfigFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.uitto.history.EventPage;
+import org.uitto.log.LogPosition;
+import org.uitto.log.internal.EntryBatch;
+import org.uitto.log.internal.EntryKind;
+import org.uitto.log.internal.Payloads;
+import org.uitto.log.store.LogStore;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.events.EventFeed.Applied;
+import org.uitto.replicated.internal.events.EventFeed.Asked;
+import org.uitto.replicated.internal.events.EventFeed.Awaited;
+import org.uitto.replicated.internal.events.EventFeed.FeedSetup;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
+import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
+import org.uitto.replicated.internal.session.CommandEntry;
+import org.uitto.replicated.internal.session.Origin;
+import org.uitto.role.internal.RaftInput;
+import org.uitto.role.internal.RaftInput.Entries;
+import org.uitto.role.internal.RaftInput.GetEntries;
+
+/** Where events come from, beside a log that was cut. */
+class EventFeedTest {
+    private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.parseString(LogStore.JOURNAL_SETTING
+                    + " = pekko.persistence.journal.inmem\n" + "pekko.actor.testkit.typed.single-expect-default = 60 s")
+            .withFallback(ConfigFactory.load()));
+    private static final int AT_ONCE = 4;
+
+    private final ValueCodec codec = new ValueCodec(KIT.system());
+    private volatile long baseIndex;
+
+    @AfterAll
+    static void end() {
+        KIT.shutdownTestKit();
+    }
+
+    /** Entries whose events are their indexes; each tenth is none of an event. */
+    private List<EntryBatch> entries(long first, long last) {
+        if (first > last) {
+            return List.of();
+        }
+        Payloads.Builder payloads = new Payloads.Builder();
+        for (long index = first; index <= last; index++) {
+            if (index % 10 == 0) {
+                payloads.add(EntryKind.NO_OP, new byte[0]);
+                continue;
+            }
+            Output output = new Output(64, -1);
+            Sending sending = new Sending(1, 1, 1, index, index, false);
+            CommandEntry.of(
+                            new Origin(KIT.system().ignoreRef(), sending, index, Optional.empty(), false),
+                            index,
+                            Optional.empty(),
+                            false)
+                    .write(output);
+            try {
+                codec.append(index, output);
+            } catch (ValueCodec.CodecException e) {
+                throw new AssertionError(e);
+            }
+            payloads.add(EntryKind.EVENTS, output.toBytes());
+        }
+        return List.of(new EntryBatch(new LogPosition(1, first), payloads.build()));
+    }
+
+    /** Stands for Raft: its log has what is behind {@link #baseIndex}. */
+    private ActorRef<RaftInput> raft() {
+        return KIT.spawn(Behaviors.receiveMessage(message -> {
+            GetEntries wanted = (GetEntries) message;
+            long first = Math.max(baseIndex + 1, wanted.firstIndex());
+            long last = Math.min(wanted.lastIndex(), first + AT_ONCE - 1);
+            wanted.replyTo().tell(new Entries(first, entries(first, last)));
+            return Behaviors.same();
+        }));
+    }
+
+    /** Other nodes, which have all from {@code oldest} on. Their pages begin where it suits them. */
+    private EventPages others(long oldest) {
+        return new EventPages() {
+            @Override
+            public CompletionStage<EventPage> from(long index) {
+                long first = Math.max(oldest, index - 2);
+                try {
+                    return CompletableFuture.completedFuture(
+                            EventLayout.page(first, entries(first, first + 6), Map.of(), codec, EventFeed.PAGE_BYTES));
+                } catch (ValueCodec.CodecException e) {
+                    throw new AssertionError(e);
+                }
+            }
+
+            @Override
+            public CompletionStage<Long> committedIndex() {
+                throw new AssertionError("Nobody asks.");
+            }
+        };
+    }
+
+    private ActorRef<EventFeed.Input> feed(String id, EventPages others) {
+        EventRetention keeping = new EventRetention(true, Optional.empty(), id, Optional.of(others));
+        return KIT.spawn(EventFeed.create(new FeedSetup(raft(), keeping, () -> 0)));
+    }
+
+    private static List<Object> read(ActorRef<EventFeed.Input> feed, long first, long last) {
+        TestProbe<EventPage> reader = KIT.createTestProbe(EventPage.class);
+        EventReader events = new EventReader(KIT.system());
+        List<Object> read = new ArrayList<>();
+        for (long next = first; next <= last; ) {
+            feed.tell(new Asked(new GetEvents(next, reader.getRef())));
+            EventPage page = reader.receiveMessage();
+            assertFalse(page.firstIndex() > next, page::toString);
+            events.read(page, next).forEach(persisted -> read.addAll(persisted.events()));
+            next = page.lastIndex() + 1;
+        }
+        return read;
+    }
+
+    private static List<Object> events(long first, long last) {
+        List<Object> events = new ArrayList<>();
+        LongStream.rangeClosed(first, last).filter(index -> index % 10 != 0).forEach(events::add);
+        return events;
+    }
+
+    private static void awaitKept(ActorRef<EventFeed.Input> feed, long index) throws Exception {
+        CompletableFuture<Void> kept = new CompletableFuture<>();
+        feed.tell(new Awaited(index, kept));
+        kept.get(1, TimeUnit.MINUTES);
+    }
+
+    @Test
+    void theLogIsCutOnceItsEventsAreKept() throws Exception {
+        ActorRef<EventFeed.Input> feed = feed("kept", others(1000));
+        feed.tell(new Applied(1, 2, 40, Map.of()));
+        awaitKept(feed, 40);
+        baseIndex = 40;
+        feed.tell(new Applied(1, 2, 55, Map.of()));
+
+        assertEquals(events(1, 55), read(feed, 1, 55));
+        assertEquals(events(38, 55), read(feed, 38, 55));
+
+        KIT.stop(feed);
+        ActorRef<EventFeed.Input> again = feed("kept", others(1000));
+        again.tell(new Applied(41, 2, 60, Map.of()));
+        awaitKept(again, 60);
+        baseIndex = 60;
+        assertEquals(events(1, 60), read(again, 1, 60));
+    }
+
+    @Test
+    void whatASnapshotStandsForIsReadFromTheLogIfItsClassesAreKnown() {
+        baseIndex = 20;
+        ActorRef<EventFeed.Input> feed =
+                KIT.spawn(EventFeed.create(new FeedSetup(raft(), EventRetention.OFF, () -> 0)));
+        feed.tell(new Applied(31, 1, 45, Map.of()));
+        assertEquals(events(21, 45), read(feed, 21, 45));
+
+        feed.tell(new Applied(31, 2, 45, Map.of())); // The entries are of term 1.
+        TestProbe<EventPage> reader = KIT.createTestProbe(EventPage.class);
+        feed.tell(new Asked(new GetEvents(21, reader.getRef())));
+        assertEquals(31, reader.receiveMessage().firstIndex());
+        assertEquals(events(31, 45), read(feed, 31, 45));
+    }
+
+    @Test
+    void whatThisNodeHasNotSeenItGetsFromTheOthers() throws Exception {
+        baseIndex = 30;
+        ActorRef<EventFeed.Input> feed = feed("filled", others(1));
+        feed.tell(new Applied(31, 2, 45, Map.of()));
+        awaitKept(feed, 30); // Not held up by what the others have.
+        TestProbe<EventPage> reader = KIT.createTestProbe(EventPage.class);
+        reader.awaitAssert(() -> {
+            feed.tell(new Asked(new GetEvents(1, reader.getRef())));
+            assertEquals(1, reader.receiveMessage().firstIndex());
+            feed.tell(new Asked(new GetEvents(30, reader.getRef())));
+            assertEquals(true, reader.receiveMessage().firstIndex() <= 30);
+            return null;
+        });
+
+        assertEquals(events(1, 45), read(feed, 1, 45));
+    }
+
+    @Test
+    void whatNobodyHasIsToldByWhereTheOldestBegins() throws Exception {
+        baseIndex = 30;
+        ActorRef<EventFeed.Input> feed = feed("lost", others(22));
+        feed.tell(new Applied(31, 2, 45, Map.of()));
+        TestProbe<EventPage> reader = KIT.createTestProbe(EventPage.class);
+
+        reader.awaitAssert(() -> {
+            feed.tell(new Asked(new GetEvents(1, reader.getRef())));
+            assertEquals(22, reader.receiveMessage().firstIndex());
+            return null;
+        });
+        awaitKept(feed, 45);
+        assertEquals(events(22, 45), read(feed, 22, 45));
+    }
+
+    @Test
+    void theLogStaysUntilOthersHaveShownThatTheyHaveMore() throws Exception {
+        baseIndex = 30;
+        CompletableFuture<EventPage> answer = new CompletableFuture<>();
+        CompletableFuture<Long> question = new CompletableFuture<>();
+        ActorRef<EventFeed.Input> feed = feed("silent", new EventPages() {
+            @Override
+            public CompletionStage<EventPage> from(long index) {
+                question.complete(index);
+                return answer;
+            }
+
+            @Override
+            public CompletionStage<Long> committedIndex() {
+                throw new AssertionError("Nobody asks.");
+            }
+        });
+        feed.tell(new Applied(31, 2, 45, Map.of()));
+        assertEquals(1, question.get(1, TimeUnit.MINUTES));
+        CompletableFuture<Void> kept = new CompletableFuture<>();
+        feed.tell(new Awaited(45, kept));
+        read(feed, 45, 45); // Answered after that.
+        assertFalse(kept.isDone());
+
+        answer.completeExceptionally(new TimeoutException("as asked"));
+        kept.get(1, TimeUnit.MINUTES);
+        baseIndex = 45;
+        assertEquals(events(31, 45), read(feed, 31, 45));
+    }
+
+    @Test
+    void goesOnFromItsOwnLogIfNobodyElseAnswers() throws Exception {
+        baseIndex = 30;
+        ActorRef<EventFeed.Input> feed = feed("alone", new EventPages() {
+            @Override
+            public CompletionStage<EventPage> from(long index) {
+                return CompletableFuture.failedFuture(new TimeoutException("as asked"));
+            }
+
+            @Override
+            public CompletionStage<Long> committedIndex() {
+                throw new AssertionError("Nobody asks.");
+            }
+        });
+        feed.tell(new Applied(31, 2, 45, Map.of()));
+        TestProbe<EventPage> reader = KIT.createTestProbe(EventPage.class);
+        reader.awaitAssert(() -> {
+            feed.tell(new Asked(new GetEvents(45, reader.getRef())));
+            return reader.receiveMessage();
+        });
+        awaitKept(feed, 45);
+        baseIndex = 45;
+
+        assertEquals(events(31, 45), read(feed, 31, 45));
+        feed.tell(new Asked(new GetEvents(1, reader.getRef())));
+        assertEquals(31, reader.receiveMessage().firstIndex());
+    }
+
+    @Test
+    void asksAgainIfNoOtherNodeRepliesAtFirst() {
+        baseIndex = 30;
+        AtomicBoolean isReachable = new AtomicBoolean();
+        ActorRef<EventFeed.Input> feed = feed("retried", new EventPages() {
+            @Override
+            public CompletionStage<EventPage> from(long index) {
+                return isReachable.getAndSet(true)
+                        ? others(1).from(index)
+                        : CompletableFuture.failedFuture(new TimeoutException("as asked"));
+            }
+
+            @Override
+            public CompletionStage<Long> committedIndex() {
+                throw new AssertionError("Not used.");
+            }
+        });
+
+        feed.tell(new Applied(31, 2, 45, Map.of()));
+
+        KIT.createTestProbe().awaitAssert(() -> {
+            assertEquals(events(1, 45), read(feed, 1, 45));
+            return null;
+        });
+    }
+}

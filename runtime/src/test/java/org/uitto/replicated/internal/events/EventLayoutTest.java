@@ -1,0 +1,160 @@
+package org.uitto.replicated.internal.events;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.esotericsoftware.kryo.io.Output;
+import com.typesafe.config.ConfigFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.uitto.Counter.Incremented;
+import org.uitto.history.EventPage;
+import org.uitto.kryo.ClassShapes;
+import org.uitto.log.LogPosition;
+import org.uitto.log.internal.EntryBatch;
+import org.uitto.log.internal.EntryKind;
+import org.uitto.log.internal.Payloads;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
+import org.uitto.replicated.internal.session.CommandEntry;
+import org.uitto.replicated.internal.session.Origin;
+
+class EventLayoutTest {
+    private static final ActorTestKit KIT = ActorTestKit.create(
+            ConfigFactory.parseString("uitto.kryo.registrations { \"org.uitto.Counter$Incremented\" = 1000 }")
+                    .withFallback(ConfigFactory.load()));
+    private static final int MAX_BYTES = 16 * 1024;
+
+    private final ValueCodec codec = new ValueCodec(KIT.system());
+
+    @AfterAll
+    static void end() {
+        KIT.shutdownTestKit();
+    }
+
+    /** One command, as a leader has them in its log that are sent one at a time. */
+    private EntryBatch batch(long term, long index, Object event) throws CodecException {
+        Output output = new Output(64, -1);
+        Sending sending = new Sending(1, 1, 1, index, index, false);
+        Origin origin = new Origin(KIT.system().ignoreRef(), sending, index, Optional.empty(), false);
+        CommandEntry.of(origin, index, Optional.empty(), false).write(output);
+        codec.append(event, output);
+        byte[] entry = output.toBytes();
+        return new EntryBatch(
+                new LogPosition(term, index),
+                new Payloads.Builder().add(EntryKind.EVENTS, entry).build());
+    }
+
+    /** Reads all that {@code batches} hold, page after page. */
+    private List<Object> read(List<EntryBatch> batches, Map<Long, ClassShapes> shapes) throws CodecException {
+        EventReader reader = new EventReader(KIT.system());
+        List<Object> events = new ArrayList<>();
+        for (int next = 1; next <= batches.size(); ) {
+            EventPage page =
+                    EventLayout.page(next, batches.subList(next - 1, batches.size()), shapes, codec, MAX_BYTES);
+            assertTrue(page.events().length() <= MAX_BYTES || page.lastIndex() == next, page::toString);
+            reader.read(page, next).forEach(persisted -> events.addAll(persisted.events()));
+            next = (int) page.lastIndex() + 1;
+        }
+        return events;
+    }
+
+    @Test
+    void aPageIsNoLargerThanItMayBeHoweverManyBatchesThereAre() throws Exception {
+        List<EntryBatch> batches = new ArrayList<>();
+        for (long index = 1; index <= 3000; index++) {
+            batches.add(batch(1 + index / 1000, index, new Incremented(index)));
+        }
+        ClassShapes shapes = codec.takeShapes();
+        assertFalse(shapes.isEmpty());
+
+        List<Object> events = read(batches, Map.of(1L, shapes, 2L, shapes, 4L, shapes));
+
+        assertEquals(
+                LongStream.rangeClosed(1, 3000)
+                        .<Object>mapToObj(Incremented::new)
+                        .toList(),
+                events);
+        EventPage first = EventLayout.page(1, batches.subList(0, 100), Map.of(1L, shapes), codec, MAX_BYTES);
+        assertEquals(100, first.lastIndex());
+    }
+
+    @Test
+    void aPageThatIsTooLargeByNowIsGivenInParts() throws Exception {
+        List<EntryBatch> batches = new ArrayList<>();
+        for (long index = 1; index <= 3000; index++) {
+            batches.add(batch(1 + index / 1000, index, new Incremented(index)));
+        }
+        ClassShapes shapes = codec.takeShapes();
+        EventPage page = EventLayout.page(1, batches, Map.of(1L, shapes, 2L, shapes), codec, 1 << 20);
+        assertTrue(page.events().length() > 3 * MAX_BYTES, page::toString);
+        EventReader reader = new EventReader(KIT.system());
+        List<Object> events = new ArrayList<>();
+
+        for (long next = 1; next <= page.lastIndex(); ) {
+            EventPage part = EventLayout.part(page, next, codec, MAX_BYTES);
+            assertEquals(next, part.firstIndex());
+            assertTrue(part.events().length() <= MAX_BYTES, part::toString);
+            reader.read(part, next).forEach(persisted -> events.addAll(persisted.events()));
+            next = part.lastIndex() + 1;
+        }
+
+        assertEquals(
+                LongStream.rangeClosed(1, 3000)
+                        .<Object>mapToObj(Incremented::new)
+                        .toList(),
+                events);
+    }
+
+    @Test
+    void eventsOfWhichNobodyHasSaidAnythingGetTheShapesOfThisNodesClasses() throws Exception {
+        List<EntryBatch> batches = List.of(batch(1, 1, new Incremented(1)), batch(1, 2, "text"), batch(2, 3, "text"));
+        ClassShapes said = codec.takeShapes();
+
+        EventPage page = EventLayout.page(1, batches, Map.of(), codec, MAX_BYTES);
+
+        List<ClassShapes> found = new ArrayList<>();
+        EventLayout.read(page, codec, (index, timeMillis, input, end, shapes) -> found.add(shapes));
+        assertEquals(List.of(said, said, ClassShapes.NONE), found);
+    }
+
+    @Test
+    void anEventThatIsLargerThanAPageHasOneOfItsOwn() throws Exception {
+        List<Object> events = List.of("small", "x".repeat(2 * MAX_BYTES), "y".repeat(MAX_BYTES), "last");
+        List<EntryBatch> batches = new ArrayList<>();
+        for (Object event : events) {
+            batches.add(batch(1, batches.size() + 1, event));
+        }
+
+        assertEquals(events, read(batches, Map.of()));
+    }
+
+    @Test
+    void aPageIsCutAfterAnyIndex() throws Exception {
+        List<EntryBatch> batches = new ArrayList<>();
+        for (long index = 1; index <= 9; index++) {
+            batches.add(batch(1 + index / 4, index, new Incremented(index)));
+        }
+        EventPage page = EventLayout.page(1, batches, Map.of(1L, codec.takeShapes()), codec, MAX_BYTES);
+
+        for (long last = 1; last <= 9; last++) {
+            EventPage cut = page.upTo(last);
+
+            assertEquals(List.of(last, last), List.of(cut.lastIndex(), cut.timeMillis()));
+            assertEquals(
+                    LongStream.rangeClosed(1, last).mapToObj(Incremented::new).toList(),
+                    new EventReader(KIT.system())
+                            .read(cut, 1).stream()
+                                    .flatMap(each -> each.events().stream())
+                                    .toList());
+        }
+    }
+}

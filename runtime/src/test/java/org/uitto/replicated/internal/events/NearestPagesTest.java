@@ -1,0 +1,204 @@
+package org.uitto.replicated.internal.events;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.uitto.history.EventPage;
+import org.uitto.log.GroupId;
+import org.uitto.log.Lineage;
+import org.uitto.replicated.internal.Lineages;
+import org.uitto.replicated.internal.events.LocalFirstEventPages.PagesSetup;
+import org.uitto.replicated.internal.protocol.PageOrigin;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexIs;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
+import org.uitto.replicated.internal.protocol.SourcedPage;
+
+/** Which replica is asked for events, if some are of no use. */
+class NearestPagesTest {
+    private final ActorTestKit kit = ActorTestKit.create();
+    private final List<String> contacts = new CopyOnWriteArrayList<>();
+    private final LocalFirstEventPages pages = new LocalFirstEventPages(new PagesSetup(
+            kit.system(),
+            new GroupId("group"),
+            () -> contacts,
+            contact -> Adapter.toClassic(kit.system()).actorSelection("/user/" + contact),
+            contacts::addAll,
+            Optional::empty,
+            Optional.empty(),
+            Duration.ofSeconds(60)));
+
+    @AfterEach
+    void end() {
+        kit.shutdownTestKit();
+    }
+
+    /** A replica that has the events from {@code firstIndex} to {@code lastIndex}. */
+    private void replica(String name, long firstIndex, long lastIndex) {
+        kit.spawn(
+                Behaviors.<ReplicaInput>receiveMessage(message -> {
+                    GetEvents question = (GetEvents) message;
+                    long first = Math.max(firstIndex, question.firstIndex());
+                    question.replyTo()
+                            .tell(
+                                    first > lastIndex
+                                            ? EventPage.empty(first)
+                                            : new EventPage(first, lastIndex, 1, ByteString.fromString(name)));
+                    return Behaviors.same();
+                }),
+                name);
+    }
+
+    private static <T> T joined(CompletionStage<T> stage) throws Exception {
+        return stage.toCompletableFuture().get(1, TimeUnit.MINUTES);
+    }
+
+    /** Reads up to {@code lastIndex}, however often there is nothing, and tells who has had something. */
+    private List<String> read(long from, long lastIndex) throws Exception {
+        List<String> sources = new ArrayList<>();
+        for (long next = from; next <= lastIndex; ) {
+            EventPage page = joined(pages.from(next));
+            assertEquals(next, page.firstIndex());
+            if (page.lastIndex() >= next) {
+                sources.add(page.events().utf8String());
+            }
+            next = page.lastIndex() + 1;
+        }
+        return sources;
+    }
+
+    @Test
+    void leavesAReplicaThatGetsNothingAnyMore() throws Exception {
+        contacts.addAll(List.of("halted", "nobody", "whole"));
+        replica("halted", 1, 10);
+        replica("whole", 1, 20);
+
+        assertEquals(List.of("halted", "whole"), read(1, 20));
+        assertEquals(21, joined(pages.from(21)).firstIndex());
+    }
+
+    @Test
+    void saysThatEventsAreGoneThoughAReplicaIsBehindThem() throws Exception {
+        contacts.addAll(List.of("halted", "whole"));
+        replica("halted", 1, 10);
+        replica("whole", 16, 20);
+        read(1, 10);
+
+        EventPage page = joined(pages.from(11));
+        while (page.firstIndex() == 11) {
+            page = joined(pages.from(11));
+        }
+
+        assertEquals(16, page.firstIndex());
+    }
+
+    @Test
+    void learnsFromWhoeverDoesNotLeadWhereMembersAre() throws Exception {
+        contacts.add("follower");
+        kit.spawn(
+                Behaviors.<ReplicaInput>receiveMessage(message -> {
+                    ((GetReadIndex) message)
+                            .proxy()
+                            .tell(new LeaderIs(3, Optional.of("leader"), List.of("leader", "third")));
+                    return Behaviors.same();
+                }),
+                "follower");
+        kit.spawn(
+                Behaviors.<ReplicaInput>receiveMessage(message -> {
+                    GetReadIndex question = (GetReadIndex) message;
+                    question.proxy().tell(new ReadIndexIs(question.ticket(), 42));
+                    return Behaviors.same();
+                }),
+                "leader");
+
+        assertEquals(42, joined(pages.committedIndex()));
+        assertEquals(List.of("follower", "leader", "third"), contacts);
+    }
+
+    /** A replica of {@code lineage} that has the events up to {@code lastIndex}. */
+    private void replica(String name, long lastIndex, Lineage lineage, boolean hasLeader) {
+        kit.spawn(
+                Behaviors.<ReplicaInput>receiveMessage(message -> {
+                    GetEvents question = (GetEvents) message;
+                    long first = question.firstIndex();
+                    EventPage page = first > lastIndex
+                            ? EventPage.empty(first)
+                            : new EventPage(first, lastIndex, 1, ByteString.fromString(name));
+                    question.replyTo()
+                            .unsafeUpcast()
+                            .tell(new SourcedPage(page, new PageOrigin(lineage, hasLeader, false)));
+                    return Behaviors.same();
+                }),
+                name);
+        contacts.add(name);
+    }
+
+    private String sourceOfPageFrom(long index) throws Exception {
+        return pages.from(index)
+                .toCompletableFuture()
+                .get(60, TimeUnit.SECONDS)
+                .events()
+                .utf8String();
+    }
+
+    @Test
+    void keepsToItsHistoryWhileThatHasALeader() throws Exception {
+        replica("own", 10, Lineages.ORIGINAL, true);
+        replica("restored", 500, Lineages.RESTORED, true);
+        replica("unrelated", 500, Lineages.UNRELATED, true);
+        assertEquals("own", sourceOfPageFrom(1));
+
+        for (int i = 0; i < 20; i++) {
+            assertEquals("", sourceOfPageFrom(11));
+        }
+        assertEquals(Lineages.ORIGINAL, pages.origin().lineage());
+    }
+
+    @Test
+    @Timeout(60)
+    void leavesALeftoverReplicaForTheLaterHistory() throws Exception {
+        replica("leftover", 900, Lineages.ORIGINAL, false);
+        replica("restored", 500, Lineages.RESTORED, true);
+        assertEquals("leftover", sourceOfPageFrom(1));
+
+        while (!pages.origin().lineage().equals(Lineages.RESTORED)) {
+            assertEquals("", sourceOfPageFrom(901));
+        }
+        assertEquals("restored", sourceOfPageFrom(101));
+    }
+
+    @Test
+    void startsAtAReplicaThatHasTheHistoryOfItsOffset() throws Exception {
+        replica("older", 900, Lineages.ORIGINAL, true);
+        replica("restored", 500, Lineages.RESTORED, true);
+
+        pages.expectHistory(Lineages.RESTORED.currentId());
+
+        assertEquals("restored", sourceOfPageFrom(200));
+    }
+
+    @Test
+    void aReplicaCopiesEventsOnlyFromItsOwnHistory() throws Exception {
+        replica("unrelated", 900, Lineages.UNRELATED, true);
+        replica("own", 500, Lineages.RESTORED, true);
+
+        pages.requireHistory(() -> Lineages.RESTORED);
+
+        assertEquals("own", sourceOfPageFrom(1));
+    }
+}

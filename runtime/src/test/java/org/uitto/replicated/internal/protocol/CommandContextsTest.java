@@ -1,0 +1,51 @@
+package org.uitto.replicated.internal.protocol;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import java.util.HexFormat;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+
+/** A layout that changes would be misread by the nodes that are not updated yet. */
+class CommandContextsTest {
+    private static byte[] written(CommandContexts contexts) {
+        Output output = new Output(64, -1);
+        contexts.write(output);
+        return output.toBytes();
+    }
+
+    @Test
+    void standBetweenTheCommandsAndTheirShapes() throws CodecException {
+        CommandContexts contexts = CommandContexts.of(Map.of(0, new byte[] {7}, 300, new byte[] {8, 9}));
+        assertEquals("ff02000107ac02020809", HexFormat.of().formatHex(written(contexts)));
+
+        Input input = new Input(HexFormat.of().parseHex("ff02000107ac0202080901"));
+        CommandContexts read = CommandContexts.read(input);
+
+        assertArrayEquals(new byte[] {7}, read.at(0));
+        assertArrayEquals(new byte[0], read.at(1));
+        assertArrayEquals(new byte[] {8, 9}, read.at(300));
+        assertEquals(1, input.readByte(), "the shapes follow");
+    }
+
+    @Test
+    void takeNoBytesIfThereAreNone() throws CodecException {
+        assertEquals(0, written(CommandContexts.of(Map.of())).length);
+        assertSame(CommandContexts.NONE, CommandContexts.read(new Input(new byte[0])));
+        assertSame(CommandContexts.NONE, CommandContexts.read(new Input(new byte[] {1, 2})));
+    }
+
+    @Test
+    void areRefusedIfTheyClaimMoreThanThereIs() {
+        for (String damaged : new String[] {"ff", "ff01", "ff0100", "ff01000507", "ff0100ffffffff0f", "ffffffffff07"}) {
+            Input input = new Input(HexFormat.of().parseHex(damaged));
+            assertThrows(CodecException.class, () -> CommandContexts.read(input), damaged);
+        }
+    }
+}

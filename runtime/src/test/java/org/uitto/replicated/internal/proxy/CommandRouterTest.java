@@ -1,0 +1,75 @@
+package org.uitto.replicated.internal.proxy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.uitto.replicated.ReplicationException;
+
+/** What becomes of commands for which there is no way yet. */
+class CommandRouterTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private static final ActorTestKit KIT = ActorTestKit.create(
+            ConfigFactory.parseString("uitto.proxy.give-up-after = 3 s").withFallback(ConfigFactory.load()));
+
+    private final ReplicationException nobody = new ReplicationException.NotLeader("Nobody is there");
+
+    private record Question(String text, ActorRef<String> replyTo) {}
+
+    @AfterAll
+    static void stop() {
+        KIT.shutdownTestKit();
+    }
+
+    private static CompletableFuture<String> ask(CommandRouter router, String text) {
+        return AskPattern.<Object, String>ask(
+                        router.ref(),
+                        replyTo -> new Question(text, replyTo),
+                        PATIENCE,
+                        KIT.system().scheduler())
+                .toCompletableFuture();
+    }
+
+    @Test
+    void eachCommandHasItsOwnTimeWhateverFailsBefore() {
+        CommandRouter router = new CommandRouter(KIT.system(), "patient", System::nanoTime, () -> {});
+        long beganNanos = System.nanoTime();
+        CompletableFuture<String> reply = ask(router, "first");
+
+        assertTrue(router.fail(nobody));
+        assertFalse(reply.isDone());
+
+        CompletionException failure = assertThrows(CompletionException.class, reply::join);
+        assertInstanceOf(ReplicationException.NotLeader.class, failure.getCause());
+        assertTrue(System.nanoTime() - beganNanos >= Duration.ofSeconds(3).toNanos());
+        assertFalse(router.fail(nobody));
+    }
+
+    @Test
+    void whatIsLeftAfterAFailureGoesItsWayInOrder() {
+        CommandRouter router = new CommandRouter(KIT.system(), "open", System::nanoTime, () -> {});
+        TestProbe<Object> actor = KIT.createTestProbe();
+        router.ref().tell("one");
+        router.fail(nobody);
+        router.ref().tell("two");
+
+        router.open(List.of(actor.getRef()), command -> 0);
+        router.ref().tell("three");
+
+        assertEquals(List.of("one", "two", "three"), actor.receiveSeveralMessages(3));
+    }
+}

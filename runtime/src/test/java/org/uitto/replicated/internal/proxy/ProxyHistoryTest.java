@@ -1,0 +1,180 @@
+package org.uitto.replicated.internal.proxy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.replicated.internal.Lineages.ORIGINAL;
+import static org.uitto.replicated.internal.Lineages.RESTORED;
+import static org.uitto.replicated.internal.Lineages.RESTORED_AGAIN;
+import static org.uitto.replicated.internal.Lineages.UNRELATED;
+import static org.uitto.replicated.internal.proxy.ProxyBench.assertReply;
+import static org.uitto.replicated.internal.proxy.ProxyBench.failure;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.uitto.log.Lineage;
+import org.uitto.replicated.Consistency;
+import org.uitto.replicated.ReadToken;
+import org.uitto.replicated.ReplicationException.NotLeader;
+import org.uitto.replicated.ReplicationException.Rejected;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadAnswers;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexIs;
+import org.uitto.replicated.internal.protocol.ProxyInput.RepliedHere;
+import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
+import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
+
+/** A proxy among replicas of several histories of one group. */
+class ProxyHistoryTest {
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
+
+    private final ProxyBench bench = new ProxyBench(true);
+
+    @AfterEach
+    void close() {
+        bench.close();
+    }
+
+    private void leads(long term, String contact, Lineage lineage) {
+        bench.inbox.tell(new LeaderIs(term, Optional.of(contact), List.of(), false, Optional.of(lineage)));
+    }
+
+    private void answer(ReadBatch reads, String value, long index, Lineage lineage) {
+        bench.inbox.tell(
+                new ReadAnswers(List.of(new RepliedHere(reads.firstNumber(), reads.attempt(), value)), index, lineage));
+    }
+
+    @Test
+    void neverMovesToAnUnrelatedGroup() {
+        leads(1, "x", ORIGINAL);
+        CompletableFuture<String> reply = bench.say("word");
+        bench.refuse(bench.batchAt("x"));
+
+        leads(9, "y", UNRELATED);
+        bench.pass(ProxyBench.SETTINGS.giveUpAfter().plusSeconds(1));
+
+        String message = String.valueOf(failure(NotLeader.class, reply).getMessage());
+        assertTrue(message.contains("at y is in history 444, which is unrelated to history 111"), message);
+        bench.assertNothingSentTo("y");
+    }
+
+    @Test
+    void neverMovesToAnOlderHistoryWhateverItsTerm() {
+        leads(2_001, "x", RESTORED_AGAIN);
+        leads(5_000, "y", RESTORED);
+        leads(6_000, "z", ORIGINAL);
+        leads(7_000, "z", Lineage.UNKNOWN);
+        bench.pass(GRACE_PERIOD);
+
+        bench.tell("word");
+
+        assertEquals(2_001, bench.batchAt("x").sending().term());
+    }
+
+    @Test
+    void staysWithALeaderOfItsOwnHistoryWhenOneNodeIsRestored() {
+        leads(1, "x", ORIGINAL);
+        leads(1_001, "y", RESTORED);
+        leads(1, "x", ORIGINAL);
+        bench.pass(GRACE_PERIOD);
+
+        bench.tell("word");
+
+        assertEquals(1, bench.batchAt("x").sending().term());
+    }
+
+    @Test
+    void resendsInTheSameSessionIfTheNewHistoryHasIt() {
+        leads(1, "x", ORIGINAL);
+        bench.tell("word");
+        CommandBatch first = bench.batchAt("x");
+
+        leads(1_001, "y", RESTORED);
+        bench.pass(GRACE_PERIOD);
+
+        CommandBatch again = bench.batchAt("y");
+        assertEquals(first.sending().session(), again.sending().session());
+        assertTrue(again.sending().again());
+    }
+
+    @Test
+    void resendsInANewSessionIfItsOwnWasCut() throws Exception {
+        bench.offer(160);
+        leads(9_000, "x", RESTORED);
+        CompletableFuture<String> reply = bench.say("word");
+        bench.batchAt("x");
+
+        bench.offer(170);
+        leads(2_001, "y", RESTORED_AGAIN);
+        bench.pass(GRACE_PERIOD);
+
+        CommandBatch again = bench.batchAt("y");
+        assertEquals(170, again.sending().session());
+        bench.answer(bench.replied(ProxyBench.first(again), "said"));
+        assertReply("said", reply);
+    }
+
+    @Test
+    void takesNoReadFromAnotherHistory() throws Exception {
+        leads(1, "x", ORIGINAL);
+        CompletableFuture<String> reply = bench.read(Consistency.local());
+
+        answer(bench.readsAt("x"), "foreign", 500, UNRELATED);
+        bench.pass(Duration.ofSeconds(3));
+        assertFalse(reply.isDone());
+        answer(bench.readsAt("y"), "own", 7, ORIGINAL);
+
+        assertReply("own", reply);
+    }
+
+    @Test
+    void asksForANewReadIndexInTheNewHistory() {
+        leads(1, "x", ORIGINAL);
+        bench.tellRead(Consistency.linearizable());
+        bench.inbox.tell(new ReadIndexIs(bench.indexAskedAt("x").ticket(), 90_000));
+        assertEquals(90_000, bench.readsAt("x").minIndex());
+
+        leads(1_001, "y", RESTORED);
+        bench.pass(GRACE_PERIOD);
+        bench.inbox.tell(new ReadIndexIs(bench.indexAskedAt("y").ticket(), 160));
+
+        assertEquals(160, bench.readsAt("x").minIndex());
+    }
+
+    @Test
+    void rejectsATokenThatARestoreHasCut() {
+        CompletableFuture<String> reply = bench.read(Consistency.after(ReadToken.parse("120/0111")));
+
+        answer(bench.readsAt("x"), "without the write", 160, RESTORED);
+        leads(1_001, "x", RESTORED);
+        bench.pass(Duration.ofSeconds(3));
+
+        String message = String.valueOf(failure(Rejected.class, reply).getMessage());
+        assertTrue(message.contains("cut after index 100"), message);
+    }
+
+    @Test
+    void acceptsATokenFromBeforeTheCutAndOneWithoutAHistory() throws Exception {
+        leads(1_001, "x", RESTORED);
+        for (String token : List.of("100/0111", "120")) {
+            CompletableFuture<String> reply = bench.read(Consistency.after(ReadToken.parse(token)));
+
+            answer(bench.readsAt("x"), token, 160, RESTORED);
+
+            assertReply(token, reply);
+        }
+    }
+
+    @Test
+    void aTokenKeepsItsHistoriesAsText() {
+        ReadToken both = ReadToken.ofAll(List.of(ReadToken.parse("7/0111"), new ReadToken(0)));
+
+        assertEquals("7/0/0111/00", both.toString());
+        assertEquals("7/0111", ReadToken.parse(both.toString()).of(0).toString());
+        assertEquals("0", ReadToken.parse(both.toString()).of(1).toString());
+    }
+}

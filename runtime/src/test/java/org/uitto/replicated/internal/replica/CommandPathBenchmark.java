@@ -1,0 +1,184 @@
+package org.uitto.replicated.internal.replica;
+
+import com.esotericsoftware.kryo.io.Input;
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Fork;
+import org.openjdk.jmh.annotations.Measurement;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.annotations.OperationsPerInvocation;
+import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.TearDown;
+import org.openjdk.jmh.annotations.Warmup;
+import org.uitto.kryo.AskHome;
+import org.uitto.kryo.ClassShapes;
+import org.uitto.log.Lineage;
+import org.uitto.log.LogPosition;
+import org.uitto.log.internal.EntryBatch;
+import org.uitto.log.internal.EntryKind;
+import org.uitto.log.internal.Payloads;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.protocol.ProxyInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
+import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
+import org.uitto.replicated.internal.protocol.ReplyTargets;
+import org.uitto.replicated.internal.proxy.CommandPacker;
+import org.uitto.replicated.internal.proxy.PendingCommand;
+import org.uitto.replicated.internal.proxy.ProxySettings;
+import org.uitto.replicated.internal.proxy.ReplyHandler;
+import org.uitto.replicated.internal.session.Origin;
+import org.uitto.replicated.internal.session.ReplyBatcher;
+import org.uitto.replicated.internal.session.SessionOpening;
+import org.uitto.replicated.internal.session.Sessions;
+import org.uitto.replicated.internal.session.SpeculativeState;
+import org.uitto.replicated.internal.state.CommittedState;
+import org.uitto.replicated.internal.state.Leadership;
+import org.uitto.replicated.internal.state.Leadership.LeadershipSetup;
+import org.uitto.replicated.internal.state.ReplicaSettings;
+
+/** What a command of a hundred characters costs on its way, beside network, disk and hand-overs: nanoseconds a command. */
+@State(Scope.Thread)
+@BenchmarkMode(Mode.AverageTime)
+@OutputTimeUnit(TimeUnit.NANOSECONDS)
+@Fork(1)
+@Warmup(iterations = 5, time = 1)
+@Measurement(iterations = 5, time = 1)
+public class CommandPathBenchmark {
+    private static final int BATCH = 256;
+    private static final long TIME_MILLIS = 1_000_000;
+    private static final long SESSION = 1;
+    private static final Duration LONG = Duration.ofHours(1);
+
+    /** Counts what it is told. */
+    private static final class Tally extends ReplicatedBehavior<Words.Say, Words.Said, Long> {
+        @Override
+        protected Long emptyState() {
+            return 0L;
+        }
+
+        @Override
+        protected CommandHandler<Words.Say, Words.Said, Long> commandHandler() {
+            return (count, say) ->
+                    Effect().persist(new Words.Said(say.word())).thenReply(say.replyTo(), after -> "said");
+        }
+
+        @Override
+        protected EventHandler<Long, Words.Said> eventHandler() {
+            return (count, said) -> count + 1;
+        }
+    }
+
+    private final ActorTestKit kit = ActorTestKit.create(Words.registrations().withFallback(ConfigFactory.load()));
+    private final ActorRef<String> asker = kit.<String>createTestProbe().getRef();
+    private final ActorRef<ProxyInput> proxy = kit.<ProxyInput>createTestProbe().getRef();
+    private final ValueCodec codec = new ValueCodec(kit.system());
+    private final AskHome home = AskHome.of(asker);
+    private final CommandPacker packer = new CommandPacker(
+            codec,
+            home,
+            new ProxySettings(BATCH, BATCH, 1 << 20, 1 << 20, 1, LONG, LONG, LONG, LONG),
+            (command, failure) -> {
+                throw new AssertionError(failure);
+            });
+    private final Tally tally = new Tally();
+    private final Words.Say command = new Words.Say("w".repeat(100), asker);
+    private final EntryBatch opening = new EntryBatch(
+            new LogPosition(1, SESSION),
+            Payloads.single(EntryKind.SESSION_OPENED, new SessionOpening(TIME_MILLIS, 60_000, 10).toBytes()));
+    private final byte[] packed =
+            ((SerializedCommands) packedAnew().payload()).bytes().toArrayUnsafe();
+    private final EntryBatch entries = new EntryBatch(new LogPosition(1, SESSION + 1), handledAnew());
+
+    @TearDown
+    public void stop() {
+        kit.shutdownTestKit();
+    }
+
+    /** At the client: commands to bytes. */
+    @Benchmark
+    @OperationsPerInvocation(BATCH)
+    public Object pack() {
+        return packedAnew();
+    }
+
+    private CommandPacker.Packed packedAnew() {
+        ArrayDeque<PendingCommand> waiting = new ArrayDeque<>();
+        for (int i = 0; i < BATCH; i++) {
+            waiting.add(new PendingCommand(command, ReplyHandler.of(command), 0));
+        }
+        return packer.serialized(waiting).orElseThrow();
+    }
+
+    /** At the leader: bytes to commands. */
+    @Benchmark
+    @OperationsPerInvocation(BATCH)
+    public Object unpack() {
+        codec.beginRun();
+        try {
+            return codec.readCommands(
+                    new Input(packed), BATCH, ClassShapes.NONE, home); // What follows them says how their classes look.
+        } finally {
+            codec.endRun();
+        }
+    }
+
+    /** At the leader: commands to events, replies and entries. */
+    @Benchmark
+    @OperationsPerInvocation(BATCH)
+    public Object handle() {
+        return handledAnew();
+    }
+
+    private Payloads handledAnew() {
+        Leadership<Words.Say, Words.Said, Long> leadership = new Leadership<>(
+                1,
+                new SpeculativeState<>(0L, Set.of(), Map.of(), TIME_MILLIS, Lineage.UNKNOWN),
+                tally,
+                new LeadershipSetup(
+                        codec,
+                        new ReplicaSettings(BATCH, 1 << 30, 1 << 20, 1 << 20, Long.MAX_VALUE, LONG, 10),
+                        new Sessions(),
+                        () -> SESSION,
+                        new ReplyBatcher(1 << 20, answers -> {
+                            throw new AssertionError(answers);
+                        }),
+                        () -> TIME_MILLIS,
+                        kit.system().log()));
+        Sending sending = new Sending(SESSION, 1, 1, 1, 1, false);
+        codec.beginRun();
+        try {
+            for (int i = 0; i < BATCH; i++) {
+                leadership.handle(new Origin(proxy, sending, 1 + i, ReplyTargets.of(command), false), command);
+            }
+        } finally {
+            codec.endRun();
+        }
+        return leadership.takeProposals().orElseThrow();
+    }
+
+    /** At a follower: committed entries to state. */
+    @Benchmark
+    @OperationsPerInvocation(BATCH)
+    public Object apply() throws CodecException {
+        CommittedState<Words.Said, Long> applied = new CommittedState<>(0L, tally.eventHandler(), codec);
+        applied.apply(opening, null);
+        applied.apply(entries, null);
+        return Optional.of(applied.state()).filter(count -> count == BATCH).orElseThrow();
+    }
+}

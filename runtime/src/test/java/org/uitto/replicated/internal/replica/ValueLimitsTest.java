@@ -1,0 +1,75 @@
+package org.uitto.replicated.internal.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.uitto.pieces.LargeMessages;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.protocol.ProxyInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
+import org.uitto.replicated.internal.session.Origin;
+import org.uitto.replicated.internal.state.ReplicaSettings;
+import org.uitto.replicated.internal.state.ValueLimits;
+
+/** How large replies may be to clients that take messages in pieces, and to those of the first release, which don't. */
+class ValueLimitsTest {
+    private static final ActorTestKit KIT = ActorTestKit.create();
+    private static final ReplicaSettings SETTINGS =
+            new ReplicaSettings(10, 1 << 20, 1_000, 1_000, 1 << 20, Duration.ofHours(1), 10);
+
+    private final ValueCodec codec = new ValueCodec(KIT.system());
+    private final ValueLimits limits = new ValueLimits(SETTINGS, LargeMessages.get(KIT.system()));
+
+    @AfterAll
+    static void stop() {
+        KIT.shutdownTestKit();
+    }
+
+    private static Origin origin(boolean takesPieces) {
+        return new Origin(
+                KIT.<ProxyInput>createTestProbe().getRef(),
+                new Sending(1, 1, 1, 1, 1, false, takesPieces),
+                1,
+                Optional.empty(),
+                false);
+    }
+
+    private String refusal(boolean takesPieces) {
+        return String.valueOf(assertThrows(
+                        CodecException.class, () -> limits.reply("x".repeat(2_000), takesPieces, codec))
+                .getMessage());
+    }
+
+    @Test
+    void aClientOfTheFirstReleaseGetsWhatItsMessagesCarryAndElseTheOldError() throws CodecException {
+        limits.takePieces();
+
+        assertTrue(limits.reply("short", false, codec).length() > 5);
+        assertTrue(refusal(false).contains("1000 are allowed (uitto.replica.max-answer-bytes)"));
+        assertEquals(limits.events(), limits.eventsFor(origin(false), Optional.of(new byte[1_000])));
+        assertEquals(SETTINGS.eventLimit(), limits.eventsFor(origin(false), Optional.of(new byte[1_001])));
+    }
+
+    @Test
+    void aClientThatTakesPiecesGetsLargeRepliesFromTheFirstOn() throws CodecException {
+        limits.takePieces();
+
+        assertTrue(limits.reply("x".repeat(1 << 20), true, codec).length() > 1 << 20);
+        assertEquals(limits.events(), limits.eventsFor(origin(true), Optional.of(new byte[1 << 20])));
+    }
+
+    @Test
+    void theOldLimitsStayUntilTheGroupHasAgreed() {
+        assertTrue(refusal(true).contains("1000 are allowed (uitto.replica.max-answer-bytes)"));
+        assertEquals(SETTINGS.eventLimit(), limits.events());
+        limits.takePieces();
+        assertEquals("uitto.pieces.max-bytes", limits.events().setting());
+    }
+}

@@ -94,15 +94,15 @@ final class GroupMeterRegistry {
 
     /** Marks groups whose replicas do not reply, so that their status is stale. */
     void markUnresponsive(Collection<GroupId> groups) {
-        roles.silent(groups);
+        roles.unresponsive(groups);
     }
 
     void groupStopped(GroupId group) {
-        roles.ended(group);
+        roles.groupStopped(group);
         failedEntities.changed(group.value(), FailedEntities.NONE);
         all.remove(group.value());
         removeMeters(group.value());
-        observer.forget(group);
+        observer.remove(group);
         if (measured.size() < Math.min(maxGroups, all.size())) {
             addMeters((measured.isEmpty() ? all.firstEntry() : all.higherEntry(measured.lastKey())).getValue());
         }

@@ -13,54 +13,59 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.PeerStatus;
 
-/** The meters of one group of this node. They show what was told last. */
+/** The meters of one group on this node. They show the latest reported status. */
 final class GroupMeters {
     private static final String BYTES = "bytes";
 
     private final Meters meters;
     private final Map<NodeId, Meters> peers = new HashMap<>();
     private final LongAdder snapshots = new LongAdder();
-    private final GroupCounters pulse;
+    private final GroupCounters counters;
     private volatile ReplicaStatus status;
 
-    /** Registers them, with the tags that {@code meters} has. */
-    GroupMeters(Meters meters, GroupCounters pulse, ReplicaStatus first) {
+    /** Registers the meters, with the tags of {@code meters}. */
+    GroupMeters(Meters meters, GroupCounters counters, ReplicaStatus first) {
         this.meters = meters;
-        this.pulse = pulse;
+        this.counters = counters;
         this.status = first;
         meters.gauge(
                 "uitto.group.role",
                 null,
-                "What the node is in the group: " + RoleGauges.LEGEND,
+                "The node's role in the group: " + RoleGauges.LEGEND,
                 () -> RoleGauges.code(status.group().role()));
         gauge(
                 "uitto.group.has.leader",
-                "1 if the node leads the group, or knows who does",
+                "1 if the node leads the group or knows the leader",
                 group -> RoleGauges.hasLeader(group.group()) ? 1 : 0);
         gauge(
                 "uitto.group.term",
-                "The term that the node knows",
+                "The node's current term",
                 group -> group.group().term());
         gauge(
                 "uitto.group.sessions",
-                "How many proxies the group remembers, one for each actor system that has sent commands",
+                "Number of client sessions, one for each actor system that has sent commands",
                 ReplicaStatus::sessionCount);
         meters.gauge(
                 "uitto.group.log",
                 BYTES,
-                "What the entries of the log take in memory, and about as much on disk",
+                "Size of the log entries in memory; about the same on disk",
                 () -> status.group().log().lengthBytes());
         meters.gauge(
                 "uitto.group.snapshot",
                 BYTES,
                 "The size of the newest snapshot",
                 () -> status.group().log().snapshotBytes());
-        meters.counter("uitto.group.snapshots", "How many snapshots the node has taken or got", snapshots::sum);
-        meters.counter("uitto.group.elections", "How many times the node stood for election", pulse::elections);
-        meters.counter("uitto.group.entries", "How many entries were committed while the node led", pulse::entries);
-        pulse.enableTimer(() -> meters.timer(
+        meters.counter(
+                "uitto.group.snapshots", "Number of snapshots that the node has taken or installed", snapshots::sum);
+        meters.counter(
+                "uitto.group.elections",
+                "Number of elections that the node has started as a candidate",
+                counters::elections);
+        meters.counter(
+                "uitto.group.entries", "Number of entries committed while the node was leader", counters::entries);
+        counters.enableTimer(() -> meters.timer(
                 "uitto.group.commit",
-                "How long entries take from the leader's log to their commit by a majority; told by the leader",
+                "Commit latency, from the append to the leader's log until the commit; reported by the leader",
                 Meters.COARSE));
         changed(first);
     }
@@ -71,7 +76,7 @@ final class GroupMeters {
 
     void changed(ReplicaStatus next) {
         Optional<LogPosition> snapshot = next.group().log().snapshot();
-        boolean wasLogKnown = status.group().incarnation() > 0; // While it recovers it does not know what it has.
+        boolean wasLogKnown = status.group().incarnation() > 0; // The snapshot is unknown during recovery.
         if (wasLogKnown
                 && snapshot.isPresent()
                 && !snapshot.equals(status.group().log().snapshot())) {
@@ -95,12 +100,12 @@ final class GroupMeters {
         ofPeer.gauge(
                 "uitto.group.lag",
                 "entries",
-                "How many committed entries a follower is not known to have; told by the leader, once it knows",
+                "Number of committed entries that a follower has not acknowledged; reported by the leader once it is known",
                 () -> lag(status.group(), peer));
         return ofPeer;
     }
 
-    /** A new leader knows nothing of the others until they answer; who is down never does. */
+    /** Returns a follower's lag, or NaN until it has replied to this leader. */
     static double lag(GroupStatus leader, NodeId peer) {
         return leader.peers().stream()
                 .filter(known -> known.node().equals(peer))
@@ -111,7 +116,7 @@ final class GroupMeters {
     }
 
     void remove() {
-        pulse.disableTimer();
+        counters.disableTimer();
         meters.remove();
         peers.values().forEach(Meters::remove);
     }

@@ -14,15 +14,15 @@ import java.util.function.DoubleSupplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Meters with the same tags, which are removed together. Thread-safe. */
+/** A set of meters with common tags, which are removed together. Thread-safe. */
 final class Meters {
-    /** For what there is once on a node: a fast disk takes 20 microseconds, and one that hangs takes as long as it likes. */
+    /** Buckets for per-node histograms. They range from a fast disk (20 microseconds) to a hanging one. */
     static final Duration[] FINE = micros(LongStream.concat(
             LongStream.iterate(10, decade -> decade < 10_000_000, decade -> decade * 10)
                     .flatMap(decade -> LongStream.of(decade, decade * 5 / 2, decade * 5)),
             LongStream.of(10_000_000, 30_000_000)));
 
-    /** For what there is a thousand times: some of the others. */
+    /** Buckets for per-group histograms, of which there may be thousands: a subset of {@link #FINE}. */
     static final Duration[] COARSE =
             micros(LongStream.of(100, 500, 1_000, 5_000, 25_000, 100_000, 500_000, 5_000_000, 30_000_000));
 
@@ -38,21 +38,25 @@ final class Meters {
         this.tags = tags;
     }
 
-    private static Duration[] micros(LongStream ends) {
-        return ends.mapToObj(end -> Duration.of(end, ChronoUnit.MICROS)).toArray(Duration[]::new);
+    private static Duration[] micros(LongStream bounds) {
+        return bounds.mapToObj(bound -> Duration.of(bound, ChronoUnit.MICROS)).toArray(Duration[]::new);
     }
 
-    /** None yet, with these tags. */
-    Meters alike() {
+    /** Returns a new, empty set with the same tags. */
+    Meters withSameTags() {
         return new Meters(registry, tags);
     }
 
-    /** None yet, with these tags and one more. */
+    /** Returns a new, empty set with one more tag. */
     Meters with(String tag, String value) {
         return new Meters(registry, tags.and(tag, value));
     }
 
-    /** @param unit of which it is a number, if it counts none of ours */
+    /**
+     * Registers a gauge.
+     *
+     * @param unit the base unit; null for a plain count
+     */
     synchronized void gauge(String name, @Nullable String unit, String description, DoubleSupplier value) {
         registered.add(Gauge.builder(name, value, DoubleSupplier::getAsDouble)
                 .strongReference(true)
@@ -62,7 +66,11 @@ final class Meters {
                 .register(registry));
     }
 
-    /** @param value never goes down */
+    /**
+     * Registers a counter.
+     *
+     * @param value the count, which never decreases
+     */
     synchronized void counter(String name, String description, DoubleSupplier value) {
         sources.add(value);
         registered.add(FunctionCounter.builder(name, value, DoubleSupplier::getAsDouble)
@@ -72,7 +80,7 @@ final class Meters {
     }
 
     /**
-     * A histogram of durations.
+     * Registers a histogram of durations.
      *
      * @param buckets {@link #FINE} or {@link #COARSE}
      */

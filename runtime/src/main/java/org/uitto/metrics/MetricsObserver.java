@@ -11,7 +11,7 @@ import org.uitto.ProtocolEvent.LogMoved;
 import org.uitto.RoleChanged;
 import org.uitto.log.GroupId;
 
-/** Hears from the groups of a node what is over before anybody looks. Thread-safe. */
+/** Counts the protocol events of a node's groups, which are too short-lived to be polled. Thread-safe. */
 final class MetricsObserver implements Consumer<ProtocolEvent> {
     private final Map<GroupId, GroupCounters> groups = new ConcurrentHashMap<>();
     private final LongConsumer commits;
@@ -19,7 +19,9 @@ final class MetricsObserver implements Consumer<ProtocolEvent> {
     private final LongAdder entries = new LongAdder();
 
     /**
-     * @param commits is told how many nanoseconds each commit takes, of whichever group
+     * Creates an observer.
+     *
+     * @param commits receives each sampled commit latency of any group, in nanoseconds
      * @param clock monotonic nanoseconds
      */
     MetricsObserver(LongConsumer commits, LongSupplier clock) {
@@ -36,7 +38,7 @@ final class MetricsObserver implements Consumer<ProtocolEvent> {
         }
     }
 
-    /** How many entries were committed while the node led, in all groups. */
+    /** Returns the number of entries committed while the node was leader, in all groups. */
     double entries() {
         return entries.sum();
     }
@@ -45,7 +47,7 @@ final class MetricsObserver implements Consumer<ProtocolEvent> {
         return groups.computeIfAbsent(group, added -> new GroupCounters(commits, entries, clock));
     }
 
-    void forget(GroupId group) {
+    void remove(GroupId group) {
         groups.remove(group);
     }
 }

@@ -14,28 +14,28 @@ import org.uitto.StatusChange.Changed;
 import org.uitto.StatusChange.Ended;
 import org.uitto.log.GroupId;
 
-/** Keeps the meters up to what changes, and removes them when it ends. */
+/** The actor that keeps the meters up to date, and removes them when it stops. */
 final class MetricsWatch {
-    /** Ends it. */
+    /** Stops the actor. */
     enum Stop implements NoSerializationVerificationNeeded {
         INSTANCE
     }
 
-    private enum Look implements NoSerializationVerificationNeeded {
+    private enum Poll implements NoSerializationVerificationNeeded {
         INSTANCE
     }
 
-    /** These groups of the node don't answer, and all others do. */
-    private record Silent(List<GroupId> groups) implements NoSerializationVerificationNeeded {}
+    /** The groups of this node that did not reply to the latest status request. */
+    private record Unresponsive(List<GroupId> groups) implements NoSerializationVerificationNeeded {}
 
     private MetricsWatch() {}
 
     /**
-     * The watch, which is to be told how the groups of this node change.
+     * Creates the behavior, which must be subscribed to the status changes of this node's groups.
      *
      * @param node empty on a client
-     * @param interval how often to look at what tells nobody
-     * @param removed is run once all meters are removed
+     * @param interval the interval for polling values that have no change notification
+     * @param removed runs once all meters are removed
      */
     static Behavior<Object> create(
             Operations operations,
@@ -45,7 +45,7 @@ final class MetricsWatch {
             Runnable removed) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             ActorRef<Object> self = context.getSelf();
-            timers.startTimerWithFixedDelay(Look.INSTANCE, Duration.ZERO, interval);
+            timers.startTimerWithFixedDelay(Poll.INSTANCE, Duration.ZERO, interval);
             Behavior<Object> watch = Behaviors.receive(Object.class)
                     .onMessage(Changed.class, changed -> {
                         groups.changed(changed.status());
@@ -55,14 +55,14 @@ final class MetricsWatch {
                         groups.groupStopped(ended.group());
                         return Behaviors.same();
                     })
-                    .onMessageEquals(Look.INSTANCE, () -> {
+                    .onMessageEquals(Poll.INSTANCE, () -> {
                         groups.overloaded(operations.overloads());
-                        node.ifPresent(
-                                meters -> meters.look(groups.isSettled(), silent -> self.tell(new Silent(silent))));
+                        node.ifPresent(meters -> meters.poll(
+                                groups.isSettled(), unresponsive -> self.tell(new Unresponsive(unresponsive))));
                         return Behaviors.same();
                     })
-                    .onMessage(Silent.class, silent -> {
-                        groups.markUnresponsive(silent.groups());
+                    .onMessage(Unresponsive.class, unresponsive -> {
+                        groups.markUnresponsive(unresponsive.groups());
                         return Behaviors.same();
                     })
                     .onMessageEquals(Stop.INSTANCE, Behaviors::stopped)
@@ -74,7 +74,7 @@ final class MetricsWatch {
                     })
                     .build();
             return Behaviors.supervise(watch)
-                    .onFailure(SupervisorStrategy.resume()); // One look that fails is no reason to measure no more.
+                    .onFailure(SupervisorStrategy.resume()); // A failed poll must not stop the metrics.
         }));
     }
 }

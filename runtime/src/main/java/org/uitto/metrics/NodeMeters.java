@@ -20,15 +20,15 @@ import org.uitto.journal.SegmentJournal;
 import org.uitto.log.GroupId;
 import org.uitto.node.ClusterClock;
 
-/** The meters of a node as a whole. */
+/** The node-level meters. */
 final class NodeMeters {
-    /** How far a follower is behind only its leader knows: with many groups these are many questions. */
-    private static final Duration ASK_LEADERS_EVERY = Duration.ofSeconds(30);
+    /** Only a leader knows a follower's lag, so a readiness check costs one request per group and runs rarely. */
+    private static final Duration READINESS_CHECK_INTERVAL = Duration.ofSeconds(30);
 
-    private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(3);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Pauses of a busy machine are shorter. */
-    private static final Duration HANGS_AFTER = Duration.ofSeconds(30);
+    /** Longer than the pauses of a busy machine. */
+    private static final Duration HANG_TIMEOUT = Duration.ofSeconds(30);
 
     private final Meters meters;
     private final Operations operations;
@@ -36,17 +36,17 @@ final class NodeMeters {
     private final ActorSystem system;
     private final Timer commits;
     private final Optional<DiskUsageProbe> journal;
-    private final Runnable endsJournal;
+    private final Runnable unsubscribeJournal;
     private volatile boolean isReady;
     private boolean isCertificateKnown;
-    private long askedAtNanos;
-    private final long freshNanos;
-    private volatile long lookedAtNanos = System.nanoTime();
+    private long lastCheckNanos;
+    private final long maxAgeNanos;
+    private volatile long lastPollNanos = System.nanoTime();
 
     /**
-     * Registers them, with the tags that {@code meters} has.
+     * Registers the meters, with the tags of {@code meters}.
      *
-     * @param interval how often it will have a look
+     * @param interval the interval at which {@link #poll} is called
      */
     NodeMeters(
             Meters meters, org.apache.pekko.actor.typed.ActorSystem<?> node, Operations operations, Duration interval) {
@@ -54,26 +54,25 @@ final class NodeMeters {
         this.operations = operations;
         this.system = Adapter.toClassic(node);
         this.settings = system.settings().config();
-        this.freshNanos = Math.max(interval.multipliedBy(3).toNanos(), HANGS_AFTER.toNanos());
+        this.maxAgeNanos = Math.max(interval.multipliedBy(3).toNanos(), HANG_TIMEOUT.toNanos());
         this.commits = meters.timer(
                 "uitto.node.commit",
-                "How long entries take from the leader's log to their commit by a majority, of all groups that this"
-                        + " node leads",
+                "Commit latency, from the append to the leader's log until the commit, of all groups that this node leads",
                 Meters.FINE);
         meters.gauge(
                 "uitto.node.connections",
                 null,
-                "How many connections nodes and clients keep to the port for remoting, up to three each",
+                "Number of inbound remoting connections; each node or client opens up to three",
                 InboundConnections.of(system)::count);
         meters.gauge(
                 "uitto.node.ready",
                 null,
-                "1 if the node can be relied on, as /ready says",
+                "1 if the node is ready, as reported by /ready",
                 () -> isReady && isFresh() ? 1 : 0);
         meters.gauge(
                 "uitto.node.live",
                 null,
-                "0 if only a restart of the process can help it, as /live says",
+                "0 if the process needs a restart, as reported by /live",
                 () -> Live.obstacle(system).isEmpty() && isFresh() ? 1 : 0);
         ClusterClock clock = ClusterClock.get(node);
         meters.gauge(
@@ -87,71 +86,70 @@ final class NodeMeters {
                 .map(plugin -> new DiskUsageProbe(
                         node.dispatchers().lookup(DispatcherSelector.blocking()),
                         () -> JournalRoom.of(settings, plugin)));
-        this.endsJournal = journal.map(this::ofJournal).orElse(() -> {});
+        this.unsubscribeJournal = journal.map(this::registerJournalMeters).orElse(() -> {});
     }
 
-    private Runnable ofJournal(DiskUsageProbe room) {
+    private Runnable registerJournalMeters(DiskUsageProbe usage) {
         meters.gauge(
                 "uitto.journal.used",
                 "bytes",
                 "The size of the embedded journal's files",
-                () -> room.last()
+                () -> usage.last()
                         .map(JournalRoom::usedBytes)
                         .map(Long::doubleValue)
                         .orElse(Double.NaN));
         meters.gauge(
                 "uitto.journal.free",
                 "bytes",
-                "How much more the disk has for the journal's files; at 0 writes are refused once the last of them is"
-                        + " full",
-                () -> room.last()
+                "Free disk space for the journal's files; at 0, writes are rejected once the last file is full",
+                () -> usage.last()
                         .map(JournalRoom::freeBytes)
                         .filter(free -> free != JournalRoom.UNKNOWN)
                         .map(Long::doubleValue)
                         .orElse(Double.NaN));
         Timer writes = meters.timer(
                 "uitto.journal.fsync",
-                "How long the embedded journal takes to write a group of events and fsync it",
+                "Time that the embedded journal takes to write and fsync a batch of events",
                 Meters.FINE);
-        return JournalWatch.of(system).onWritten(tookNanos -> writes.record(tookNanos, TimeUnit.NANOSECONDS));
+        return JournalWatch.of(system).onWritten(latencyNanos -> writes.record(latencyNanos, TimeUnit.NANOSECONDS));
     }
 
-    /** Whether somebody looks at all: on threads that are blocked nobody does. */
+    /** Returns whether a poll has run recently. None runs while the dispatcher's threads are blocked. */
     private boolean isFresh() {
-        return System.nanoTime() - lookedAtNanos < freshNanos;
+        return System.nanoTime() - lastPollNanos < maxAgeNanos;
     }
 
-    /** Has a meter tell what {@code pulses} count in all groups. */
-    void count(MetricsObserver pulses) {
+    /** Registers the counter of entries committed in all groups. */
+    void registerEntryCounter(MetricsObserver observer) {
         meters.counter(
                 "uitto.node.entries",
-                "How many entries were committed while the node led, in all groups",
-                pulses::entries);
+                "Number of entries committed while the node was leader, in all groups",
+                observer::entries);
     }
 
-    /** An entry of a group that this node leads was committed. */
-    void committed(long tookNanos) {
-        commits.record(tookNanos, TimeUnit.NANOSECONDS);
+    /** Records the commit latency of an entry in a group that this node leads. */
+    void recordCommit(long latencyNanos) {
+        commits.record(latencyNanos, TimeUnit.NANOSECONDS);
     }
 
     /**
-     * Has a look at what does not say by itself that it has changed.
+     * Polls the values that have no change notification.
      *
-     * @param isSettled whether the node takes part in all of its groups, as far as it can tell by itself
-     * @param silent is told later which groups don't answer
+     * @param isSettled whether the node participates in all of its groups, as far as it knows locally
+     * @param onUnresponsive later receives the groups that do not reply
      */
-    void look(boolean isSettled, Consumer<List<GroupId>> silent) {
+    void poll(boolean isSettled, Consumer<List<GroupId>> onUnresponsive) {
         long now = System.nanoTime();
-        lookedAtNanos = now;
+        lastPollNanos = now;
         if (!isSettled) {
             isReady = false;
         }
-        if (!isReady || now - askedAtNanos >= ASK_LEADERS_EVERY.toNanos()) {
-            askedAtNanos = now;
-            operations.statuses(ANSWERS_WITHIN).thenAccept(found -> silent.accept(found.silent()));
+        if (!isReady || now - lastCheckNanos >= READINESS_CHECK_INTERVAL.toNanos()) {
+            lastCheckNanos = now;
+            operations.statuses(REPLY_TIMEOUT).thenAccept(found -> onUnresponsive.accept(found.silent()));
             if (isSettled) {
                 operations
-                        .readiness(ANSWERS_WITHIN)
+                        .readiness(REPLY_TIMEOUT)
                         .whenComplete((readiness, failure) -> isReady = failure == null && readiness.isReady());
             }
         }
@@ -161,7 +159,7 @@ final class NodeMeters {
             meters.gauge(
                     "uitto.node.certificate.end",
                     "seconds",
-                    "When the certificate of this process ends, in seconds since 1970",
+                    "Expiry time of this process's certificate, in seconds since 1970",
                     () -> operations
                             .certificates()
                             .end()
@@ -171,7 +169,7 @@ final class NodeMeters {
     }
 
     void remove() {
-        endsJournal.run();
+        unsubscribeJournal.run();
         meters.remove();
     }
 }

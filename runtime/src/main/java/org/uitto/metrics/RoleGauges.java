@@ -19,9 +19,9 @@ import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.internal.ForeignNodes;
 
-/** How a node stands in all of its groups together. For one thread; the counts may be read by any. */
+/** Gauges that summarize a node's roles and health over all of its groups. Updated by one thread; readable by any. */
 final class RoleGauges {
-    /** What each number means. */
+    /** The meaning of each role code. */
     static final String LEGEND = Arrays.stream(Role.values())
             .sorted((one, other) -> Integer.compare(code(one), code(other)))
             .map(role -> code(role) + " " + name(role))
@@ -30,9 +30,9 @@ final class RoleGauges {
     private final Map<GroupId, Role> roles = new HashMap<>();
     private final Map<Role, AtomicInteger> counts = new EnumMap<>(Role.class);
     private final Set<GroupId> unsettled = new HashSet<>();
-    private final Set<GroupId> troubled = new HashSet<>();
-    private final Set<GroupId> silent = new HashSet<>();
-    private final AtomicInteger troubles = new AtomicInteger();
+    private final Set<GroupId> unhealthy = new HashSet<>();
+    private final Set<GroupId> unresponsive = new HashSet<>();
+    private final AtomicInteger unhealthyCount = new AtomicInteger();
     private final Set<GroupId> conflicting = ConcurrentHashMap.newKeySet();
     private final List<Meters> meters = new ArrayList<>();
     private final Set<GroupId> missingVoters = ConcurrentHashMap.newKeySet();
@@ -42,32 +42,34 @@ final class RoleGauges {
         this.expectedVoters = expectedVoters;
     }
 
-    /** Registers their meters, with the tags of {@code others}. */
-    void register(Meters others) {
+    /** Registers the gauges, with the tags of {@code nodeMeters}. */
+    void register(Meters nodeMeters) {
         for (Role role : Role.values()) {
             AtomicInteger count = countOf(role);
-            Meters ofRole = others.with("role", name(role));
-            ofRole.gauge("uitto.node.groups", null, "How many groups the node has in each role", count::get);
+            Meters ofRole = nodeMeters.with("role", name(role));
+            ofRole.gauge("uitto.node.groups", null, "Number of the node's groups in each role", count::get);
             meters.add(ofRole);
         }
-        others.gauge(
+        nodeMeters.gauge(
                 "uitto.node.troubles",
                 null,
-                "In how many groups the node has halted, does not answer, or something else is wrong: status says what",
-                troubles::get);
-        others.gauge(
+                "Number of the node's groups that are halted, unresponsive or otherwise unhealthy; the status command shows why",
+                unhealthyCount::get);
+        nodeMeters.gauge(
                 "uitto.node.conflicts",
                 null,
                 "Number of the node's groups that conflict with another running group of the same name",
                 conflicting::size);
-        others.gauge(
+        nodeMeters.gauge(
                 "uitto.node.missing.voters",
                 null,
                 "Number of the groups led by the node that have fewer voters than uitto.expected-voters",
                 missingVoters::size);
     }
 
-    /** The number of a role, which stays the same whatever roles are added: the more it has to say the higher. */
+    /**
+     * Returns the code of a role, which is stable when roles are added. A role with more authority has a higher code.
+     */
     static int code(Role role) {
         return switch (role) {
             case HALTED -> 0;
@@ -80,7 +82,7 @@ final class RoleGauges {
         };
     }
 
-    /** As {@code status} prints it. */
+    /** Returns the role's name as the {@code status} command prints it. */
     static String name(Role role) {
         return role.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
@@ -91,66 +93,66 @@ final class RoleGauges {
         Role before = roles.put(group, role);
         if (before != role) {
             countOf(role).incrementAndGet();
-            leave(before);
+            decrement(before);
         }
-        note(troubled, group, status.trouble().isPresent());
-        note(
+        setContains(unhealthy, group, status.trouble().isPresent());
+        setContains(
                 conflicting,
                 group,
                 status.trouble().filter(ForeignNodes::isConflict).isPresent());
-        note(
+        setContains(
                 missingVoters,
                 group,
                 role == Role.LEADER && status.configuration().voters().size() < expectedVoters);
-        countTroubles();
+        updateUnhealthyCount();
         boolean follows = role == Role.FOLLOWER && status.leader().isPresent();
-        boolean isMember = status.configuration().isMember(status.node()); // Whoever is none may have to be none.
-        note(unsettled, group, status.trouble().isPresent() || (isMember && !follows && role != Role.LEADER));
+        boolean isMember = status.configuration().isMember(status.node()); // A node may legitimately not be a member.
+        setContains(unsettled, group, status.trouble().isPresent() || (isMember && !follows && role != Role.LEADER));
     }
 
-    private static void note(Set<GroupId> groups, GroupId group, boolean isOneOfThem) {
-        if (isOneOfThem) {
+    private static void setContains(Set<GroupId> groups, GroupId group, boolean isContained) {
+        if (isContained) {
             groups.add(group);
         } else {
             groups.remove(group);
         }
     }
 
-    void ended(GroupId group) {
-        leave(roles.remove(group));
+    void groupStopped(GroupId group) {
+        decrement(roles.remove(group));
         unsettled.remove(group);
-        troubled.remove(group);
+        unhealthy.remove(group);
         conflicting.remove(group);
         missingVoters.remove(group);
-        silent.remove(group);
-        countTroubles();
+        unresponsive.remove(group);
+        updateUnhealthyCount();
     }
 
-    /** @param groups those whose replicas don't answer, all others do */
-    void silent(Collection<GroupId> groups) {
-        silent.clear();
-        silent.addAll(groups);
-        silent.retainAll(roles.keySet());
-        countTroubles();
+    /** Replaces the set of groups whose replicas do not reply. */
+    void unresponsive(Collection<GroupId> groups) {
+        unresponsive.clear();
+        unresponsive.addAll(groups);
+        unresponsive.retainAll(roles.keySet());
+        updateUnhealthyCount();
     }
 
-    private void countTroubles() {
-        int both = (int) silent.stream().filter(troubled::contains).count();
-        troubles.set(troubled.size() + silent.size() - both);
+    private void updateUnhealthyCount() {
+        int both = (int) unresponsive.stream().filter(unhealthy::contains).count();
+        unhealthyCount.set(unhealthy.size() + unresponsive.size() - both);
     }
 
-    /** Whether the node leads the group or knows who does. */
+    /** Returns whether the node leads the group or knows the leader. */
     static boolean hasLeader(GroupStatus status) {
         return status.role() != Role.HALTED && status.leader().isPresent();
     }
 
-    private void leave(@Nullable Role role) {
+    private void decrement(@Nullable Role role) {
         if (role != null) {
             countOf(role).decrementAndGet();
         }
     }
 
-    /** Whether there are groups and the node takes part in all of them, as far as it can tell without asking others. */
+    /** Returns whether the node has groups and, as far as it knows locally, participates in all of them. */
     boolean areSettled() {
         return unsettled.isEmpty() && !roles.isEmpty();
     }

@@ -16,37 +16,39 @@ import org.uitto.Raft;
 import org.uitto.log.NodeId;
 
 /**
- * What Uitto measures of an actor system, as meters of Micrometer: {@code UittoMetrics.bind(system, registry)}. Needs {@code
- * io.micrometer:micrometer-core}. Which meters there are, and what they say: {@code docs/reference/metrics.md}. Thread-safe.
+ * Publishes Uitto's metrics of an actor system as Micrometer meters: {@code UittoMetrics.bind(system, registry)}.
+ * Requires {@code io.micrometer:micrometer-core}. The meters are listed in {@code docs/reference/metrics.md}.
+ * Thread-safe.
  */
 public final class UittoMetrics implements AutoCloseable {
     private static final AtomicLong COUNT = new AtomicLong();
 
-    /** Removing takes a moment, unless the threads that do it are blocked. */
-    private static final Duration REMOVED_WITHIN = Duration.ofSeconds(10);
+    /** Removal is quick unless the dispatcher's threads are blocked. */
+    private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(10);
 
-    private final Runnable endsTap;
+    private final Runnable unsubscribe;
     private final ActorRef<Object> watch;
     private final CompletableFuture<Boolean> removed;
 
-    private UittoMetrics(Runnable endsTap, ActorRef<Object> watch, CompletableFuture<Boolean> removed) {
-        this.endsTap = endsTap;
+    private UittoMetrics(Runnable unsubscribe, ActorRef<Object> watch, CompletableFuture<Boolean> removed) {
+        this.unsubscribe = unsubscribe;
         this.watch = watch;
         this.removed = removed;
     }
 
     /**
-     * Registers the meters, of this node and of each of its groups while it has it. They go with the actor system.
+     * Registers the meters of this node, and those of each group while the node hosts it. They are removed when the
+     * actor system terminates.
      *
-     * @param system a node, or a client, which only has those of what was refused for overload
-     * @return removes them before that
+     * @param system a node, or a client, which has only the overload counters
+     * @return a handle that removes the meters earlier when closed
      */
     public static UittoMetrics bind(ActorSystem<?> system, MeterRegistry registry) {
         Raft raft = Raft.get(system);
         Operations operations = raft.operations();
         Config settings = system.settings().config().getConfig("uitto");
         Duration interval = settings.getDuration("metrics.interval");
-        int mostGroups = settings.getInt("metrics.max-groups");
+        int maxGroups = settings.getInt("metrics.max-groups");
         boolean isClient = raft.node().isEmpty();
         Meters meters = new Meters(
                 registry,
@@ -57,36 +59,37 @@ public final class UittoMetrics implements AutoCloseable {
                         raft.node().map(NodeId::value).orElse("")));
         Optional<NodeMeters> node =
                 isClient ? Optional.empty() : Optional.of(new NodeMeters(meters, system, operations, interval));
-        MetricsObserver pulses =
-                new MetricsObserver(tookNanos -> node.ifPresent(known -> known.committed(tookNanos)), System::nanoTime);
-        node.ifPresent(known -> known.count(pulses));
+        MetricsObserver observer = new MetricsObserver(
+                latencyNanos -> node.ifPresent(known -> known.recordCommit(latencyNanos)), System::nanoTime);
+        node.ifPresent(known -> known.registerEntryCounter(observer));
         CompletableFuture<Boolean> removed = new CompletableFuture<>();
-        // Where an application's handlers block all of its threads, the meters go on.
+        // On the Raft dispatcher, the meters keep working even if the application's handlers block all of their
+        // threads.
         ActorRef<Object> watch = system.systemActorOf(
                 MetricsWatch.create(
                         operations,
                         node,
                         new GroupMeterRegistry(
-                                meters.alike(),
+                                meters.withSameTags(),
                                 isClient,
-                                pulses,
+                                observer,
                                 new RoleGauges(operations.expectedVoters()),
-                                mostGroups),
+                                maxGroups),
                         interval,
                         () -> removed.complete(true)),
                 "uitto-metrics-" + COUNT.incrementAndGet(),
                 DispatcherSelector.fromConfig(settings.getString("raft.dispatcher")));
-        Runnable endsTap = isClient ? () -> {} : operations.tapProgress(pulses);
+        Runnable unsubscribe = isClient ? () -> {} : operations.tapProgress(observer);
         operations.watch(interval, watch);
-        return new UittoMetrics(endsTap, watch, removed);
+        return new UittoMetrics(unsubscribe, watch, removed);
     }
 
-    /** Removes the meters from their registry: others may be bound to it afterwards. */
+    /** Removes the meters from their registry, which can then be bound again. */
     @Override
     public void close() {
-        endsTap.run();
+        unsubscribe.run();
         watch.tell(MetricsWatch.Stop.INSTANCE);
-        removed.completeOnTimeout(false, REMOVED_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
+        removed.completeOnTimeout(false, REMOVAL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 }

@@ -1,4 +1,7 @@
-/** Meters for Micrometer: {@link org.uitto.metrics.UittoMetrics} is the door. Nothing else knows of them, or of Micrometer. */
+/**
+ * Micrometer metrics. The entry point is {@link org.uitto.metrics.UittoMetrics}. No other package depends on this one
+ * or on Micrometer.
+ */
 @NullMarked
 package org.uitto.metrics;
 

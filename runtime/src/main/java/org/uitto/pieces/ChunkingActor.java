@@ -22,234 +22,244 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.MessageRoom;
-import org.uitto.pieces.PieceMessage.Heard;
-import org.uitto.pieces.PieceMessage.Piece;
+import org.uitto.pieces.PieceMessage.Ack;
+import org.uitto.pieces.PieceMessage.Chunk;
 
 /**
- * Cuts what is too large for a message into pieces for the hub of another system, and puts together what comes from there. To each system one
- * urgent message goes at a time, and one of all others, a few pieces of it under way. Like remoting itself it may lose messages, and leaves
- * nothing behind of those; whoever sends them sends them again.
+ * Splits messages that exceed the frame size into chunks for the chunking actor of another system, and reassembles
+ * incoming ones. At most one urgent and one normal message are in transfer to each system, each with a few chunks in
+ * flight. Like remoting, it delivers at most once and keeps no state for a lost message; the sender retries.
  */
 final class ChunkingActor extends AbstractBehavior<Object> {
-    /** Its name in each system. */
+    /** The actor's name in every system. */
     static final String NAME = "uitto-pieces";
 
-    /** Urgent messages and others don't wait for each other. */
-    private record Way(Address system, boolean isUrgent) {}
+    /** The key of a queue. Urgent and normal messages do not wait for each other. */
+    private record QueueKey(Address system, boolean isUrgent) {}
 
     private enum Tick implements NoSerializationVerificationNeeded {
         INSTANCE
     }
 
-    private static final int PIECE_BYTES = 64 * 1024;
-    private static final int PIECES_UNDER_WAY = 4;
+    private static final int CHUNK_BYTES = 64 * 1024;
+    private static final int MAX_CHUNKS_IN_FLIGHT = 4;
     private static final Duration INTERVAL = Duration.ofMillis(200);
-    private static final long GIVE_UP_AFTER_NANOS = Duration.ofSeconds(5).toNanos();
-    private static final long FORGET_AFTER_NANOS = Duration.ofSeconds(15).toNanos();
+    private static final long SEND_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long RECEIVE_TIMEOUT_NANOS = Duration.ofSeconds(15).toNanos();
 
     private final TimerScheduler<Object> timers;
     private final ActorRefResolver resolver;
     private final KryoCodec codec;
-    private final int wholeBytes;
-    private final int pieceBytes;
-    private final Consumer<QueuedMessage> over;
-    private final BiConsumer<String, Address> comes;
-    private final Reassembler arrivals;
-    private final Reassembler urgentArrivals;
-    private final Map<Way, PeerQueue> lanes = new HashMap<>();
+    private final int maxUnchunkedBytes;
+    private final int chunkBytes;
+    private final Consumer<QueuedMessage> onDone;
+    private final BiConsumer<String, Address> onIncoming;
+    private final Reassembler reassembler;
+    private final Reassembler urgentReassembler;
+    private final Map<QueueKey, PeerQueue> queues = new HashMap<>();
     private final Map<Long, PeerQueue> byNumber = new HashMap<>();
     private long nextNumber = 1;
-    private boolean hasToldOfTooLarge;
+    private boolean hasLoggedTooLarge;
 
     private ChunkingActor(
             ActorContext<Object> context,
             TimerScheduler<Object> timers,
-            long roomBytes,
-            Consumer<QueuedMessage> over,
-            BiConsumer<String, Address> comes) {
+            long capacityBytes,
+            Consumer<QueuedMessage> onDone,
+            BiConsumer<String, Address> onIncoming) {
         super(context);
         Config config = context.getSystem().settings().config();
         this.timers = timers;
         this.resolver = ActorRefResolver.get(context.getSystem());
         this.codec = KryoCodec.get(context.getSystem());
-        this.wholeBytes = LargeMessages.wholeBytes(config);
-        this.pieceBytes = MessageRoom.atMost(PIECE_BYTES, config);
-        this.over = over;
-        this.comes = comes;
-        this.arrivals = new Reassembler(roomBytes, FORGET_AFTER_NANOS);
-        this.urgentArrivals = new Reassembler(roomBytes, FORGET_AFTER_NANOS);
+        this.maxUnchunkedBytes = LargeMessages.maxUnchunkedBytes(config);
+        this.chunkBytes = MessageRoom.atMost(CHUNK_BYTES, config);
+        this.onDone = onDone;
+        this.onIncoming = onIncoming;
+        this.reassembler = new Reassembler(capacityBytes, RECEIVE_TIMEOUT_NANOS);
+        this.urgentReassembler = new Reassembler(capacityBytes, RECEIVE_TIMEOUT_NANOS);
     }
 
     /**
-     * @param roomBytes how much may be put together here at a time, and as much of urgent messages
-     * @param over is told what has arrived or is given up
-     * @param comes is told for whom each piece is, and from where
+     * Creates the behavior.
+     *
+     * @param capacityBytes the maximum total size of messages being reassembled, for urgent and normal messages each
+     * @param onDone receives each message that was delivered or dropped
+     * @param onIncoming receives the recipient and the sender's address of each incoming chunk
      */
-    static Behavior<Object> create(long roomBytes, Consumer<QueuedMessage> over, BiConsumer<String, Address> comes) {
-        return Behaviors.setup(
-                context -> Behaviors.withTimers(timers -> new ChunkingActor(context, timers, roomBytes, over, comes)));
+    static Behavior<Object> create(
+            long capacityBytes, Consumer<QueuedMessage> onDone, BiConsumer<String, Address> onIncoming) {
+        return Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> new ChunkingActor(context, timers, capacityBytes, onDone, onIncoming)));
     }
 
     @Override
     public Receive<Object> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Piece.class, stays(this::onPiece))
-                .onMessage(Heard.class, stays(this::onHeard))
-                .onMessage(QueuedMessage.class, stays(this::onSending))
+                .onMessage(Chunk.class, handledBy(this::onChunk))
+                .onMessage(Ack.class, handledBy(this::onAck))
+                .onMessage(QueuedMessage.class, handledBy(this::onQueued))
                 .onMessageEquals(Tick.INSTANCE, this::onTick)
                 .build();
     }
 
-    private <M> org.apache.pekko.japi.function.Function<M, Behavior<Object>> stays(Consumer<M> handler) {
+    private <M> org.apache.pekko.japi.function.Function<M, Behavior<Object>> handledBy(Consumer<M> handler) {
         return message -> {
             handler.accept(message);
             return this;
         };
     }
 
-    /** By selection: it has the same name in each process, and also one that has started anew is reached. */
-    private ActorSelection hubOf(Address system) {
+    /** Uses a selection, because the name is the same in every system and a selection also reaches a restarted one. */
+    private ActorSelection peerActorOf(Address system) {
         return Adapter.toClassic(getContext())
                 .actorSelection(new RootActorPath(system, "/").child("system").child(NAME));
     }
 
-    private void tell(ActorSelection hub, Object message) {
-        hub.tell(message, Adapter.toClassic(getContext().getSelf()));
+    private void tell(ActorSelection peer, Object message) {
+        peer.tell(message, Adapter.toClassic(getContext().getSelf()));
     }
 
-    private void onSending(QueuedMessage sending) {
-        Address system = sending.to().path().address();
-        PeerQueue lane =
-                lanes.computeIfAbsent(new Way(system, sending.isUrgent()), added -> new PeerQueue(hubOf(system)));
-        if (lane.add(sending)) {
-            goOn(lane);
+    private void onQueued(QueuedMessage queued) {
+        Address system = queued.to().path().address();
+        PeerQueue queue = queues.computeIfAbsent(
+                new QueueKey(system, queued.isUrgent()), added -> new PeerQueue(peerActorOf(system)));
+        if (queue.add(queued)) {
+            startNext(queue);
         } else {
-            over.accept(sending);
+            onDone.accept(queued);
         }
         keepTicking();
     }
 
-    /** Begins with the next message, if none has its turn. What fits into a message waited only for what was before it. */
-    private void goOn(PeerQueue lane) {
-        for (QueuedMessage next = lane.next(); next != null; next = lane.next()) {
-            if (next.lengthBytes() <= wholeBytes) {
+    /**
+     * Starts the next transfer, unless one is in progress. A message that fits into a frame was queued only to preserve
+     * the order.
+     */
+    private void startNext(PeerQueue queue) {
+        for (QueuedMessage next = queue.next(); next != null; next = queue.next()) {
+            if (next.lengthBytes() <= maxUnchunkedBytes) {
                 next.to().tell(next.message());
-                over.accept(next);
+                onDone.accept(next);
             } else {
-                begin(lane, next);
+                startTransfer(queue, next);
             }
         }
     }
 
-    private void begin(PeerQueue lane, QueuedMessage sending) {
+    private void startTransfer(PeerQueue queue, QueuedMessage queued) {
         try {
-            byte[] bytes = codec.toBytes(sending.message());
-            OutgoingTransfer course = new OutgoingTransfer(bytes.length, pieceBytes, PIECES_UNDER_WAY);
+            byte[] bytes = codec.toBytes(queued.message());
+            OutgoingTransfer progress = new OutgoingTransfer(bytes.length, chunkBytes, MAX_CHUNKS_IN_FLIGHT);
             long number = nextNumber++;
-            String to = resolver.toSerializationFormat(sending.to());
-            PeerQueue.Load load = new PeerQueue.Load(sending, number, to, codec.idOf(sending.message()), bytes, course);
-            lane.begin(load, System.nanoTime());
-            byNumber.put(number, lane);
-            send(lane, load, course.question());
+            String to = resolver.toSerializationFormat(queued.to());
+            PeerQueue.ActiveTransfer transfer =
+                    new PeerQueue.ActiveTransfer(queued, number, to, codec.idOf(queued.message()), bytes, progress);
+            queue.start(transfer, System.nanoTime());
+            byNumber.put(number, queue);
+            send(queue, transfer, progress.probe());
         } catch (KryoSerializationException e) {
-            getContext().getLog().error("A message of {} bytes can't be sent", sending.lengthBytes(), e);
-            over.accept(sending);
+            getContext().getLog().error("Cannot serialize a message of {} bytes", queued.lengthBytes(), e);
+            onDone.accept(queued);
         }
     }
 
-    private void send(PeerQueue lane, PeerQueue.Load load, OutgoingTransfer.Part part) {
-        byte[] bytes = Arrays.copyOfRange(load.bytes(), part.offset(), part.offset() + part.lengthBytes());
+    private void send(PeerQueue queue, PeerQueue.ActiveTransfer transfer, OutgoingTransfer.Range part) {
+        byte[] bytes = Arrays.copyOfRange(transfer.bytes(), part.offset(), part.offset() + part.lengthBytes());
         tell(
-                lane.hub(),
-                new Piece(
+                queue.peer(),
+                new Chunk(
                         getContext().getSelf(),
-                        load.number(),
-                        load.to(),
-                        load.sending().isUrgent(),
-                        load.type(),
-                        load.bytes().length,
+                        transfer.number(),
+                        transfer.to(),
+                        transfer.queued().isUrgent(),
+                        transfer.type(),
+                        transfer.bytes().length,
                         part.offset(),
                         bytes));
     }
 
-    private void onHeard(Heard heard) {
-        PeerQueue lane = byNumber.get(heard.number());
-        PeerQueue.Load load = lane == null ? null : lane.load();
-        if (lane == null || load == null) {
-            return; // It is over.
+    private void onAck(Ack ack) {
+        PeerQueue queue = byNumber.get(ack.number());
+        PeerQueue.ActiveTransfer transfer = queue == null ? null : queue.active();
+        if (queue == null || transfer == null) {
+            return; // The transfer has already ended.
         }
-        lane.heard(load.course().heard(heard.upTo()), System.nanoTime());
-        if (load.course().hasArrived() || heard.upTo() == Heard.UNKNOWN) {
-            byNumber.remove(load.number());
-            lane.end();
-            over.accept(load.sending());
-            goOn(lane);
+        queue.onAck(transfer.progress().onAck(ack.upTo()), System.nanoTime());
+        if (transfer.progress().isComplete() || ack.upTo() == Ack.UNKNOWN) {
+            byNumber.remove(transfer.number());
+            queue.finish();
+            onDone.accept(transfer.queued());
+            startNext(queue);
         } else {
-            load.course().next().forEach(part -> send(lane, load, part));
+            transfer.progress().next().forEach(part -> send(queue, transfer, part));
         }
     }
 
-    private void onPiece(Piece piece) {
-        Reassembler room = piece.isUrgent() ? urgentArrivals : arrivals;
-        int upTo =
-                isTooLarge(piece) ? Heard.UNKNOWN : room.take(piece, System.nanoTime(), whole -> deliver(piece, whole));
-        piece.from().tell(new Heard(piece.number(), upTo));
-        if (upTo != Heard.UNKNOWN) {
-            comes.accept(piece.to(), piece.from().path().address());
+    private void onChunk(Chunk chunk) {
+        Reassembler target = chunk.isUrgent() ? urgentReassembler : reassembler;
+        int upTo = isTooLarge(chunk)
+                ? Ack.UNKNOWN
+                : target.accept(chunk, System.nanoTime(), whole -> deliver(chunk, whole));
+        chunk.from().tell(new Ack(chunk.number(), upTo));
+        if (upTo != Ack.UNKNOWN) {
+            onIncoming.accept(chunk.to(), chunk.from().path().address());
         }
         keepTicking();
     }
 
-    /** Whether it could not be read here. Its sender may try again for ever: the log says it once. */
-    private boolean isTooLarge(Piece piece) {
-        int mostBytes = codec.limits().maxMessageBytes();
-        boolean isTooLarge = piece.totalBytes() > mostBytes;
-        if (isTooLarge && !hasToldOfTooLarge) {
-            hasToldOfTooLarge = true;
+    /**
+     * Returns whether the message exceeds this node's size limit. Logs it only once, because the sender may retry
+     * indefinitely.
+     */
+    private boolean isTooLarge(Chunk chunk) {
+        int maxBytes = codec.limits().maxMessageBytes();
+        boolean isTooLarge = chunk.totalBytes() > maxBytes;
+        if (isTooLarge && !hasLoggedTooLarge) {
+            hasLoggedTooLarge = true;
             getContext()
                     .getLog()
                     .error(
-                            "A message of {} bytes for {} is refused: {} = {} allows no such. A node can't follow its groups then: set it to what"
-                                    + " the others have, and start this one again.",
-                            piece.totalBytes(),
-                            piece.to(),
+                            "Rejected a message of {} bytes for {}: it exceeds {} = {}. This node may be unable to follow its groups: set the limit to the value of the other nodes, and restart this one.",
+                            chunk.totalBytes(),
+                            chunk.to(),
                             MessageRoom.MESSAGE_SIZE,
-                            mostBytes);
+                            maxBytes);
         }
         return isTooLarge;
     }
 
-    private void deliver(Piece last, byte[] whole) {
+    private void deliver(Chunk last, byte[] whole) {
         try {
             Object message = codec.fromBytes(last.type(), whole, 0, whole.length);
             resolver.resolveActorRef(last.to()).tell(message);
         } catch (KryoSerializationException e) {
-            getContext().getLog().error("A message of {} bytes for {} can't be read", whole.length, last.to(), e);
+            getContext().getLog().error("Cannot deserialize a message of {} bytes for {}", whole.length, last.to(), e);
         }
     }
 
     private void keepTicking() {
         if (!timers.isTimerActive(Tick.INSTANCE)
-                && !(lanes.isEmpty() && arrivals.isEmpty() && urgentArrivals.isEmpty())) {
+                && !(queues.isEmpty() && reassembler.isEmpty() && urgentReassembler.isEmpty())) {
             timers.startSingleTimer(Tick.INSTANCE, INTERVAL);
         }
     }
 
-    /** Asks those that don't answer how far they are, and gives up on who is silent for too long. */
+    /** Probes stalled transfers, and drops the messages for peers that have been unresponsive for too long. */
     private Behavior<Object> onTick() {
         long now = System.nanoTime();
-        arrivals.forgetSilent(now);
-        urgentArrivals.forgetSilent(now);
-        for (PeerQueue lane : lanes.values()) {
-            PeerQueue.Load load = lane.load();
-            if (load != null && lane.isSilentFor(GIVE_UP_AFTER_NANOS, now)) {
-                byNumber.remove(load.number());
-                lane.clear().forEach(over);
-            } else if (load != null && lane.standsStillFor(INTERVAL.toNanos(), now)) {
-                send(lane, load, load.course().question());
+        reassembler.evictIdle(now);
+        urgentReassembler.evictIdle(now);
+        for (PeerQueue queue : queues.values()) {
+            PeerQueue.ActiveTransfer transfer = queue.active();
+            if (transfer != null && queue.isUnresponsiveFor(SEND_TIMEOUT_NANOS, now)) {
+                byNumber.remove(transfer.number());
+                queue.clear().forEach(onDone);
+            } else if (transfer != null && queue.isStalledFor(INTERVAL.toNanos(), now)) {
+                send(queue, transfer, transfer.progress().probe());
             }
         }
-        lanes.values().removeIf(PeerQueue::isEmpty);
+        queues.values().removeIf(PeerQueue::isEmpty);
         keepTicking();
         return this;
     }

@@ -22,44 +22,57 @@ import org.uitto.kryo.MessageRoom;
 import org.uitto.kryo.SizeLimit;
 
 /**
- * The way of messages that may be larger than a frame of Pekko remoting. What fits into one goes as ever; what does not travels in pieces, if
- * the other system takes them. A message may get lost, as with remoting itself. One for each actor system. Thread-safe.
+ * Sends messages that may exceed the frame size of Pekko remoting. A message that fits into a frame is sent normally; a
+ * larger one is sent in chunks, if the other system supports that. Delivery is at most once, as with remoting. One
+ * instance per actor system. Thread-safe.
  */
 public final class LargeMessages implements Extension {
-    /** How large a command may be, or the events of one with its reply, where pieces are taken. */
+    /** The setting for the maximum size of a command, or of its events and reply, when chunking is available. */
     public static final String MAX_BYTES = "uitto.pieces.max-bytes";
 
     private static final ExtensionId ID = new ExtensionId();
 
-    /** How many replies of the largest size may wait here, and as many messages be put together. */
-    private static final int ROOM = 8;
+    /**
+     * The number of maximum-size replies that may be queued, and of maximum-size messages that may be in reassembly.
+     */
+    private static final int CAPACITY_MESSAGES = 8;
 
-    /** So that there is room for any that another node may send, by whatever settings: else its group could not go on. */
-    private static final int LEAST_COUNTED = 9 << 20;
+    /**
+     * The minimum size assumed for the capacity, so that any message fits whatever the sender's settings. Otherwise its
+     * group could stall.
+     */
+    private static final int MIN_MESSAGE_CAPACITY_BYTES = 9 << 20;
 
-    private static final long STILL_COMING_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long INCOMING_TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final SizeLimit limit;
-    private final int wholeBytes;
-    private final long roomBytes;
+    private final int maxUnchunkedBytes;
+    private final long capacityBytes;
     private final ActorRefResolver resolver;
     private final ActorSystem<?> system;
     private final String dispatcher;
 
-    /** Of messages that may get lost. */
-    private final AtomicLong expendableBytes = new AtomicLong();
+    /** The total size of the queued messages that may be dropped. */
+    private final AtomicLong droppableBytes = new AtomicLong();
 
-    /** Of messages without a name; callers give theirs names above 0. */
-    private final AtomicLong nextName = new AtomicLong(-1);
+    /** The next key for a message without a deduplication key. These are negative; callers' keys are not. */
+    private final AtomicLong nextKey = new AtomicLong(-1);
 
-    /** How many messages wait for each actor: what is to come behind them has to wait as well. */
+    /**
+     * The number of queued messages per recipient. Later messages to such a recipient must queue too, to preserve the
+     * order.
+     */
     private final Map<ActorRef<?>, Integer> waiting = new ConcurrentHashMap<>();
 
-    /** @param to the path of the actor that a message is for */
-    private record Coming(String to, Address from) {}
+    /**
+     * Identifies an incoming transfer.
+     *
+     * @param to the path of the recipient
+     */
+    private record Incoming(String to, Address from) {}
 
-    /** When a piece came last. */
-    private final Map<Coming, Long> comingAtNanos = new ConcurrentHashMap<>();
+    /** The arrival time of the latest chunk of each incoming transfer. */
+    private final Map<Incoming, Long> lastChunkNanos = new ConcurrentHashMap<>();
 
     private @Nullable ActorRef<Object> hub;
 
@@ -68,133 +81,142 @@ public final class LargeMessages implements Extension {
         long largest = Math.min(
                 config.getBytes(MAX_BYTES), config.getBytes(MessageRoom.MESSAGE_SIZE) - MessageRoom.HEADER_BYTES);
         this.limit = new SizeLimit((int) largest, MAX_BYTES);
-        this.wholeBytes = wholeBytes(config);
-        this.roomBytes = (long) ROOM * Math.max(limit.maxBytes(), LEAST_COUNTED);
+        this.maxUnchunkedBytes = maxUnchunkedBytes(config);
+        this.capacityBytes = (long) CAPACITY_MESSAGES * Math.max(limit.maxBytes(), MIN_MESSAGE_CAPACITY_BYTES);
         this.resolver = ActorRefResolver.get(system);
         this.system = system;
         this.dispatcher = config.getString("uitto.raft.dispatcher");
     }
 
     /**
-     * How much goes in one message. What the settings let a message carry does, with what little comes to it: an earlier version takes nothing
-     * else.
+     * Returns the largest size that is sent unchunked. It covers the configured payload limit plus a little overhead,
+     * because earlier versions accept only unchunked messages.
      */
-    static int wholeBytes(Config config) {
+    static int maxUnchunkedBytes(Config config) {
         return MessageRoom.atMost(Integer.MAX_VALUE, config) + MessageRoom.HEADER_BYTES / 2;
     }
 
-    /** That of {@code system}. */
+    /** Returns the instance of {@code system}. */
     public static LargeMessages get(ClassicActorSystemProvider system) {
         return ID.get(system);
     }
 
-    /** The actor that does the work, made with the first call: from then on this system takes pieces. */
+    /** Returns the chunking actor. The first call starts it, and from then on this system accepts chunks. */
     public ActorRef<?> hub() {
-        return startedHub();
+        return startedActor();
     }
 
-    private synchronized ActorRef<Object> startedHub() {
+    private synchronized ActorRef<Object> startedActor() {
         ActorRef<Object> started = hub;
         if (started == null) {
-            Behavior<Object> behavior = ChunkingActor.create(roomBytes, this::over, this::comes);
+            Behavior<Object> behavior = ChunkingActor.create(capacityBytes, this::onDone, this::onIncoming);
             started = system.systemActorOf(behavior, ChunkingActor.NAME, DispatcherSelector.fromConfig(dispatcher));
             hub = started;
         }
         return started;
     }
 
-    /** Whether nothing waits here or is on its way. */
+    /** Returns whether no message is queued or in transfer. */
     boolean isIdle() {
-        return waiting.isEmpty() && expendableBytes.get() == 0;
+        return waiting.isEmpty() && droppableBytes.get() == 0;
     }
 
-    /** What may be as large as {@code whole} in a message, or larger if that is what may travel in pieces. */
+    /** Returns the larger of {@code whole}, the limit for an unchunked message, and the limit for a chunked one. */
     public SizeLimit atLeast(SizeLimit whole) {
         return whole.maxBytes() >= limit.maxBytes() ? whole : limit;
     }
 
-    /** Sends {@code message}, which has about {@code lengthBytes}. Of many and large ones that wait, the latest are lost. */
+    /**
+     * Sends {@code message}, whose size is about {@code lengthBytes}. Drops it if too many large messages are queued.
+     */
     public <T> void tell(ActorRef<T> to, T message, int lengthBytes) {
-        if (lengthBytes <= wholeBytes || isLocal(to)) {
+        if (lengthBytes <= maxUnchunkedBytes || isLocal(to)) {
             to.tell(message);
         } else {
-            hold(new QueuedMessage(to.unsafeUpcast(), message, lengthBytes, nextName.getAndDecrement(), false));
+            enqueue(new QueuedMessage(to.unsafeUpcast(), message, lengthBytes, nextKey.getAndDecrement(), false));
         }
     }
 
     /**
-     * Sends {@code message} behind all that was sent to {@code to} in this way before. Whoever does so sees to it that only a few wait, see
-     * {@link #waitingFor}.
+     * Sends {@code message} after all messages previously sent to {@code to} with this method. The caller must keep the
+     * queue short; see {@link #waitingFor}.
      *
-     * @param name 0 or more; if a message of this name is on its way to {@code to}, this one is not needed
+     * @param name a deduplication key, 0 or more: the message is dropped if one with the same key is already queued for
+     *     {@code to}
      */
     public <T> void tellInOrder(ActorRef<T> to, T message, int lengthBytes, long name) {
         tellInOrder(to, message, lengthBytes, name, false);
     }
 
-    /** Does the same for what a whole group waits for: it waits for no other messages, nor do these take its room there. */
+    /**
+     * Like {@link #tellInOrder}, for a message that a whole group waits for. It has its own queue and its own
+     * reassembly capacity.
+     */
     public <T> void tellUrgently(ActorRef<T> to, T message, int lengthBytes, long name) {
         tellInOrder(to, message, lengthBytes, name, true);
     }
 
     private <T> void tellInOrder(ActorRef<T> to, T message, int lengthBytes, long name, boolean isUrgent) {
-        if ((lengthBytes <= wholeBytes && (waiting.isEmpty() || !waiting.containsKey(to))) || isLocal(to)) {
+        if ((lengthBytes <= maxUnchunkedBytes && (waiting.isEmpty() || !waiting.containsKey(to))) || isLocal(to)) {
             to.tell(message);
         } else {
-            hold(new QueuedMessage(to.unsafeUpcast(), message, lengthBytes, name, isUrgent));
+            enqueue(new QueuedMessage(to.unsafeUpcast(), message, lengthBytes, name, isUrgent));
         }
     }
 
-    /** How many messages for {@code to} wait here or are on their way. */
+    /** Returns the number of messages for {@code to} that are queued or in transfer. */
     public int waitingFor(ActorRef<?> to) {
         return waiting.getOrDefault(to, 0);
     }
 
-    /** Whether a message for {@code actor}, which is of this system, is on its way here in pieces. */
+    /** Returns whether a chunked message for the local {@code actor} is being received. */
     public boolean isComing(ActorRef<?> actor) {
         return isComing(actor, from -> true);
     }
 
-    /** Whether one from the system of {@code sender} is. */
+    /**
+     * Returns whether a chunked message for the local {@code actor} is being received from the system of
+     * {@code sender}.
+     */
     public boolean isComing(ActorRef<?> actor, ActorRef<?> sender) {
         return isComing(actor, sender.path().address()::equals);
     }
 
     private boolean isComing(ActorRef<?> actor, Predicate<Address> isFrom) {
-        if (comingAtNanos.isEmpty()) {
+        if (lastChunkNanos.isEmpty()) {
             return false;
         }
         String to = resolver.toSerializationFormat(actor);
         long now = System.nanoTime();
-        return comingAtNanos.entrySet().stream()
-                .anyMatch(coming -> coming.getKey().to().equals(to)
-                        && isFrom.test(coming.getKey().from())
-                        && now - coming.getValue() < STILL_COMING_NANOS);
+        return lastChunkNanos.entrySet().stream()
+                .anyMatch(incoming -> incoming.getKey().to().equals(to)
+                        && isFrom.test(incoming.getKey().from())
+                        && now - incoming.getValue() < INCOMING_TIMEOUT_NANOS);
     }
 
-    private void comes(String to, Address from) {
+    private void onIncoming(String to, Address from) {
         long now = System.nanoTime();
-        comingAtNanos.put(new Coming(to, from), now);
-        comingAtNanos.values().removeIf(atNanos -> now - atNanos >= STILL_COMING_NANOS);
+        lastChunkNanos.put(new Incoming(to, from), now);
+        lastChunkNanos.values().removeIf(atNanos -> now - atNanos >= INCOMING_TIMEOUT_NANOS);
     }
 
     private static boolean isLocal(ActorRef<?> to) {
         return to.path().address().hasLocalScope();
     }
 
-    private void hold(QueuedMessage sending) {
-        waiting.merge(sending.to(), 1, Integer::sum);
-        if (!sending.isExpendable() || expendableBytes.addAndGet(sending.lengthBytes()) <= roomBytes) {
-            startedHub().tell(sending);
+    private void enqueue(QueuedMessage queued) {
+        waiting.merge(queued.to(), 1, Integer::sum);
+        if (!queued.isDroppable() || droppableBytes.addAndGet(queued.lengthBytes()) <= capacityBytes) {
+            startedActor().tell(queued);
         } else {
-            over(sending); // Lost, as if on the way.
+            onDone(queued); // Dropped, as if lost in transit.
         }
     }
 
-    private void over(QueuedMessage sending) {
-        expendableBytes.addAndGet(sending.isExpendable() ? -sending.lengthBytes() : 0);
-        waiting.merge(sending.to(), -1, Integer::sum);
-        waiting.remove(sending.to(), 0);
+    private void onDone(QueuedMessage queued) {
+        droppableBytes.addAndGet(queued.isDroppable() ? -queued.lengthBytes() : 0);
+        waiting.merge(queued.to(), -1, Integer::sum);
+        waiting.remove(queued.to(), 0);
     }
 
     private static final class ExtensionId extends AbstractExtensionId<LargeMessages> {

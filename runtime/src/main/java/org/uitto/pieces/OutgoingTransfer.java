@@ -4,59 +4,66 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How far one message has come on its way. Nothing leaves before the other side has said that it has room, and then a few pieces at a time.
- * What gets lost is sent again from where the other side has got to. Not thread-safe.
+ * The sliding window of one outgoing message. No data is sent until the receiver confirms that it has capacity; then a
+ * few chunks are in flight at a time. After a loss, sending resumes at the last acknowledged offset. Not thread-safe.
  */
 final class OutgoingTransfer {
-    /** What is to be sent now: some bytes, or none to ask how far the other side is. */
-    record Part(int offset, int lengthBytes) {}
+    /** A byte range to send. An empty range is a probe for the receiver's offset. */
+    record Range(int offset, int lengthBytes) {}
 
     private final int totalBytes;
-    private final int pieceBytes;
+    private final int chunkBytes;
     private final int windowBytes;
-    private int heardTo;
+    private int ackedTo;
     private int sentTo;
-    private boolean isAwaited;
+    private boolean isReceiverReady;
 
-    /** @param pieces how many may be under way */
-    OutgoingTransfer(int totalBytes, int pieceBytes, int pieces) {
+    /**
+     * Creates a transfer.
+     *
+     * @param maxChunksInFlight the size of the window, in chunks
+     */
+    OutgoingTransfer(int totalBytes, int chunkBytes, int maxChunksInFlight) {
         this.totalBytes = totalBytes;
-        this.pieceBytes = pieceBytes;
-        this.windowBytes = pieceBytes * pieces;
+        this.chunkBytes = chunkBytes;
+        this.windowBytes = chunkBytes * maxChunksInFlight;
     }
 
-    /** Asks how far the other side is: at the beginning, and when nothing is heard. Nothing else is sent until it answers. */
-    Part question() {
-        isAwaited = false;
-        return new Part(heardTo, 0);
+    /**
+     * Returns a probe, which is sent at the start and after a stall. Nothing else is sent until the receiver replies.
+     */
+    Range probe() {
+        isReceiverReady = false;
+        return new Range(ackedTo, 0);
     }
 
-    /** All that there is room for on the way. */
-    List<Part> next() {
-        List<Part> parts = new ArrayList<>();
-        while (isAwaited && sentTo < totalBytes && sentTo - heardTo < windowBytes) {
-            Part part = new Part(sentTo, Math.min(pieceBytes, totalBytes - sentTo));
+    /** Returns the ranges that fit into the window. */
+    List<Range> next() {
+        List<Range> parts = new ArrayList<>();
+        while (isReceiverReady && sentTo < totalBytes && sentTo - ackedTo < windowBytes) {
+            Range part = new Range(sentTo, Math.min(chunkBytes, totalBytes - sentTo));
             parts.add(part);
             sentTo += part.lengthBytes();
         }
         return parts;
     }
 
-    /** The other side has all before {@code upTo}. Returns whether that is news. */
-    boolean heard(int upTo) {
-        if (upTo < heardTo || upTo > totalBytes) {
-            return false; // Late.
+    /** Records that the receiver has all bytes before {@code upTo}, and returns whether that is progress. */
+    boolean onAck(int upTo) {
+        if (upTo < ackedTo || upTo > totalBytes) {
+            return false; // A stale acknowledgement.
         }
-        boolean isNews = upTo > heardTo || !isAwaited;
-        boolean isLost = !isAwaited && upTo == heardTo; // Else an answer was only slow, and all may yet arrive.
-        heardTo = upTo;
+        boolean isProgress = upTo > ackedTo || !isReceiverReady;
+        boolean isLost = !isReceiverReady
+                && upTo == ackedTo; // Otherwise the acknowledgement was only slow, and the chunks may still arrive.
+        ackedTo = upTo;
         sentTo = isLost ? upTo : Math.max(sentTo, upTo);
-        isAwaited = true;
-        return isNews;
+        isReceiverReady = true;
+        return isProgress;
     }
 
-    /** Whether the other side has all of it. */
-    boolean hasArrived() {
-        return heardTo == totalBytes;
+    /** Returns whether the receiver has acknowledged all bytes. */
+    boolean isComplete() {
+        return ackedTo == totalBytes;
     }
 }

@@ -12,54 +12,54 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.Patterns;
 
-/** Asks an actor of another system, and waits for longer than it was told to only while a large answer is on its way. */
+/** An ask to a remote actor whose timeout is extended while a large reply is being received. */
 public final class PatientAsk {
-    private static final Duration MOST = Duration.ofMinutes(1);
+    private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
 
     private final ActorSystem<?> system;
-    private final Duration patience;
+    private final Duration timeout;
 
-    private PatientAsk(ActorSystem<?> system, Duration patience) {
+    private PatientAsk(ActorSystem<?> system, Duration timeout) {
         this.system = system;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /**
-     * The answer of {@code to}.
+     * Sends a request to {@code to}, and returns its reply.
      *
-     * @param patience how long nothing may be heard; an answer takes a minute at most
+     * @param timeout the time for which nothing may be received; it is extended to at most one minute
      */
-    @SuppressWarnings("unchecked") // The answer to a question is of one type.
+    @SuppressWarnings("unchecked") // Each request has one reply type.
     public static <T> CompletionStage<T> ask(
-            ActorSystem<?> system, ActorSelection to, Function<ActorRef<T>, ?> question, Duration patience) {
-        CompletableFuture<ActorRef<T>> asker = new CompletableFuture<>();
-        Duration most = patience.compareTo(MOST) > 0 ? patience : MOST;
-        CompletableFuture<T> answer = Patterns.askWithReplyTo(
+            ActorSystem<?> system, ActorSelection to, Function<ActorRef<T>, ?> request, Duration timeout) {
+        CompletableFuture<ActorRef<T>> replyRef = new CompletableFuture<>();
+        Duration maxTimeout = timeout.compareTo(MAX_TIMEOUT) > 0 ? timeout : MAX_TIMEOUT;
+        CompletableFuture<T> reply = Patterns.askWithReplyTo(
                         to,
                         replyTo -> {
-                            asker.complete(Adapter.toTyped(replyTo));
-                            return question.apply(asker.join());
+                            replyRef.complete(Adapter.toTyped(replyTo));
+                            return request.apply(replyRef.join());
                         },
-                        most)
-                .thenApplyAsync(told -> (T) told, system.executionContext())
+                        maxTimeout)
+                .thenApplyAsync(value -> (T) value, system.executionContext())
                 .toCompletableFuture();
-        new PatientAsk(system, patience).giveUpLater(answer, asker.join());
-        return answer;
+        new PatientAsk(system, timeout).scheduleTimeout(reply, replyRef.join());
+        return reply;
     }
 
-    private void giveUpLater(CompletableFuture<?> answer, ActorRef<?> asker) {
-        Cancellable look = system.scheduler()
+    private void scheduleTimeout(CompletableFuture<?> reply, ActorRef<?> replyRef) {
+        Cancellable timer = system.scheduler()
                 .scheduleOnce(
-                        patience,
+                        timeout,
                         () -> {
-                            if (LargeMessages.get(system).isComing(asker)) {
-                                giveUpLater(answer, asker);
+                            if (LargeMessages.get(system).isComing(replyRef)) {
+                                scheduleTimeout(reply, replyRef);
                             } else {
-                                answer.completeExceptionally(
-                                        new TimeoutException("No answer for " + patience.toMillis() + " ms"));
+                                reply.completeExceptionally(
+                                        new TimeoutException("No reply within " + timeout.toMillis() + " ms"));
                             }
                         },
                         system.executionContext());
-        answer.minimalCompletionStage().whenComplete((told, failure) -> look.cancel());
+        reply.minimalCompletionStage().whenComplete((value, failure) -> timer.cancel());
     }
 }

@@ -6,86 +6,91 @@ import java.util.List;
 import org.apache.pekko.actor.ActorSelection;
 import org.jspecify.annotations.Nullable;
 
-/** What is to go to one other system, one message after the other. Not thread-safe. */
+/** The queue of messages to one remote system, which are transferred one at a time. Not thread-safe. */
 final class PeerQueue {
     /**
-     * The message that has its turn.
+     * The message being transferred.
      *
      * @param type the id of its class
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Load(QueuedMessage sending, long number, String to, int type, byte[] bytes, OutgoingTransfer course) {}
+    record ActiveTransfer(
+            QueuedMessage queued, long number, String to, int type, byte[] bytes, OutgoingTransfer progress) {}
 
-    private final ActorSelection hub;
+    private final ActorSelection peer;
     private final ArrayDeque<QueuedMessage> waiting = new ArrayDeque<>();
-    private @Nullable Load load;
-    private long heardAtNanos;
-    private long movedAtNanos;
+    private @Nullable ActiveTransfer active;
+    private long lastAckNanos;
+    private long lastProgressNanos;
 
-    /** @param hub whoever puts messages together in the other system */
-    PeerQueue(ActorSelection hub) {
-        this.hub = hub;
+    /**
+     * Creates an empty queue.
+     *
+     * @param peer the chunking actor of the remote system
+     */
+    PeerQueue(ActorSelection peer) {
+        this.peer = peer;
     }
 
-    ActorSelection hub() {
-        return hub;
+    ActorSelection peer() {
+        return peer;
     }
 
-    /** Has {@code sending} wait for its turn, unless the same is on its way already. */
-    boolean add(QueuedMessage sending) {
-        Load first = load;
-        boolean isKnown = (first != null && first.sending().isRepeatedBy(sending))
-                || waiting.stream().anyMatch(each -> each.isRepeatedBy(sending));
-        return !isKnown && waiting.add(sending);
+    /** Queues the message unless it is a duplicate, and returns whether it was queued. */
+    boolean add(QueuedMessage queued) {
+        ActiveTransfer first = active;
+        boolean isDuplicate = (first != null && first.queued().isDuplicatedBy(queued))
+                || waiting.stream().anyMatch(each -> each.isDuplicatedBy(queued));
+        return !isDuplicate && waiting.add(queued);
     }
 
-    /** The next that has its turn; null if there is none, or another has. */
+    /** Removes and returns the next message; null if the queue is empty or a transfer is in progress. */
     @Nullable
     QueuedMessage next() {
-        return load == null ? waiting.poll() : null;
+        return active == null ? waiting.poll() : null;
     }
 
     @Nullable
-    Load load() {
-        return load;
+    ActiveTransfer active() {
+        return active;
     }
 
-    void begin(Load begun, long nowNanos) {
-        load = begun;
-        heardAtNanos = nowNanos;
-        movedAtNanos = nowNanos;
+    void start(ActiveTransfer started, long nowNanos) {
+        active = started;
+        lastAckNanos = nowNanos;
+        lastProgressNanos = nowNanos;
     }
 
-    /** The other system has said something. */
-    void heard(boolean isNews, long nowNanos) {
-        heardAtNanos = nowNanos;
-        movedAtNanos = isNews ? nowNanos : movedAtNanos;
+    /** Records a reply from the remote system. */
+    void onAck(boolean isProgress, long nowNanos) {
+        lastAckNanos = nowNanos;
+        lastProgressNanos = isProgress ? nowNanos : lastProgressNanos;
     }
 
-    void end() {
-        load = null;
+    void finish() {
+        active = null;
     }
 
-    boolean isSilentFor(long nanos, long nowNanos) {
-        return load != null && nowNanos - heardAtNanos >= nanos;
+    boolean isUnresponsiveFor(long nanos, long nowNanos) {
+        return active != null && nowNanos - lastAckNanos >= nanos;
     }
 
-    boolean standsStillFor(long nanos, long nowNanos) {
-        return load != null && nowNanos - movedAtNanos >= nanos;
+    boolean isStalledFor(long nanos, long nowNanos) {
+        return active != null && nowNanos - lastProgressNanos >= nanos;
     }
 
     boolean isEmpty() {
-        return load == null && waiting.isEmpty();
+        return active == null && waiting.isEmpty();
     }
 
-    /** Gives all up, and returns it. */
+    /** Removes and returns all messages. */
     List<QueuedMessage> clear() {
         List<QueuedMessage> all = new ArrayList<>(waiting);
-        if (load != null) {
-            all.add(load.sending());
+        if (active != null) {
+            all.add(active.queued());
         }
         waiting.clear();
-        load = null;
+        active = null;
         return all;
     }
 }

@@ -4,21 +4,21 @@ import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What the {@link ChunkingActor}s of two systems say to each other. */
+/** The chunking protocol, between the {@link ChunkingActor}s of two systems. */
 sealed interface PieceMessage extends NoSerializationVerificationNeeded, DeadLetterSuppression {
     /**
-     * A part of a message, or the question how far it has come: then without bytes.
+     * A chunk of a message. Without bytes, it is a probe for the receiver's offset.
      *
-     * @param from hears how far it has come
-     * @param number the sender's number of the message; later ones have higher numbers
-     * @param to the path of the actor that the whole is for
+     * @param from the recipient of the acknowledgement
+     * @param number the sender's sequence number of the message
+     * @param to the path of the message's recipient
      * @param isUrgent whether a whole group waits for the message
      * @param type the id of the message's class
-     * @param totalBytes how large the whole is
-     * @param offset where in the whole the bytes belong
+     * @param totalBytes the size of the whole message
+     * @param offset the position of the bytes in the message
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Piece(
+    record Chunk(
             ActorRef<Object> from,
             long number,
             String to,
@@ -30,15 +30,16 @@ sealed interface PieceMessage extends NoSerializationVerificationNeeded, DeadLet
             implements PieceMessage {}
 
     /**
-     * How far a message has come.
+     * An acknowledgement.
      *
-     * @param upTo all before this offset is there; the whole is delivered if that is its size. Or {@link #BUSY}, or {@link #UNKNOWN}
+     * @param upTo the number of contiguous bytes received, which equals the size once the message is delivered; or
+     *     {@link #BUSY} or {@link #UNKNOWN}
      */
-    record Heard(long number, int upTo) implements PieceMessage {
-        /** There is no room for it yet: ask again. */
+    record Ack(long number, int upTo) implements PieceMessage {
+        /** The receiver has no capacity yet: probe again. */
         static final int BUSY = -1;
 
-        /** Its beginning is not there, or will never find room: give it up. */
+        /** The receiver lacks the start of the message, or can never hold it: drop it. */
         static final int UNKNOWN = -2;
     }
 }

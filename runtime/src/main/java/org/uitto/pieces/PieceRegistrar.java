@@ -10,48 +10,51 @@ import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 import org.uitto.log.store.LogLayout;
-import org.uitto.pieces.PieceMessage.Heard;
-import org.uitto.pieces.PieceMessage.Piece;
+import org.uitto.pieces.PieceMessage.Ack;
+import org.uitto.pieces.PieceMessage.Chunk;
 
-/** The layouts of {@link PieceMessage}; named in {@code uitto.kryo.registrars}. */
+/**
+ * Registers the serializers of the chunking protocol, {@link PieceMessage}. Listed in {@code uitto.kryo.registrars}.
+ */
 public final class PieceRegistrar implements KryoRegistrar {
-    private static final int PIECE = 117;
-    private static final int HEARD = 118;
+    private static final int CHUNK = 117;
+    private static final int ACK = 118;
 
     /** Called when the actor system starts. */
     public PieceRegistrar() {}
 
     @Override
     public void register(KryoRegistrations registrations) {
-        registrations.register(Piece.class, PIECE, new PieceLayout(registrations.actorRefs(), registrations.limits()));
-        registrations.register(Heard.class, HEARD, new HeardLayout());
+        registrations.register(
+                Chunk.class, CHUNK, new ChunkSerializer(registrations.actorRefs(), registrations.limits()));
+        registrations.register(Ack.class, ACK, new AckSerializer());
     }
 
-    private static final class PieceLayout extends ImmutableSerializer<Piece> {
+    private static final class ChunkSerializer extends ImmutableSerializer<Chunk> {
         private final ActorRefSerializer refs;
         private final KryoLimits limits;
 
-        PieceLayout(ActorRefSerializer refs, KryoLimits limits) {
+        ChunkSerializer(ActorRefSerializer refs, KryoLimits limits) {
             this.refs = refs;
             this.limits = limits;
         }
 
         @Override
-        public void write(Kryo kryo, Output output, Piece piece) {
-            refs.writeRef(output, piece.from());
-            output.writeVarLong(piece.number(), true);
-            output.writeString(piece.to());
-            output.writeBoolean(piece.isUrgent());
-            output.writeVarInt(piece.type(), true);
-            output.writeVarInt(piece.totalBytes(), true);
-            output.writeVarInt(piece.offset(), true);
-            output.writeVarInt(piece.bytes().length, true);
-            output.writeBytes(piece.bytes());
+        public void write(Kryo kryo, Output output, Chunk chunk) {
+            refs.writeRef(output, chunk.from());
+            output.writeVarLong(chunk.number(), true);
+            output.writeString(chunk.to());
+            output.writeBoolean(chunk.isUrgent());
+            output.writeVarInt(chunk.type(), true);
+            output.writeVarInt(chunk.totalBytes(), true);
+            output.writeVarInt(chunk.offset(), true);
+            output.writeVarInt(chunk.bytes().length, true);
+            output.writeBytes(chunk.bytes());
         }
 
         @Override
-        public Piece read(Kryo kryo, Input input, Class<? extends Piece> type) {
-            Piece piece = new Piece(
+        public Chunk read(Kryo kryo, Input input, Class<? extends Chunk> type) {
+            Chunk chunk = new Chunk(
                     refs.readRef(input),
                     input.readVarLong(true),
                     LogLayout.text(input),
@@ -60,25 +63,25 @@ public final class PieceRegistrar implements KryoRegistrar {
                     input.readVarInt(true),
                     input.readVarInt(true),
                     input.readBytes(limits.readLength(input)));
-            int total = piece.totalBytes();
-            if (total < 1 || piece.offset() < 0 || piece.offset() > total - piece.bytes().length) {
-                throw new KryoException(piece.bytes().length + " bytes at " + piece.offset()
-                        + " are no piece of a message of " + total + " bytes");
+            int total = chunk.totalBytes();
+            if (total < 1 || chunk.offset() < 0 || chunk.offset() > total - chunk.bytes().length) {
+                throw new KryoException("Invalid chunk: " + chunk.bytes().length + " bytes at offset " + chunk.offset()
+                        + " of a message of " + total + " bytes");
             }
-            return piece;
+            return chunk;
         }
     }
 
-    private static final class HeardLayout extends ImmutableSerializer<Heard> {
+    private static final class AckSerializer extends ImmutableSerializer<Ack> {
         @Override
-        public void write(Kryo kryo, Output output, Heard heard) {
-            output.writeVarLong(heard.number(), true);
-            output.writeVarInt(heard.upTo(), false);
+        public void write(Kryo kryo, Output output, Ack ack) {
+            output.writeVarLong(ack.number(), true);
+            output.writeVarInt(ack.upTo(), false);
         }
 
         @Override
-        public Heard read(Kryo kryo, Input input, Class<? extends Heard> type) {
-            return new Heard(input.readVarLong(true), input.readVarInt(false));
+        public Ack read(Kryo kryo, Input input, Class<? extends Ack> type) {
+            return new Ack(input.readVarLong(true), input.readVarInt(false));
         }
     }
 }

@@ -4,20 +4,24 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * A message that waits for its turn.
+ * A message queued for transfer.
  *
- * @param to an actor of another system
- * @param name what is under way to that actor under this name need not be sent again; below 0 if nothing is said of it
+ * @param to the remote recipient
+ * @param key the deduplication key: a message is not queued twice with the same key and recipient. Negative if the
+ *     caller gave none
  * @param isUrgent whether a whole group waits for it
  */
-record QueuedMessage(ActorRef<Object> to, Object message, int lengthBytes, long name, boolean isUrgent)
+record QueuedMessage(ActorRef<Object> to, Object message, int lengthBytes, long key, boolean isUrgent)
         implements NoSerializationVerificationNeeded {
-    /** Whether it may get lost for want of room. Who gives names sends a few at a time, and nothing else before these are there. */
-    boolean isExpendable() {
-        return name < 0;
+    /**
+     * Returns whether the message may be dropped when the queue is full. Callers that give keys do their own flow
+     * control.
+     */
+    boolean isDroppable() {
+        return key < 0;
     }
 
-    boolean isRepeatedBy(QueuedMessage later) {
-        return name == later.name && to.equals(later.to);
+    boolean isDuplicatedBy(QueuedMessage later) {
+        return key == later.key && to.equals(later.to);
     }
 }

@@ -3,105 +3,105 @@ package org.uitto.pieces;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.uitto.pieces.PieceMessage.Heard;
-import org.uitto.pieces.PieceMessage.Piece;
+import org.uitto.pieces.PieceMessage.Ack;
+import org.uitto.pieces.PieceMessage.Chunk;
 
 /**
- * Puts messages together, one for each sender at a time, in bounded memory. Takes only what follows on what it has: the sender repeats the rest.
- * Not thread-safe.
+ * Reassembles chunked messages in bounded memory, one per sender at a time. Accepts only the next chunk in sequence;
+ * the sender retransmits the rest. Not thread-safe.
  */
 final class Reassembler {
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
 
-    private static final class Arrival {
+    private static final class PartialMessage {
         final long number;
         byte[] bytes;
         int upTo;
-        long heardAtNanos;
+        long lastChunkNanos;
 
-        Arrival(long number, int totalBytes, long heardAtNanos) {
+        PartialMessage(long number, int totalBytes, long lastChunkNanos) {
             this.number = number;
             this.bytes = new byte[totalBytes];
-            this.heardAtNanos = heardAtNanos;
+            this.lastChunkNanos = lastChunkNanos;
         }
     }
 
-    private final long roomBytes;
-    private final long silenceNanos;
-    private final Map<Object, Arrival> bySender = new HashMap<>();
+    private final long capacityBytes;
+    private final long idleTimeoutNanos;
+    private final Map<Object, PartialMessage> bySender = new HashMap<>();
     private long heldBytes;
 
     /**
-     * None yet.
+     * Creates an empty reassembler.
      *
-     * @param roomBytes how large all may be together
-     * @param silenceNanos after how long without a word a sender is forgotten
+     * @param capacityBytes the maximum total size of all partial messages
+     * @param idleTimeoutNanos the time after which an idle sender is evicted
      */
-    Reassembler(long roomBytes, long silenceNanos) {
-        this.roomBytes = roomBytes;
-        this.silenceNanos = silenceNanos;
+    Reassembler(long capacityBytes, long idleTimeoutNanos) {
+        this.capacityBytes = capacityBytes;
+        this.idleTimeoutNanos = idleTimeoutNanos;
     }
 
     /**
-     * Takes {@code piece}.
+     * Accepts a chunk.
      *
-     * @param whole is given the message if this was all that it lacked: once
-     * @return what to answer, see {@link Heard#upTo}
+     * @param onComplete receives the message, once, if this chunk completes it
+     * @return the value to acknowledge; see {@link Ack#upTo}
      */
-    int take(Piece piece, long nowNanos, Consumer<byte[]> whole) {
-        Arrival known = bySender.get(piece.from());
-        if (known != null && known.number > piece.number()) {
-            return Heard.UNKNOWN; // Its sender has gone on.
-        } else if (known == null || known.number < piece.number()) {
-            if (piece.offset() > 0 || piece.totalBytes() > roomBytes) {
-                return Heard.UNKNOWN;
+    int accept(Chunk chunk, long nowNanos, Consumer<byte[]> onComplete) {
+        PartialMessage known = bySender.get(chunk.from());
+        if (known != null && known.number > chunk.number()) {
+            return Ack.UNKNOWN; // The sender has moved on to a later message.
+        } else if (known == null || known.number < chunk.number()) {
+            if (chunk.offset() > 0 || chunk.totalBytes() > capacityBytes) {
+                return Ack.UNKNOWN;
             }
-            release(piece.from());
-            if (heldBytes + piece.totalBytes() > roomBytes) {
-                return Heard.BUSY;
+            release(chunk.from());
+            if (heldBytes + chunk.totalBytes() > capacityBytes) {
+                return Ack.BUSY;
             }
-            known = new Arrival(piece.number(), piece.totalBytes(), nowNanos);
-            heldBytes += piece.totalBytes();
-            bySender.put(piece.from(), known);
+            known = new PartialMessage(chunk.number(), chunk.totalBytes(), nowNanos);
+            heldBytes += chunk.totalBytes();
+            bySender.put(chunk.from(), known);
         }
-        known.heardAtNanos = nowNanos;
-        if (piece.offset() == known.upTo && piece.bytes().length <= known.bytes.length - known.upTo) {
-            add(known, piece.bytes(), whole);
+        known.lastChunkNanos = nowNanos;
+        if (chunk.offset() == known.upTo && chunk.bytes().length <= known.bytes.length - known.upTo) {
+            add(known, chunk.bytes(), onComplete);
         }
         return known.upTo;
     }
 
-    private void add(Arrival arrival, byte[] bytes, Consumer<byte[]> whole) {
-        System.arraycopy(bytes, 0, arrival.bytes, arrival.upTo, bytes.length);
-        arrival.upTo += bytes.length;
-        if (arrival.upTo == arrival.bytes.length) {
-            byte[] all = arrival.bytes;
-            arrival.bytes = NOTHING; // The number stays, for the sender may not hear at once that all is here.
+    private void add(PartialMessage partial, byte[] bytes, Consumer<byte[]> onComplete) {
+        System.arraycopy(bytes, 0, partial.bytes, partial.upTo, bytes.length);
+        partial.upTo += bytes.length;
+        if (partial.upTo == partial.bytes.length) {
+            byte[] all = partial.bytes;
+            partial.bytes = EMPTY; // The number is kept, because the final acknowledgement may be lost.
             heldBytes -= all.length;
-            whole.accept(all);
+            onComplete.accept(all);
         }
     }
 
     private void release(Object sender) {
-        Arrival given = bySender.remove(sender);
-        heldBytes -= given == null ? 0 : given.bytes.length;
+        PartialMessage removed = bySender.remove(sender);
+        heldBytes -= removed == null ? 0 : removed.bytes.length;
     }
 
-    /** Forgets senders that have been silent for too long. */
-    void forgetSilent(long nowNanos) {
-        bySender.values().removeIf(arrival -> {
-            boolean isSilent = nowNanos - arrival.heardAtNanos >= silenceNanos;
-            heldBytes -= isSilent ? arrival.bytes.length : 0;
-            return isSilent;
+    /** Evicts the senders that have been idle for too long. */
+    void evictIdle(long nowNanos) {
+        bySender.values().removeIf(partial -> {
+            boolean isIdle = nowNanos - partial.lastChunkNanos >= idleTimeoutNanos;
+            heldBytes -= isIdle ? partial.bytes.length : 0;
+            return isIdle;
         });
     }
 
-    /** Whether no sender is known. */
+    /** Returns whether there are no senders. */
     boolean isEmpty() {
         return bySender.isEmpty();
     }
 
-    /** How much memory it holds. */
+    /** Returns the size of all partial messages. */
     long heldBytes() {
         return heldBytes;
     }

@@ -1,4 +1,6 @@
-/** Messages that are larger than a frame of Pekko remoting, in pieces between which all others go on. */
+/**
+ * Chunking of messages that exceed the frame size of Pekko remoting. Other messages are interleaved with the chunks.
+ */
 @NullMarked
 package org.uitto.pieces;
 

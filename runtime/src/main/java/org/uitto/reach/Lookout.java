@@ -19,26 +19,26 @@ import org.slf4j.LoggerFactory;
 import org.uitto.node.Contact;
 import org.uitto.tls.Certificates;
 
-/** Looks at contacts that do not answer, and tells in words what it saw. Thread-safe. */
+/** A reachability probe: diagnoses why a node does not reply, and describes the cause for the operator. Thread-safe. */
 public final class Lookout {
     private static final Logger LOG = LoggerFactory.getLogger(Lookout.class);
-    private static final int CONNECT_WITHIN_MILLIS = 1000;
-    private static final long AGAIN_AFTER_NANOS = Duration.ofSeconds(3).toNanos();
+    private static final int CONNECT_TIMEOUT_MILLIS = 1000;
+    private static final long PROBE_INTERVAL_NANOS = Duration.ofSeconds(3).toNanos();
 
     private final String systemName;
     private final Executor blocking;
     private final Function<Contact, CompletionStage<List<String>>> groups;
     private final Certificates certificates;
-    private final Map<Contact, Long> lookedAtNanos = new ConcurrentHashMap<>();
-    private final Map<Contact, String> seen = new ConcurrentHashMap<>();
-    private final Map<String, String> foundInstead = new ConcurrentHashMap<>();
+    private final Map<Contact, Long> lastProbeNanos = new ConcurrentHashMap<>();
+    private final Map<Contact, String> diagnoses = new ConcurrentHashMap<>();
+    private final Map<String, String> actualAddresses = new ConcurrentHashMap<>();
 
     /**
-     * A lookout for nodes of the actor system {@code systemName}.
+     * Creates a probe for the nodes of the actor system {@code systemName}.
      *
-     * @param blocking where it may wait for a connection
+     * @param blocking an executor on which it may block while connecting
      * @param groups asks a node for the groups that it hosts
-     * @param certificates tell why a node that listens can't be talked to over TLS, if that is why
+     * @param certificates diagnoses TLS handshake failures with a node that is listening
      */
     public Lookout(
             String systemName,
@@ -51,90 +51,92 @@ public final class Lookout {
         this.certificates = certificates;
     }
 
-    /** At {@code called} is not the one that was called, but {@code found}: addresses of actor systems. */
+    /** Records that the actor system addressed as {@code called} has the address {@code found}. */
     public void found(String called, String found) {
-        if (foundInstead.put(called, found) == null) {
-            LOG.warn("{}", instead(called, found));
+        if (actualAddresses.put(called, found) == null) {
+            LOG.warn("{}", wrongAddressMessage(called, found));
         }
     }
 
-    /** Looks at {@code contact}, unless that was done a moment ago. Does not wait. */
+    /** Starts probing {@code contact} in the background, unless it was probed recently. */
     public void lookAt(Contact contact, String group) {
         long now = System.nanoTime();
-        Long last = lookedAtNanos.get(contact);
-        if (last == null || now - last >= AGAIN_AFTER_NANOS) {
-            lookedAtNanos.put(contact, now);
-            blocking.execute(() -> look(contact, group));
+        Long last = lastProbeNanos.get(contact);
+        if (last == null || now - last >= PROBE_INTERVAL_NANOS) {
+            lastProbeNanos.put(contact, now);
+            blocking.execute(() -> probe(contact, group));
         }
     }
 
-    private void look(Contact contact, String group) {
-        Optional<String> obstacle = obstacle(contact);
-        if (obstacle.isPresent()) {
-            seen.put(contact, obstacle.get());
+    private void probe(Contact contact, String group) {
+        Optional<String> connectionError = connectionError(contact);
+        if (connectionError.isPresent()) {
+            diagnoses.put(contact, connectionError.get());
             return;
         }
         groups.apply(contact).whenComplete((hosted, failure) -> {
             if (hosted == null) {
-                blocking.execute(() -> seen.put(
-                        contact, certificates.obstacle(contact.toString()).orElseGet(() -> silence(contact))));
+                blocking.execute(() -> diagnoses.put(
+                        contact, certificates.obstacle(contact.toString()).orElseGet(() -> noReplyMessage(contact))));
             } else if (hosted.contains(group)) {
-                seen.put(contact, "it runs a replica, and knows no leader; is a majority of the members up?");
+                diagnoses.put(contact, "it runs a replica, but knows no leader; is a majority of the members up?");
             } else {
-                seen.put(
+                diagnoses.put(
                         contact,
-                        "it runs no replica of " + group + ", but of " + hosted + "; has it been started there?");
+                        "it runs no replica of " + group + ", only of " + hosted + "; has it been started there?");
             }
         });
     }
 
-    /** Why there is no connection to {@code contact}; empty if there is one. */
-    private static Optional<String> obstacle(Contact contact) {
+    /** Returns why a TCP connection to {@code contact} fails; empty if it succeeds. */
+    private static Optional<String> connectionError(Contact contact) {
         InetSocketAddress address = new InetSocketAddress(contact.host(), contact.port());
         if (address.isUnresolved()) {
-            return Optional.of("there is no host of that name");
+            return Optional.of("unknown host");
         }
         try (Socket socket = new Socket()) {
-            socket.connect(address, CONNECT_WITHIN_MILLIS);
+            socket.connect(address, CONNECT_TIMEOUT_MILLIS);
             return Optional.empty();
         } catch (SocketTimeoutException e) {
-            return Optional.of("that machine does not answer");
+            return Optional.of("connection timed out");
         } catch (ConnectException e) {
-            return Optional.of("nobody listens there; is the node up?");
+            return Optional.of("connection refused; is the node up?");
         } catch (IOException e) {
-            return Optional.of("no connection: " + e.getMessage());
+            return Optional.of("connection failed: " + e.getMessage());
         }
     }
 
-    private static String silence(Contact contact) {
-        return "someone listens there, but does not answer to " + contact.host()
-                + ": the node's pekko.remote.artery.canonical.hostname and the name of its actor system (uitto.system-name"
-                + " here) must be what it is called by, and pekko.remote.artery.transport the same on both sides";
+    private static String noReplyMessage(Contact contact) {
+        return "the port is open, but no actor system replies as " + contact.host()
+                + ": the node's pekko.remote.artery.canonical.hostname and the name of its actor system (uitto.system-name here) must match the address used, and pekko.remote.artery.transport must be the same on both sides";
     }
 
-    /** What was seen at {@code contacts}, as the end of a sentence about them; empty if nothing was. */
+    /** Returns the diagnoses for {@code contacts}, as a suffix for an error message; empty if there are none. */
     public String report(List<String> contacts) {
         String reports = contacts.stream()
                 .flatMap(text -> Contact.parse(text).stream())
                 .flatMap(contact -> report(contact).stream())
                 .collect(Collectors.joining("; "));
-        return reports.isEmpty() ? "" : ". What was found: " + reports;
+        return reports.isEmpty() ? "" : ". Diagnosis: " + reports;
     }
 
     private Optional<String> report(Contact contact) {
-        String found = foundInstead.get(contact.address(systemName));
-        return Optional.ofNullable(found == null ? seen.get(contact) : instead(contact.address(systemName), found))
+        String found = actualAddresses.get(contact.address(systemName));
+        return Optional.ofNullable(
+                        found == null
+                                ? diagnoses.get(contact)
+                                : wrongAddressMessage(contact.address(systemName), found))
                 .or(() -> certificates.refusal(contact.toString()))
                 .map(text -> contact + ": " + text);
     }
 
-    private static String instead(String called, String found) {
-        return "Nobody answers to " + called + ", for the actor system there is " + found
-                + ". Call it that: set uitto.system-name, and the host in uitto.contact-points or uitto.members";
+    private static String wrongAddressMessage(String called, String found) {
+        return "Wrong address " + called + ": the actor system there is " + found
+                + ". Use that address: set uitto.system-name, and the host in uitto.contact-points or uitto.members";
     }
 
-    /** Forgets what was seen: someone has answered. */
+    /** Clears the diagnoses, after a node has replied. */
     public void answered() {
-        seen.clear();
+        diagnoses.clear();
     }
 }

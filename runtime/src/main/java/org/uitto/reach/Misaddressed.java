@@ -11,38 +11,39 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.event.Logging;
 
 /**
- * Pekko lets nobody in who calls an actor system by another name or host than its own: it logs a warning here, and the caller
- * hears nothing at all. This actor tells the caller's, in plain text, who is really here; and hears it from others.
+ * Reports wrong addresses to the systems that use them. Pekko drops a handshake that is addressed to another system
+ * name or host; it logs a warning on this side, and the caller gets no reply. This actor sends the correct address, as
+ * a plain string, to its counterpart on the caller's system, and receives such notices from others.
  */
 public final class Misaddressed extends AbstractActor {
     /** The name of the actor, the same on every system. */
     public static final String NAME = "uitto-misaddressed";
 
-    /** Of an actor system; the host may be an IPv6 address, in brackets. */
+    /** Matches the address of an actor system. The host may be an IPv6 address in brackets. */
     private static final String ADDRESS = "(pekko://[^@\\]]+@(?:\\[[^\\]]+]|[^,#:\\]]+):\\d+)";
 
     private static final Pattern WARNING = Pattern.compile("Dropping Handshake Request from \\[(?:UniqueAddress\\()?"
             + ADDRESS + "[^\\]]*] addressed to unknown local address \\[" + ADDRESS + "]\\. Local address is \\["
             + ADDRESS + "].*");
-    private static final Pattern NOTE = Pattern.compile("uitto: (\\S+) is not here but (\\S+)");
+    private static final Pattern NOTICE = Pattern.compile("uitto: (\\S+) is not here but (\\S+)");
 
-    private static final long AGAIN_AFTER_NANOS = Duration.ofSeconds(2).toNanos();
-    private static final int MOST_CALLERS = 1000;
+    private static final long NOTICE_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
+    private static final int MAX_CALLERS = 1000;
 
-    private final BiConsumer<String, String> heard;
-    private final Map<String, Long> toldAtNanos = new HashMap<>();
+    private final BiConsumer<String, String> listener;
+    private final Map<String, Long> lastNoticeNanos = new HashMap<>();
 
-    private Misaddressed(BiConsumer<String, String> heard) {
-        this.heard = heard;
+    private Misaddressed(BiConsumer<String, String> listener) {
+        this.listener = listener;
     }
 
     /**
-     * How to make the actor.
+     * Returns the props of the actor.
      *
-     * @param heard told of an address that was called from here, and of the one that was found there
+     * @param listener receives an address that this system used, and the actual address of the system there
      */
-    public static Props props(BiConsumer<String, String> heard) {
-        return Props.create(Misaddressed.class, () -> new Misaddressed(heard));
+    public static Props props(BiConsumer<String, String> listener) {
+        return Props.create(Misaddressed.class, () -> new Misaddressed(listener));
     }
 
     @Override
@@ -54,7 +55,7 @@ public final class Misaddressed extends AbstractActor {
     public Receive createReceive() {
         return receiveBuilder()
                 .match(Logging.Warning.class, this::onWarning)
-                .match(String.class, this::onNote)
+                .match(String.class, this::onNotice)
                 .build();
     }
 
@@ -65,19 +66,19 @@ public final class Misaddressed extends AbstractActor {
         }
         String caller = dropped.group(1);
         long now = System.nanoTime();
-        Long told = toldAtNanos.get(caller);
-        if (told == null ? toldAtNanos.size() < MOST_CALLERS : now - told >= AGAIN_AFTER_NANOS) {
-            toldAtNanos.put(caller, now);
+        Long last = lastNoticeNanos.get(caller);
+        if (last == null ? lastNoticeNanos.size() < MAX_CALLERS : now - last >= NOTICE_INTERVAL_NANOS) {
+            lastNoticeNanos.put(caller, now);
             getContext()
                     .actorSelection(caller + "/system/" + NAME)
                     .tell("uitto: " + dropped.group(2) + " is not here but " + dropped.group(3), getSelf());
         }
     }
 
-    private void onNote(String text) {
-        Matcher note = NOTE.matcher(text);
-        if (note.matches()) {
-            heard.accept(note.group(1), note.group(2));
+    private void onNotice(String text) {
+        Matcher notice = NOTICE.matcher(text);
+        if (notice.matches()) {
+            listener.accept(notice.group(1), notice.group(2));
         }
     }
 }

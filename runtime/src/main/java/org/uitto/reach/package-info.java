@@ -1,6 +1,6 @@
 /**
- * Finds out why a node does not answer, for whoever has to mend it: whether anyone listens at its address, and which actor system
- * is there if it is another than the one that was called. Only looks when someone waits in vain.
+ * Diagnosis of unreachable nodes: whether the port is open, and whether an actor system with another address is behind
+ * it. Probes run only while a request is timing out.
  */
 @NullMarked
 package org.uitto.reach;

@@ -28,29 +28,31 @@ import org.uitto.recovery.internal.RecoveryAgent;
 import org.uitto.replicated.ReplicaStatus;
 
 /**
- * Lets a replicated actor go on after more than half of its nodes were lost for good, with what the others have. For an operator who has seen what
- * that loses. Thread-safe.
+ * Disaster recovery: restarts a replicated actor from the surviving nodes' data after a majority of its nodes is
+ * permanently lost. Acknowledged writes may be lost, so an operator should review the plan first. Thread-safe.
  */
 public final class Recovery {
-    /** Somebody who was lost may be back since the plan was made. */
-    private static final Duration SECOND_LOOK = Duration.ofSeconds(2);
+    /** The timeout for rechecking the plan, in case a lost node has come back since. */
+    private static final Duration RECHECK_TIMEOUT = Duration.ofSeconds(2);
 
     private final Access access;
     private final Platform platform;
-    private final Executor threads;
+    private final Executor executor;
 
-    /** What a recovery needs of the nodes that are left. */
+    /** The operations on the surviving nodes that a recovery depends on. */
     public interface Access {
-        /** Where the members of {@code group} may be, as far as this system knows. */
+        /** Returns the member addresses of {@code group} that are known to this system. */
         List<String> contactsOf(GroupId group);
 
-        /** How the replica at {@code contact} stands. */
+        /** Returns the status of the replica at {@code contact}. */
         CompletionStage<ReplicaStatus> status(GroupId group, String contact, Duration timeout);
 
-        /** When the last command was handled that is in the log at {@code contact} up to {@code lastIndex}. */
+        /**
+         * Returns the time at which the last command up to {@code lastIndex} in the log at {@code contact} was handled.
+         */
         Optional<Instant> lastWritten(GroupId group, String contact, long lastIndex, Duration timeout);
 
-        /** The {@link RecoveryAgent} of the node at {@code contact}. */
+        /** Returns the {@link RecoveryAgent} of the node at {@code contact}. */
         ActorSelection newBeginnings(String contact);
 
         /** Sends an order to the node at {@code contact}, and returns its reply. */
@@ -58,60 +60,62 @@ public final class Recovery {
         default CompletionStage<Outcome> order(
                 String contact, Function<ActorRef<Outcome>, Order> order, Duration timeout) {
             return Stages.direct(Patterns.askWithReplyTo(
-                            newBeginnings(contact), asker -> order.apply(Adapter.toTyped(asker)), timeout))
+                            newBeginnings(contact), replyTo -> order.apply(Adapter.toTyped(replyTo)), timeout))
                     .thenApply(Outcome.class::cast);
         }
     }
 
-    /** For Uitto alone: see {@link org.uitto.Operations#recovery()}. */
+    /** Internal API: use {@link org.uitto.Operations#recovery()}. */
     @InternalApi
     public Recovery(ActorSystem<?> system, Access access) {
         this.access = access;
         this.platform = Platform.of(system);
-        this.threads = system.dispatchers().lookup(DispatcherSelector.blocking());
+        this.executor = system.dispatchers().lookup(DispatcherSelector.blocking());
     }
 
     /**
-     * Finds out what is left of {@code actor}. Changes nothing.
+     * Plans the recovery of {@code actor} from its surviving replicas. Changes nothing.
      *
-     * @param lost the members that are lost for good, as the operator knows; every member that does not answer has to be among them
-     * @param timeout how long to wait for each node
+     * @param lost the members that the operator knows to be permanently lost; must include every member that does not
+     *     reply
+     * @param timeout the timeout for each node's reply
      */
     public CompletionStage<RecoveryPlan> plan(String actor, Collection<NodeId> lost, Duration timeout) {
         return CompletableFuture.supplyAsync(
-                () -> new SurvivorQuery(access, platform, new GroupId(actor), lost, timeout).plan(false), threads);
+                () -> new SurvivorQuery(access, platform, new GroupId(actor), lost, timeout).plan(false), executor);
     }
 
     /**
-     * The same for several actors at once, which may have different members.
+     * Plans the recovery of several actors, which may have different members.
      *
-     * @param lost the nodes that are lost for good, each a member of at least one of them
+     * @param lost the permanently lost nodes, each a member of at least one of the actors
      */
     public CompletionStage<List<RecoveryPlan>> planAll(
             Collection<String> actors, Collection<NodeId> lost, Duration timeout) {
         List<CompletableFuture<RecoveryPlan>> plans = actors.stream()
                 .map(actor -> CompletableFuture.supplyAsync(
                         () -> new SurvivorQuery(access, platform, new GroupId(actor), lost, timeout).plan(true),
-                        threads))
+                        executor))
                 .toList();
         return CompletableFuture.allOf(plans.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> withoutStrangers(
+                .thenApply(done -> refuseUnknownNodes(
                         plans.stream().map(CompletableFuture::join).toList(), lost));
     }
 
-    private static List<RecoveryPlan> withoutStrangers(List<RecoveryPlan> plans, Collection<NodeId> lost) {
-        Set<String> strangers = new TreeSet<>();
-        lost.forEach(node -> strangers.add(node.value()));
-        plans.forEach(plan -> strangers.removeAll(plan.lost()));
+    private static List<RecoveryPlan> refuseUnknownNodes(List<RecoveryPlan> plans, Collection<NodeId> lost) {
+        Set<String> unknown = new TreeSet<>();
+        lost.forEach(node -> unknown.add(node.value()));
+        plans.forEach(plan -> unknown.removeAll(plan.lost()));
         return plans.stream()
-                .map(plan -> strangers.isEmpty() || plan.obstacle().isPresent() || plan.unfinished()
+                .map(plan -> unknown.isEmpty() || plan.obstacle().isPresent() || plan.unfinished()
                         ? plan
-                        : plan.refused(strangers + " are members of no group. Are their names right?"))
+                        : plan.refused(unknown + " are not members of any group. Check the node names."))
                 .toList();
     }
 
     /**
-     * Does what {@code plan} says, if the survivors are still as it says. From then on the lost nodes are none of the group, and end if they come back.
+     * Executes {@code plan}, provided that the survivors' data has not changed since. The lost nodes are then no longer
+     * members, and stop if they come back.
      *
      * @param timeout how long to wait until all survivors have the data of the first
      */
@@ -124,15 +128,16 @@ public final class Recovery {
                     }
                     List<NodeId> lost = plan.lost().stream().map(NodeId::new).toList();
                     RecoveryPlan fresh = new SurvivorQuery(
-                                    access, platform, new GroupId(plan.actor()), lost, SECOND_LOOK)
+                                    access, platform, new GroupId(plan.actor()), lost, RECHECK_TIMEOUT)
                             .plan(true);
-                    return fresh.isAs(plan)
+                    return fresh.matches(plan)
                             ? new RecoveryOperation(access, platform, fresh, timeout).run()
                             : new RecoveryOutcome(
                                     RecoveryOutcome.Result.REFUSED,
                                     fresh.obstacle()
-                                            .orElse("The nodes have other data than a moment ago. Look at them anew."));
+                                            .orElse(
+                                                    "The nodes' data has changed since the plan was made. Plan the recovery again."));
                 },
-                threads);
+                executor);
     }
 }

@@ -16,10 +16,10 @@ import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.internal.ForeignNodes;
 
-/** What the answers of a group's nodes mean for its recovery. Asks nobody, changes nothing. */
+/** Determines from the replicas' status replies whether and how a group can be recovered. Has no side effects. */
 final class RecoveryAnalysis {
-    /** What one replica says of itself, and where it was asked. */
-    record Answer(String contact, GroupStatus status) {
+    /** One replica's status, and the address that it came from. */
+    record Reply(String contact, GroupStatus status) {
         NodeId node() {
             return status.node();
         }
@@ -28,174 +28,188 @@ final class RecoveryAnalysis {
             return status.role();
         }
 
-        /** Whether its word counts: a node that has begun with an empty disk answers, and what it had is lost all the same. */
-        private boolean counts() {
+        /**
+         * Returns whether the replica's data is usable. A node that started with an empty disk replies, but has lost
+         * its data.
+         */
+        private boolean hasUsableData() {
             return role() != Role.HALTED && role() != Role.NEWCOMER && role() != Role.RECOVERING;
         }
 
-        private boolean isLed() {
+        private boolean hasLeader() {
             return role() == Role.LEADER
                     || (role() == Role.FOLLOWER && status.leader().isPresent());
         }
     }
 
     private final GroupId group;
-    private final List<Answer> answers;
+    private final List<Reply> replies;
     private final Set<NodeId> lost;
     private final Optional<Configuration> members;
 
     /** A node that reports two groups of this name. The replies may then be from both, and cannot be compared. */
-    private final Optional<Answer> conflicting;
+    private final Optional<Reply> conflicting;
 
-    /** @param lost the nodes that the operator has named as lost */
-    RecoveryAnalysis(GroupId group, Collection<Answer> answers, Collection<NodeId> lost) {
+    /**
+     * Creates an analysis.
+     *
+     * @param lost the nodes that the operator has named as lost
+     */
+    RecoveryAnalysis(GroupId group, Collection<Reply> replies, Collection<NodeId> lost) {
         this.group = group;
-        this.members = members(answers);
-        this.answers = answers.stream()
-                .filter(answer -> members.get().isMember(answer.node()))
+        this.members = members(replies);
+        this.replies = replies.stream()
+                .filter(reply -> members.get().isMember(reply.node()))
                 .toList();
         this.lost = new TreeSet<>(lost);
-        this.conflicting = answers.stream()
-                .filter(answer -> answer.status()
+        this.conflicting = replies.stream()
+                .filter(reply -> reply.status()
                         .trouble()
                         .filter(ForeignNodes::isConflict)
                         .isPresent())
                 .findFirst();
     }
 
-    /** Who takes part, as the longest log says; that of a node whose part has ended may be of a group that was given up. */
-    private static Optional<Configuration> members(Collection<Answer> answers) {
-        return answers.stream()
-                .max(Comparator.comparing((Answer answer) -> answer.role() != Role.HALTED)
-                        .thenComparing(answer -> answer.status().lastLog()))
-                .map(answer -> answer.status().configuration());
+    /**
+     * Returns the configuration in the most up-to-date log. Halted nodes come last, because theirs may be of an
+     * abandoned group.
+     */
+    private static Optional<Configuration> members(Collection<Reply> replies) {
+        return replies.stream()
+                .max(Comparator.comparing((Reply reply) -> reply.role() != Role.HALTED)
+                        .thenComparing(reply -> reply.status().lastLog()))
+                .map(reply -> reply.status().configuration());
     }
 
-    /** Those of {@code nodes} that are members; all if nobody says who is. */
+    /** Returns the members among {@code nodes}; all of them if the configuration is unknown. */
     Set<NodeId> membersAmong(Collection<NodeId> nodes) {
         return nodes.stream()
                 .filter(node -> members.filter(known -> !known.isMember(node)).isEmpty())
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private Set<NodeId> nodes(Predicate<Answer> wanted) {
-        return answers.stream().filter(wanted).map(Answer::node).collect(Collectors.toCollection(TreeSet::new));
+    private Set<NodeId> nodes(Predicate<Reply> filter) {
+        return replies.stream().filter(filter).map(Reply::node).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Whether it may be otherwise in a moment: followers of a leader that has just been lost take a while to notice. */
+    /** Returns whether the result may change shortly: followers take a while to notice that their leader is lost. */
     boolean isSettling() {
-        return !isMajority() && answers.stream().anyMatch(answer -> answer.isLed() || answer.role() == Role.RECOVERING);
+        return !hasQuorum() && replies.stream().anyMatch(reply -> reply.hasLeader() || reply.role() == Role.RECOVERING);
     }
 
-    /** Whether so many members have data that count that nothing is lost. */
-    boolean isMajority() {
+    /** Returns whether a quorum has usable data, in which case nothing is lost. */
+    boolean hasQuorum() {
         return conflicting.isEmpty()
-                && members.filter(known -> known.isQuorum(nodes(Answer::counts)))
+                && members.filter(known -> known.isQuorum(nodes(Reply::hasUsableData)))
                         .isPresent();
     }
 
-    /** The members with data that count, the one to begin with first: whatever anyone of them has that was committed, that one has. */
-    List<Answer> survivors() {
-        List<Answer> survivors =
-                new ArrayList<>(answers.stream().filter(Answer::counts).toList());
-        survivors.sort(Comparator.comparing((Answer answer) -> answer.status().lastLog())
+    /**
+     * Returns the members with usable data, most up-to-date first. The first has every committed entry that any of them
+     * has.
+     */
+    List<Reply> survivors() {
+        List<Reply> survivors =
+                new ArrayList<>(replies.stream().filter(Reply::hasUsableData).toList());
+        survivors.sort(Comparator.comparing((Reply reply) -> reply.status().lastLog())
                 .reversed()
-                .thenComparing(answer -> answer.status().trouble().isPresent()));
+                .thenComparing(reply -> reply.status().trouble().isPresent()));
         return survivors;
     }
 
     /**
-     * Where an earlier recovery has stopped halfway: who has begun again and leads alone, and then those who were to join and have not given up
-     * their former data. Empty if there is nothing of that.
+     * Returns the nodes of an interrupted recovery: the new sole leader, followed by the survivors that have not yet
+     * discarded their old data to join it. Empty if there is no such recovery.
      */
-    List<Answer> leftUndone() {
-        Optional<Answer> alone = answers.stream()
-                .filter(answer -> answer.role() == Role.LEADER
-                        && !answer.status().configuration().target().isEmpty())
-                .filter(answer -> answer.status().configuration().voters().equals(Set.of(answer.node())))
+    List<Reply> interruptedRecovery() {
+        Optional<Reply> soleLeader = replies.stream()
+                .filter(reply -> reply.role() == Role.LEADER
+                        && !reply.status().configuration().target().isEmpty())
+                .filter(reply -> reply.status().configuration().voters().equals(Set.of(reply.node())))
                 .findFirst();
-        List<Answer> undone = new ArrayList<>(answers.stream()
-                .filter(answer -> answer.role() == Role.HALTED && !lost.contains(answer.node()))
+        List<Reply> pending = new ArrayList<>(replies.stream()
+                .filter(reply -> reply.role() == Role.HALTED && !lost.contains(reply.node()))
                 .toList());
-        if (alone.isEmpty() || undone.isEmpty()) {
+        if (soleLeader.isEmpty() || pending.isEmpty()) {
             return List.of();
         }
-        undone.add(0, alone.get());
-        return undone;
+        pending.add(0, soleLeader.get());
+        return pending;
     }
 
-    /** Why the group can't begin again, in words for the operator; empty if it can. */
-    Optional<String> obstacle() {
+    /** Returns why the group cannot be recovered, as text for the operator; empty if it can. */
+    Optional<String> problem() {
         if (members.isEmpty()) {
-            return Optional.of("No node of " + group + " answers. Start those that are left first.");
+            return Optional.of("No node of " + group + " replied. Start the surviving nodes first.");
         } else if (conflicting.isPresent()) {
-            return conflicting.map(answer -> "Node " + answer.node() + " reports that "
-                    + answer.status().trouble().orElseThrow());
+            return conflicting.map(reply -> "Node " + reply.node() + " reports that "
+                    + reply.status().trouble().orElseThrow());
         }
-        Set<NodeId> there = nodes(Answer::counts);
-        Set<NodeId> reading = nodes(answer -> answer.role() == Role.RECOVERING);
+        Set<NodeId> usable = nodes(Reply::hasUsableData);
+        Set<NodeId> loading = nodes(reply -> reply.role() == Role.RECOVERING);
         Set<NodeId> unnamed = new TreeSet<>(members.get().members().keySet());
-        unnamed.removeAll(there);
+        unnamed.removeAll(usable);
         unnamed.removeAll(lost);
-        Set<NodeId> strangers = new TreeSet<>(lost);
-        strangers.removeAll(membersAmong(lost));
+        Set<NodeId> unknown = new TreeSet<>(lost);
+        unknown.removeAll(membersAmong(lost));
         Set<NodeId> present = new TreeSet<>(lost);
-        present.retainAll(there);
-        if (isMajority()) {
-            return Optional.of(there + " answer, and are a majority of " + members.get()
-                    + ": nothing is lost. The group goes on with them by itself; replace the others by \"members replace\". If it does not go on,"
-                    + " see \"status " + group + "\".");
-        } else if (!reading.isEmpty()) {
-            return Optional.of(
-                    reading + " answer, and are still reading their data, which may be the latest that are left."
-                            + " Wait until that is done, and look again: \"status " + group + "\" shows it.");
-        } else if (!strangers.isEmpty()) {
-            return Optional.of(strangers + " are no members of " + group + ", which has " + members.get() + ".");
+        present.retainAll(usable);
+        if (hasQuorum()) {
+            return Optional.of(usable + " replied, and are a majority of " + members.get()
+                    + ": nothing is lost. The group stays available without a recovery; replace the other nodes with \"members replace\". If it is unavailable, see \"status "
+                    + group + "\".");
+        } else if (!loading.isEmpty()) {
+            return Optional.of(loading
+                    + " are still loading their data, which may be the latest that is left. Wait until \"status "
+                    + group + "\" shows that they are done, and try again.");
+        } else if (!unknown.isEmpty()) {
+            return Optional.of(unknown + " are not members of " + group + ", which has " + members.get() + ".");
         } else if (!present.isEmpty()) {
             return Optional.of(present
-                    + " answer, and have their data, so they are not lost. Name only those that are gone for good.");
+                    + " replied and have their data, so they are not lost. Name only nodes that are permanently lost.");
         }
-        return halted().or(() -> unnamed.isEmpty()
-                ? ofSurvivors()
-                : Optional.of(unnamed
-                        + " do not answer, or have no data that count, and were not named as lost. If they can come back with their"
-                        + " disks, start them so: then nothing is lost. If these are gone for good, name them too."));
+        return haltedNodeProblem()
+                .or(
+                        () -> unnamed.isEmpty()
+                                ? survivorProblem()
+                                : Optional.of(
+                                        unnamed
+                                                + " did not reply or have no usable data, and were not named as lost. If they can be started with their disks, do that: then nothing is lost. If they are permanently lost, name them too."));
     }
 
-    /** A node may have halted for a moment, with the best data of all. */
-    private Optional<String> halted() {
-        List<Answer> survivors = survivors();
-        return answers.stream()
-                .filter(answer -> answer.role() == Role.HALTED)
-                .filter(answer -> !lost.contains(answer.node())
+    /** A halted node may be repairable, and may have the latest data. */
+    private Optional<String> haltedNodeProblem() {
+        List<Reply> survivors = survivors();
+        return replies.stream()
+                .filter(reply -> reply.role() == Role.HALTED)
+                .filter(reply -> !lost.contains(reply.node())
                         || survivors.isEmpty()
-                        || answer.status()
+                        || reply.status()
                                         .lastLog()
                                         .compareTo(survivors.get(0).status().lastLog())
                                 > 0)
                 .findFirst()
-                .map(answer -> "Node " + answer.node()
-                        + " takes no part, and may have data that the others lack, up to entry "
-                        + answer.status().lastLog().index() + ": "
-                        + answer.status().trouble().orElse("it does not say why")
-                        + ". Mend that and start it again. If its data are of no use, stop it, and name it as lost.");
+                .map(reply ->
+                        "Node " + reply.node() + " has halted, and may have data that the others lack, up to entry "
+                                + reply.status().lastLog().index() + ": "
+                                + reply.status().trouble().orElse("no reason given")
+                                + ". Fix that and restart it. If its data is unusable, stop it and name it as lost.");
     }
 
-    private Optional<String> ofSurvivors() {
-        List<Answer> survivors = survivors();
+    private Optional<String> survivorProblem() {
+        List<Reply> survivors = survivors();
         if (survivors.isEmpty()) {
-            return Optional.of("None of the nodes that answer has data of " + group + ". See \"status " + group
+            return Optional.of("None of the responding nodes has data of " + group + ". See \"status " + group
                     + "\"; if no disk can be brought back, restore a backup.");
-        } else if (survivors.stream().anyMatch(Answer::isLed)) {
-            return Optional.of("Somebody still leads " + group + ", or it seems so to "
+        } else if (survivors.stream().anyMatch(Reply::hasLeader)) {
+            return Optional.of("Group " + group + " still has a leader, according to "
                     + survivors.get(0).node() + ". Try again in a moment.");
         }
-        Answer best = survivors.get(0);
+        Reply best = survivors.get(0);
         return best.status()
                 .trouble()
-                .map(trouble ->
-                        "Node " + best.node() + " has the latest data, and its state can't be relied on: " + trouble
-                                + " Mend that first. If another node's data are good enough, stop " + best.node()
-                                + " and name it as lost.");
+                .map(error -> "Node " + best.node() + " has the latest data, but its state is unreliable: " + error
+                        + " Fix that first. If another node's data is good enough, stop " + best.node()
+                        + " and name it as lost.");
     }
 }

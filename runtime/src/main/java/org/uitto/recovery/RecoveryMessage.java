@@ -12,22 +12,22 @@ import org.uitto.log.NodeId;
 import org.uitto.log.internal.GroupIdentity;
 import org.uitto.recovery.internal.RecoveryAgent;
 
-/** What whoever recovers a group and the {@link RecoveryAgent} of a surviving node say to each other. */
+/** The recovery protocol, between the operator's client and the {@link RecoveryAgent} of a surviving node. */
 public sealed interface RecoveryMessage extends NoSerializationVerificationNeeded {
-    /** What a node is to do. */
+    /** A request to a node. */
     sealed interface Order extends RecoveryMessage {
-        /** Whom it is about. */
+        /** Returns the group that the request is for. */
         GroupId group();
 
-        /** Is told when it is done. */
+        /** Returns the recipient of the outcome. */
         ActorRef<Outcome> replyTo();
     }
 
     /**
-     * The node is to let the group begin again with its data.
+     * Asks the node to bootstrap a new group from its data.
      *
-     * @param last the end of its log, as the operator has seen it: if it has changed, nothing is done
-     * @param survivors who is to take part, this node among them, and where each is reached
+     * @param last the end of its log as the operator saw it; the request is refused if that has changed
+     * @param survivors the members of the new group, including this node, with their addresses
      */
     record BeginAgain(GroupId group, LogPosition last, SortedMap<NodeId, String> survivors, ActorRef<Outcome> replyTo)
             implements Order {
@@ -37,20 +37,20 @@ public sealed interface RecoveryMessage extends NoSerializationVerificationNeede
     }
 
     /**
-     * The node is to give up its data, and to get those of the group that has begun again.
+     * Asks the node to discard its data and join the recovered group.
      *
      * @param successor the identity of that group
      */
     record JoinAnew(GroupId group, GroupIdentity successor, ActorRef<Outcome> replyTo) implements Order {}
 
-    /** The node is to say of which group its data are, so that what a recovery has left undone can be finished. */
+    /** Asks the node for the identity of its group, so that an interrupted recovery can be completed. */
     record Identify(GroupId group, ActorRef<Outcome> replyTo) implements Order {}
 
     /**
-     * What came of an order.
+     * The outcome of a request.
      *
-     * @param trouble why nothing was changed; empty if it is done
-     * @param identity of the group as it is now; empty if that is not known
+     * @param trouble why nothing was changed; empty on success
+     * @param identity the group's current identity; empty if unknown
      */
     record Outcome(String trouble, Optional<GroupIdentity> identity) implements RecoveryMessage {}
 }

@@ -24,20 +24,23 @@ import org.uitto.recovery.RecoveryPlan.Survivor;
 import org.uitto.role.GroupStatus;
 import org.uitto.tls.internal.OperatorRefusedException;
 
-/** Carries a plan out: first the best survivor begins again; once it leads, the others give up what they have, and get its data. Blocks its thread. */
+/**
+ * Executes a recovery plan. The most up-to-date survivor bootstraps a new group; once it leads, the others discard
+ * their data and replicate from it. Blocks its thread.
+ */
 final class RecoveryOperation {
-    private static final Duration PAUSE = Duration.ofMillis(100);
-    private static final Duration PATIENCE_WITH_STATUS = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final String AGAIN =
-            " Don't touch the data of any node. Run the same command again in a while: it goes on from here.";
+    private static final String RETRY_ADVICE =
+            " Do not touch the data of any node. Run the same command again later: it resumes from here.";
 
     private final Access access;
     private final Platform platform;
     private final RecoveryPlan plan;
     private final GroupId group;
     private final Duration timeout;
-    private final long untilNanos;
+    private final long deadlineNanos;
 
     RecoveryOperation(Access access, Platform platform, RecoveryPlan plan, Duration timeout) {
         this.access = access;
@@ -45,59 +48,63 @@ final class RecoveryOperation {
         this.plan = plan;
         this.group = new GroupId(plan.actor());
         this.timeout = timeout;
-        this.untilNanos = platform.nanoTime() + timeout.toNanos();
+        this.deadlineNanos = platform.nanoTime() + timeout.toNanos();
     }
 
     RecoveryOutcome run() {
         Survivor best = plan.survivors().get(0);
         SortedMap<NodeId, String> survivors = new TreeMap<>();
         plan.survivors().forEach(each -> survivors.put(new NodeId(each.node()), each.contact()));
-        Optional<Outcome> begun = ask(
+        Optional<Outcome> started = ask(
                 best,
                 replyTo -> plan.unfinished()
                         ? new Identify(group, replyTo)
                         : new BeginAgain(group, best.last(), survivors, replyTo));
-        if (begun.isEmpty()) {
+        if (started.isEmpty()) {
             return new RecoveryOutcome(
                     Result.UNKNOWN,
                     "Node " + best.node()
-                            + " has not said in time what came of it; version 0.1 knows nothing of recoveries. See \"status "
-                            + group + "\" before anything else is done.");
-        } else if (!begun.get().trouble().isEmpty()) {
-            return new RecoveryOutcome(Result.REFUSED, begun.get().trouble() + ".");
-        } else if (!isTrueOf(best, status -> status.role() == GroupStatus.Role.LEADER)) {
+                            + " did not report the outcome in time; version 0.1 does not support recovery. Check \"status "
+                            + group + "\" before doing anything else.");
+        } else if (!started.get().trouble().isEmpty()) {
+            return new RecoveryOutcome(Result.REFUSED, started.get().trouble() + ".");
+        } else if (!awaitStatus(best, status -> status.role() == GroupStatus.Role.LEADER)) {
             return new RecoveryOutcome(
                     Result.PARTLY_DONE,
-                    "Node " + best.node() + " has begun again, and does not lead yet: a large state takes its time."
-                            + AGAIN);
+                    "Node " + best.node()
+                            + " has bootstrapped the new group, but does not lead it yet: loading a large state takes time."
+                            + RETRY_ADVICE);
         }
-        GroupIdentity successor = begun.get().identity().orElseThrow();
+        GroupIdentity successor = started.get().identity().orElseThrow();
         for (Survivor other : plan.survivors().subList(1, plan.survivors().size())) {
-            Optional<String> trouble = join(other, successor, best.last().index());
-            if (trouble.isPresent()) {
-                return new RecoveryOutcome(Result.PARTLY_DONE, trouble.get() + AGAIN);
+            Optional<String> error = join(other, successor, best.last().index());
+            if (error.isPresent()) {
+                return new RecoveryOutcome(Result.PARTLY_DONE, error.get() + RETRY_ADVICE);
             }
         }
-        return isTrueOf(best, status -> isComplete(status.configuration()))
+        return awaitStatus(best, status -> isComplete(status.configuration()))
                 ? new RecoveryOutcome(Result.DONE, "")
                 : new RecoveryOutcome(
                         Result.PARTLY_DONE,
-                        "Not all survivors decide with " + best.node()
-                                + " yet; the group goes on with that by itself. See \"members list " + group + "\".");
+                        "Not all survivors are voters with " + best.node()
+                                + " yet; the group completes that on its own. See \"members list " + group + "\".");
     }
 
-    /** One after the other: until a survivor has the data of the first, those behind it keep what they have. Says what went wrong. */
+    /**
+     * Makes one survivor join, and returns the error if any. Survivors join one at a time, so the later ones keep their
+     * data until this one has caught up.
+     */
     private Optional<String> join(Survivor other, GroupIdentity successor, long lastIndex) {
         Optional<Outcome> joined = ask(other, replyTo -> new JoinAnew(group, successor, replyTo));
         if (joined.filter(outcome -> outcome.trouble().isEmpty()).isEmpty()) {
             return Optional.of("Node " + other.node() + " has not joined: "
-                    + joined.map(Outcome::trouble).orElse("it does not answer") + ".");
+                    + joined.map(Outcome::trouble).orElse("it did not reply") + ".");
         }
-        boolean hasAll = isTrueOf(
+        boolean hasCaughtUp = awaitStatus(
                 other,
                 status ->
                         status.role() != GroupStatus.Role.HALTED && status.log().durableIndex() >= lastIndex);
-        return hasAll ? Optional.empty() : Optional.of("Node " + other.node() + " is still getting the data.");
+        return hasCaughtUp ? Optional.empty() : Optional.of("Node " + other.node() + " is still catching up.");
     }
 
     private static boolean isComplete(Configuration configuration) {
@@ -112,16 +119,16 @@ final class RecoveryOperation {
         }
     }
 
-    private boolean isTrueOf(Survivor survivor, Predicate<GroupStatus> wanted) {
+    private boolean awaitStatus(Survivor survivor, Predicate<GroupStatus> condition) {
         while (true) {
-            boolean isSo = access.status(group, survivor.contact(), PATIENCE_WITH_STATUS)
-                    .handle((status, failure) -> status != null && wanted.test(status.group()))
+            boolean isMet = access.status(group, survivor.contact(), STATUS_TIMEOUT)
+                    .handle((status, failure) -> status != null && condition.test(status.group()))
                     .toCompletableFuture()
                     .join();
-            if (isSo || platform.nanoTime() > untilNanos) {
-                return isSo;
+            if (isMet || platform.nanoTime() > deadlineNanos) {
+                return isMet;
             }
-            platform.sleep(PAUSE);
+            platform.sleep(POLL_INTERVAL);
         }
     }
 }

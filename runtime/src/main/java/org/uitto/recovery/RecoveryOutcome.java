@@ -1,21 +1,21 @@
 package org.uitto.recovery;
 
 /**
- * What came of a recovery.
+ * The outcome of a recovery.
  *
- * @param result in a word
- * @param reason in words for the operator, if it is not done
+ * @param result the kind of outcome
+ * @param reason why it is not done, as text for the operator
  */
 public record RecoveryOutcome(Result result, String reason) {
-    /** How it ended. */
+    /** The kind of outcome. */
     public enum Result {
-        /** The group goes on, and all survivors have its data. */
+        /** The group is available, and all survivors have its data. */
         DONE,
-        /** The group goes on, and not all survivors are in it yet. */
+        /** The group has been recovered, but not all survivors have joined it yet. */
         PARTLY_DONE,
-        /** Nothing has changed. */
+        /** The recovery was refused, and nothing has changed. */
         REFUSED,
-        /** A node has not answered, so nobody knows. Look at the group before anything else is done. */
+        /** A node did not reply, so the outcome is unknown. Check the group's status before doing anything else. */
         UNKNOWN
     }
 }

@@ -7,18 +7,19 @@ import java.util.Set;
 import org.uitto.log.LogPosition;
 
 /**
- * What a recovery would do, and what would be lost by it. Nothing has changed yet.
+ * A description of what a recovery would do and what it could lose. Creating a plan changes nothing.
  *
  * @param actor the name of the replicated actor
- * @param obstacle why it can't be done, in words for the operator; empty if it can
- * @param healthy whether there is nothing to recover, since a majority answers
- * @param survivors the members that have data, the one to begin with first
- * @param lost the ids of the members that the group goes on without, for ever
- * @param committedWritten when the last command was handled that the first survivor knows to be committed, by the clock of the leader of that time;
- *     empty if that can't be told. What was acknowledged up to there is kept for certain
- * @param lastWritten the same of the last command that it has at all. What it has takes effect, and others may have been acknowledged in the place
- *     of what is not known to be committed
- * @param unfinished whether the group has begun again before with the first survivor, and the others have yet to join it: nothing more is lost
+ * @param obstacle the reason why recovery is not possible, as text for the operator; empty if it is possible
+ * @param healthy whether a majority replies, so that there is nothing to recover
+ * @param survivors the members that have data, most up-to-date first
+ * @param lost the ids of the members that are permanently removed
+ * @param committedWritten the time, by the clock of the leader then, of the last command that the first survivor knows
+ *     to be committed; empty if unknown. Everything acknowledged up to that command is kept
+ * @param lastWritten the time of the last command in the first survivor's log. Its whole log takes effect, although
+ *     other commands may have been acknowledged in place of those not known to be committed
+ * @param unfinished whether an earlier recovery has already bootstrapped the group on the first survivor, and the
+ *     others have yet to join; completing it loses nothing more
  */
 public record RecoveryPlan(
         String actor,
@@ -35,29 +36,30 @@ public record RecoveryPlan(
     }
 
     /**
-     * A member that answers.
+     * A member that replied.
      *
      * @param node its id
-     * @param contact where it is reached
-     * @param last the last entry in its log: all up to there take effect
-     * @param commitIndex up to where it knows that nothing else was acknowledged; after a restart of the node that is where its snapshot ends
+     * @param contact its address
+     * @param last the last entry in its log; all entries up to it take effect
+     * @param commitIndex the index up to which its log is known to be committed; after a restart of the node, the end
+     *     of its snapshot
      */
     public record Survivor(String node, String contact, LogPosition last, long commitIndex) {}
 
-    /** The same, which is not to be done for this reason. */
+    /** Returns a copy that is refused for the given reason. */
     RecoveryPlan refused(String reason) {
         return new RecoveryPlan(
                 actor, Optional.of(reason), healthy, survivors, lost, committedWritten, lastWritten, unfinished);
     }
 
-    /** Whether this finds the same as {@code earlier}, so that what was decided then still holds. */
-    boolean isAs(RecoveryPlan earlier) {
+    /** Returns whether this plan matches {@code earlier}, so that the operator's decision still applies. */
+    boolean matches(RecoveryPlan earlier) {
         return obstacle.isEmpty()
                 && unfinished == earlier.unfinished
                 && (unfinished || survivors.equals(earlier.survivors));
     }
 
-    /** With whose data the group would begin again. */
+    /** Returns the survivor whose data the recovered group starts with. */
     public Optional<Survivor> best() {
         return survivors.stream().findFirst();
     }

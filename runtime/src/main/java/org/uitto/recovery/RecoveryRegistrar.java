@@ -20,7 +20,7 @@ import org.uitto.recovery.RecoveryMessage.Identify;
 import org.uitto.recovery.RecoveryMessage.JoinAnew;
 import org.uitto.recovery.RecoveryMessage.Outcome;
 
-/** The layouts of {@link RecoveryMessage}; named in {@code uitto.kryo.registrars}. */
+/** Registers the serializers of {@link RecoveryMessage}. Listed in {@code uitto.kryo.registrars}. */
 public final class RecoveryRegistrar implements KryoRegistrar {
     private static final int BEGIN_AGAIN = 246;
     private static final int JOIN_ANEW = 247;
@@ -33,17 +33,17 @@ public final class RecoveryRegistrar implements KryoRegistrar {
     @Override
     public void register(KryoRegistrations registrations) {
         ActorRefSerializer refs = registrations.actorRefs();
-        registrations.register(BeginAgain.class, BEGIN_AGAIN, new BeginAgainLayout(registrations.limits(), refs));
-        registrations.register(JoinAnew.class, JOIN_ANEW, new JoinAnewLayout(refs));
-        registrations.register(Identify.class, IDENTIFY, new IdentifyLayout(refs));
-        registrations.register(Outcome.class, OUTCOME, new OutcomeLayout());
+        registrations.register(BeginAgain.class, BEGIN_AGAIN, new BeginAgainSerializer(registrations.limits(), refs));
+        registrations.register(JoinAnew.class, JOIN_ANEW, new JoinAnewSerializer(refs));
+        registrations.register(Identify.class, IDENTIFY, new IdentifySerializer(refs));
+        registrations.register(Outcome.class, OUTCOME, new OutcomeSerializer());
     }
 
-    private static final class BeginAgainLayout extends ImmutableSerializer<BeginAgain> {
+    private static final class BeginAgainSerializer extends ImmutableSerializer<BeginAgain> {
         private final KryoLimits limits;
         private final ActorRefSerializer refs;
 
-        BeginAgainLayout(KryoLimits limits, ActorRefSerializer refs) {
+        BeginAgainSerializer(KryoLimits limits, ActorRefSerializer refs) {
             this.limits = limits;
             this.refs = refs;
         }
@@ -72,10 +72,10 @@ public final class RecoveryRegistrar implements KryoRegistrar {
         }
     }
 
-    private static final class JoinAnewLayout extends ImmutableSerializer<JoinAnew> {
+    private static final class JoinAnewSerializer extends ImmutableSerializer<JoinAnew> {
         private final ActorRefSerializer refs;
 
-        JoinAnewLayout(ActorRefSerializer refs) {
+        JoinAnewSerializer(ActorRefSerializer refs) {
             this.refs = refs;
         }
 
@@ -93,10 +93,10 @@ public final class RecoveryRegistrar implements KryoRegistrar {
         }
     }
 
-    private static final class IdentifyLayout extends ImmutableSerializer<Identify> {
+    private static final class IdentifySerializer extends ImmutableSerializer<Identify> {
         private final ActorRefSerializer refs;
 
-        IdentifyLayout(ActorRefSerializer refs) {
+        IdentifySerializer(ActorRefSerializer refs) {
             this.refs = refs;
         }
 
@@ -112,7 +112,7 @@ public final class RecoveryRegistrar implements KryoRegistrar {
         }
     }
 
-    private static final class OutcomeLayout extends ImmutableSerializer<Outcome> {
+    private static final class OutcomeSerializer extends ImmutableSerializer<Outcome> {
         @Override
         public void write(Kryo kryo, Output output, Outcome outcome) {
             output.writeString(outcome.trouble());

@@ -15,14 +15,14 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.platform.Platform;
 import org.uitto.recovery.Recovery.Access;
-import org.uitto.recovery.RecoveryAnalysis.Answer;
+import org.uitto.recovery.RecoveryAnalysis.Reply;
 import org.uitto.recovery.RecoveryPlan.Survivor;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 
-/** Asks who is left of a group, and plans how it may begin again with them. Blocks its thread. */
+/** Queries the surviving replicas of a group, and plans its recovery. Blocks its thread. */
 final class SurvivorQuery {
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final Access access;
     private final Platform platform;
@@ -38,38 +38,43 @@ final class SurvivorQuery {
         this.timeout = timeout;
     }
 
-    /** @param isOneOfMany whether the lost nodes that are no members are those of other groups, and no mistake */
+    /**
+     * Returns the plan.
+     *
+     * @param isOneOfMany whether several groups are being recovered, so that lost nodes need not be members of this one
+     */
     RecoveryPlan plan(boolean isOneOfMany) {
-        List<Answer> answers =
-                answers(); // Takes all of the timeout if anyone is silent, and then one look would be all.
-        long untilNanos = platform.nanoTime() + timeout.toNanos();
+        List<Reply> replies =
+                queryAll(); // The deadline starts after the first query, which takes the whole timeout if any node is
+        // unresponsive.
+        long deadlineNanos = platform.nanoTime() + timeout.toNanos();
         while (true) {
             Collection<NodeId> ownLost =
-                    isOneOfMany ? new RecoveryAnalysis(group, answers, lost).membersAmong(lost) : lost;
-            RecoveryAnalysis findings = new RecoveryAnalysis(group, answers, ownLost);
-            if (!findings.isSettling() || platform.nanoTime() > untilNanos) {
-                return plan(findings, ownLost);
+                    isOneOfMany ? new RecoveryAnalysis(group, replies, lost).membersAmong(lost) : lost;
+            RecoveryAnalysis analysis = new RecoveryAnalysis(group, replies, ownLost);
+            if (!analysis.isSettling() || platform.nanoTime() > deadlineNanos) {
+                return plan(analysis, ownLost);
             }
-            platform.sleep(PAUSE);
-            answers = answers();
+            platform.sleep(POLL_INTERVAL);
+            replies = queryAll();
         }
     }
 
-    private List<Answer> answers() {
-        Map<NodeId, Answer> answers = new LinkedHashMap<>();
+    private List<Reply> queryAll() {
+        Map<NodeId, Reply> replies = new LinkedHashMap<>();
         Set<String> asked = new LinkedHashSet<>();
         Set<String> next = new LinkedHashSet<>(access.contactsOf(group));
         while (!next.isEmpty()) {
-            Map<String, CompletableFuture<Optional<ReplicaStatus>>> questions = new LinkedHashMap<>();
-            next.forEach(contact -> questions.put(
+            Map<String, CompletableFuture<Optional<ReplicaStatus>>> requests = new LinkedHashMap<>();
+            next.forEach(contact -> requests.put(
                     contact,
                     access.status(group, contact, timeout)
                             .handle((status, failure) -> Optional.ofNullable(status))
                             .toCompletableFuture()));
             asked.addAll(next);
             next.clear();
-            questions.forEach((contact, question) -> question.join().ifPresent(status -> {
-                answers.put(status.group().node(), new Answer(contact, status.group()));
+            requests.forEach((contact, request) -> request.join().ifPresent(status -> {
+                replies.put(status.group().node(), new Reply(contact, status.group()));
                 status.group()
                         .configuration()
                         .members()
@@ -77,40 +82,40 @@ final class SurvivorQuery {
             }));
             next.removeAll(asked);
         }
-        return List.copyOf(answers.values());
+        return List.copyOf(replies.values());
     }
 
-    private RecoveryPlan plan(RecoveryAnalysis findings, Collection<NodeId> ownLost) {
-        List<Answer> undone = findings.leftUndone();
-        List<Answer> survivors = undone.isEmpty() ? findings.survivors() : undone;
-        Optional<String> obstacle = undone.isEmpty() ? findings.obstacle() : Optional.empty();
-        boolean isToBegin = undone.isEmpty() && obstacle.isEmpty();
+    private RecoveryPlan plan(RecoveryAnalysis analysis, Collection<NodeId> ownLost) {
+        List<Reply> interrupted = analysis.interruptedRecovery();
+        List<Reply> survivors = interrupted.isEmpty() ? analysis.survivors() : interrupted;
+        Optional<String> problem = interrupted.isEmpty() ? analysis.problem() : Optional.empty();
+        boolean canBootstrap = interrupted.isEmpty() && problem.isEmpty();
         return new RecoveryPlan(
                 group.value(),
-                obstacle,
-                undone.isEmpty() && findings.isMajority(),
+                problem,
+                interrupted.isEmpty() && analysis.hasQuorum(),
                 survivors.stream().map(SurvivorQuery::survivor).toList(),
                 ownLost.stream().map(NodeId::value).collect(Collectors.toSet()),
-                isToBegin
+                canBootstrap
                         ? writtenAt(survivors.get(0), survivors.get(0).status().commitIndex())
                         : Optional.empty(),
-                isToBegin
+                canBootstrap
                         ? writtenAt(
                                 survivors.get(0),
                                 survivors.get(0).status().lastLog().index())
                         : Optional.empty(),
-                !undone.isEmpty());
+                !interrupted.isEmpty());
     }
 
-    private Optional<Instant> writtenAt(Answer answer, long lastIndex) {
-        return access.lastWritten(group, answer.contact(), lastIndex, timeout);
+    private Optional<Instant> writtenAt(Reply reply, long lastIndex) {
+        return access.lastWritten(group, reply.contact(), lastIndex, timeout);
     }
 
-    private static Survivor survivor(Answer answer) {
-        GroupStatus status = answer.status();
+    private static Survivor survivor(Reply reply) {
+        GroupStatus status = reply.status();
         return new Survivor(
                 status.node().value(),
-                answer.contact().replaceFirst("~.*", ""), // What follows names a start.
+                reply.contact().replaceFirst("~.*", ""), // The suffix identifies an incarnation.
                 status.lastLog(),
                 status.commitIndex());
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.uitto.kryo.KryoSerializable;
-import org.uitto.pieces.PieceMessage.Piece;
+import org.uitto.pieces.PieceMessage.Chunk;
 
 /** Messages of any size between two actor systems. */
 @Timeout(120)
@@ -129,7 +129,7 @@ class LargeMessagesTest {
     /** Has somebody send {@code totalBytes} to the other system, of which nothing comes. */
     private void upload(ActorRef<Object> from, long number, int totalBytes) {
         ActorRef<Object> hub = LargeMessages.get(there.system()).hub().unsafeUpcast();
-        hub.tell(new Piece(from, number, "", false, 1, totalBytes, 0, new byte[0]));
+        hub.tell(new Chunk(from, number, "", false, 1, totalBytes, 0, new byte[0]));
     }
 
     @Test

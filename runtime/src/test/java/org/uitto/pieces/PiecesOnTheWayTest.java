@@ -12,9 +12,9 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.uitto.pieces.OutgoingTransfer.Part;
-import org.uitto.pieces.PieceMessage.Heard;
-import org.uitto.pieces.PieceMessage.Piece;
+import org.uitto.pieces.OutgoingTransfer.Range;
+import org.uitto.pieces.PieceMessage.Ack;
+import org.uitto.pieces.PieceMessage.Chunk;
 
 /** Messages in pieces, over a way that loses, repeats and overtakes. */
 class PiecesOnTheWayTest {
@@ -42,8 +42,8 @@ class PiecesOnTheWayTest {
         return bytes;
     }
 
-    private static Piece piece(ActorRef<Object> from, long number, byte[] whole, Part part) {
-        return new Piece(
+    private static Chunk piece(ActorRef<Object> from, long number, byte[] whole, Range part) {
+        return new Chunk(
                 from,
                 number,
                 "pekko://s/user/a",
@@ -55,33 +55,33 @@ class PiecesOnTheWayTest {
     }
 
     private int take(ActorRef<Object> from, long number, byte[] whole, int offset, int lengthBytes, long nowNanos) {
-        return arrivals.take(piece(from, number, whole, new Part(offset, lengthBytes)), nowNanos, delivered::add);
+        return arrivals.accept(piece(from, number, whole, new Range(offset, lengthBytes)), nowNanos, delivered::add);
     }
 
     @Test
     void aSlowWayCarriesNothingTwice() {
         OutgoingTransfer course = new OutgoingTransfer(10 * PIECE_BYTES, PIECE_BYTES, UNDER_WAY);
-        course.question();
-        course.heard(0);
+        course.probe();
+        course.onAck(0);
         assertEquals(UNDER_WAY, course.next().size());
 
-        course.question(); // Nothing was heard for a while, and then of a piece that was still on its way.
-        course.heard(PIECE_BYTES);
+        course.probe(); // Nothing was heard for a while, and then of a piece that was still on its way.
+        course.onAck(PIECE_BYTES);
 
-        assertEquals(List.of(new Part(UNDER_WAY * PIECE_BYTES, PIECE_BYTES)), course.next());
-        course.question();
-        course.heard(PIECE_BYTES);
+        assertEquals(List.of(new Range(UNDER_WAY * PIECE_BYTES, PIECE_BYTES)), course.next());
+        course.probe();
+        course.onAck(PIECE_BYTES);
         assertEquals(UNDER_WAY, course.next().size(), "what got lost is sent again");
     }
 
     /** Sends {@code whole} over a way of which {@code random} decides what happens there. */
     private void send(ActorRef<Object> from, long number, byte[] whole, Random random) {
         OutgoingTransfer course = new OutgoingTransfer(whole.length, PIECE_BYTES, UNDER_WAY);
-        List<Object> way = new ArrayList<>(List.of(piece(from, number, whole, course.question())));
-        for (int step = 0; !course.hasArrived(); step++) {
+        List<Object> way = new ArrayList<>(List.of(piece(from, number, whole, course.probe())));
+        for (int step = 0; !course.isComplete(); step++) {
             assertTrue(step < 100_000, "It gets there");
             if (way.isEmpty()) {
-                way.add(piece(from, number, whole, course.question()));
+                way.add(piece(from, number, whole, course.probe()));
             }
             Object next = way.remove(random.nextInt(Math.min(way.size(), 3)));
             if (random.nextInt(5) == 0) {
@@ -89,11 +89,11 @@ class PiecesOnTheWayTest {
             } else if (random.nextInt(5) == 0) {
                 way.add(next);
             }
-            if (next instanceof Piece piece) {
-                way.add(new Heard(number, arrivals.take(piece, 0, delivered::add)));
-            } else if (next instanceof Heard heard) {
-                course.heard(heard.upTo());
-                List<Part> parts = course.next();
+            if (next instanceof Chunk piece) {
+                way.add(new Ack(number, arrivals.accept(piece, 0, delivered::add)));
+            } else if (next instanceof Ack heard) {
+                course.onAck(heard.upTo());
+                List<Range> parts = course.next();
                 assertTrue(parts.size() <= UNDER_WAY, "A few at a time");
                 parts.forEach(part -> way.add(piece(from, number, whole, part)));
             }
@@ -123,11 +123,11 @@ class PiecesOnTheWayTest {
     void nothingLeavesBeforeTheOtherSideHasRoom() {
         OutgoingTransfer course = new OutgoingTransfer(1_000, PIECE_BYTES, UNDER_WAY);
 
-        assertEquals(new Part(0, 0), course.question());
+        assertEquals(new Range(0, 0), course.probe());
         assertEquals(List.of(), course.next());
-        course.heard(Heard.BUSY);
+        course.onAck(Ack.BUSY);
         assertEquals(List.of(), course.next());
-        course.heard(0);
+        course.onAck(0);
         assertEquals(UNDER_WAY, course.next().size());
         assertEquals(List.of(), course.next());
     }
@@ -135,14 +135,14 @@ class PiecesOnTheWayTest {
     @Test
     void whatWasLostIsSentAgainFromWhereTheOtherSideIs() {
         OutgoingTransfer course = new OutgoingTransfer(1_000, PIECE_BYTES, UNDER_WAY);
-        course.question();
-        course.heard(0);
+        course.probe();
+        course.onAck(0);
         course.next();
-        course.heard(100);
+        course.onAck(100);
 
-        assertEquals(new Part(100, 0), course.question());
-        course.heard(100);
-        assertEquals(new Part(100, PIECE_BYTES), course.next().get(0));
+        assertEquals(new Range(100, 0), course.probe());
+        course.onAck(100);
+        assertEquals(new Range(100, PIECE_BYTES), course.next().get(0));
     }
 
     @Test
@@ -155,15 +155,15 @@ class PiecesOnTheWayTest {
         assertEquals(0, take(after, 1, whole, 0, 0, SILENCE_NANOS - 1));
         assertEquals(300, arrivals.heldBytes());
 
-        arrivals.forgetSilent(SILENCE_NANOS);
+        arrivals.evictIdle(SILENCE_NANOS);
         assertEquals(150, arrivals.heldBytes());
-        assertEquals(Heard.UNKNOWN, take(before, 7, whole, 100, 50, SILENCE_NANOS));
+        assertEquals(Ack.UNKNOWN, take(before, 7, whole, 100, 50, SILENCE_NANOS));
         assertEquals(100, take(after, 1, whole, 0, 100, SILENCE_NANOS));
         assertEquals(150, take(after, 1, whole, 100, 50, SILENCE_NANOS));
 
         assertEquals(1, delivered.size());
         assertEquals(0, arrivals.heldBytes());
-        arrivals.forgetSilent(3 * SILENCE_NANOS);
+        arrivals.evictIdle(3 * SILENCE_NANOS);
         assertTrue(arrivals.isEmpty());
     }
 
@@ -174,7 +174,7 @@ class PiecesOnTheWayTest {
 
         assertEquals(0, take(sender, 2, message(8_000), 0, 0, 0));
         assertEquals(8_000, arrivals.heldBytes());
-        assertEquals(Heard.UNKNOWN, take(sender, 1, message(9_000), 100, 100, 0));
+        assertEquals(Ack.UNKNOWN, take(sender, 1, message(9_000), 100, 100, 0));
     }
 
     @Test
@@ -183,9 +183,9 @@ class PiecesOnTheWayTest {
         ActorRef<Object> second = newSender();
         byte[] whole = message(ROOM_BYTES - 100);
 
-        assertEquals(Heard.UNKNOWN, take(first, 1, message(ROOM_BYTES + 1), 0, 0, 0));
+        assertEquals(Ack.UNKNOWN, take(first, 1, message(ROOM_BYTES + 1), 0, 0, 0));
         assertEquals(0, take(first, 2, whole, 0, 0, 0));
-        assertEquals(Heard.BUSY, take(second, 1, message(101), 0, 0, 0));
+        assertEquals(Ack.BUSY, take(second, 1, message(101), 0, 0, 0));
         assertEquals(whole.length, take(first, 2, whole, 0, whole.length, 0));
         assertEquals(0, take(second, 1, message(101), 0, 0, 0), "There is room again");
     }

@@ -18,7 +18,7 @@ import org.uitto.log.Member;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.internal.LogRewriter;
-import org.uitto.recovery.RecoveryAnalysis.Answer;
+import org.uitto.recovery.RecoveryAnalysis.Reply;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
@@ -35,9 +35,9 @@ class FindingsTest {
         return nodes;
     }
 
-    private static Answer answer(String node, Role role, long lastIndex, Configuration members, String trouble) {
+    private static Reply answer(String node, Role role, long lastIndex, Configuration members, String trouble) {
         LogPosition last = lastIndex == 0 ? LogPosition.ZERO : new LogPosition(1, lastIndex);
-        return new Answer(
+        return new Reply(
                 node + ":1",
                 new GroupStatus(
                         GROUP,
@@ -57,11 +57,11 @@ class FindingsTest {
                         Optional.of(trouble).filter(words -> !words.isEmpty())));
     }
 
-    private static Answer answer(String node, Role role, long lastIndex) {
+    private static Reply answer(String node, Role role, long lastIndex) {
         return answer(node, role, lastIndex, FIVE, "");
     }
 
-    private static RecoveryAnalysis findings(Set<NodeId> lost, Answer... answers) {
+    private static RecoveryAnalysis findings(Set<NodeId> lost, Reply... answers) {
         return new RecoveryAnalysis(GROUP, List.of(answers), lost);
     }
 
@@ -70,54 +70,54 @@ class FindingsTest {
         RecoveryAnalysis findings =
                 findings(nodes("c", "d", "e"), answer("a", Role.CANDIDATE, 7), answer("b", Role.PRE_CANDIDATE, 8));
 
-        assertEquals(Optional.empty(), findings.obstacle());
+        assertEquals(Optional.empty(), findings.problem());
         assertEquals(
                 List.of(new NodeId("b"), new NodeId("a")),
-                findings.survivors().stream().map(Answer::node).toList());
+                findings.survivors().stream().map(Reply::node).toList());
     }
 
     @Test
     void whoeverStillReadsItsDataIsWaitedFor() {
-        Answer reading = answer("b", Role.RECOVERING, 0);
+        Reply reading = answer("b", Role.RECOVERING, 0);
 
         RecoveryAnalysis findings = findings(nodes("c", "d", "e"), answer("a", Role.CANDIDATE, 7), reading);
         assertTrue(findings.isSettling());
-        assertTrue(findings.obstacle().orElseThrow().contains("still reading"));
+        assertTrue(findings.problem().orElseThrow().contains("still reading"));
         assertTrue(findings(nodes("b", "c", "d", "e"), reading)
-                .obstacle()
+                .problem()
                 .orElseThrow()
                 .contains("Wait"));
     }
 
     @Test
     void whoeverHasHaltedWithLaterDataIsNotPassedOver() {
-        Answer halted = answer("b", Role.HALTED, 9, FIVE, "The journal has failed");
-        Answer best = answer("a", Role.CANDIDATE, 7);
+        Reply halted = answer("b", Role.HALTED, 9, FIVE, "The journal has failed");
+        Reply best = answer("a", Role.CANDIDATE, 7);
 
         assertTrue(findings(nodes("c", "d", "e"), best, halted)
-                .obstacle()
+                .problem()
                 .orElseThrow()
                 .contains("The journal has failed"));
         assertTrue(findings(nodes("b", "c", "d", "e"), best, halted)
-                .obstacle()
+                .problem()
                 .orElseThrow()
                 .contains("up to entry 9"));
-        Answer older = answer("b", Role.HALTED, 6, FIVE, "The journal has failed");
+        Reply older = answer("b", Role.HALTED, 6, FIVE, "The journal has failed");
         assertEquals(
                 Optional.empty(),
-                findings(nodes("b", "c", "d", "e"), best, older).obstacle());
+                findings(nodes("b", "c", "d", "e"), best, older).problem());
     }
 
     @Test
     void aStateThatIsWrongIsNotBegunWith() {
-        Answer wrong = answer("a", Role.CANDIDATE, 7, FIVE, "Its state differs.");
+        Reply wrong = answer("a", Role.CANDIDATE, 7, FIVE, "Its state differs.");
 
         assertTrue(findings(nodes("b", "c", "d", "e"), wrong)
-                .obstacle()
+                .problem()
                 .orElseThrow()
                 .contains("Its state differs."));
         RecoveryAnalysis findings = findings(nodes("c", "d", "e"), wrong, answer("b", Role.CANDIDATE, 7));
-        assertEquals(Optional.empty(), findings.obstacle());
+        assertEquals(Optional.empty(), findings.problem());
         assertEquals(new NodeId("b"), findings.survivors().get(0).node());
     }
 
@@ -130,7 +130,7 @@ class FindingsTest {
                                 answer("a", Role.CANDIDATE, 7),
                                 answer("b", Role.NEWCOMER, 0),
                                 answer("c", Role.NEWCOMER, 0))
-                        .obstacle());
+                        .problem());
     }
 
     @Test
@@ -138,17 +138,17 @@ class FindingsTest {
         SortedMap<NodeId, Member> both = new TreeMap<>();
         nodes("a", "b").forEach(node -> both.put(node, Member.at(node + ":1")));
         Configuration alone = LogRewriter.beginningWith(new NodeId("a"), StorageId.drawn(7), both);
-        Answer begun = answer("a", Role.LEADER, 20_000, alone, "");
+        Reply begun = answer("a", Role.LEADER, 20_000, alone, "");
 
         RecoveryAnalysis findings =
                 findings(nodes("c", "d", "e"), begun, answer("b", Role.HALTED, 9, FIVE, "Given up"));
         assertEquals(
                 List.of(new NodeId("a"), new NodeId("b")),
-                findings.leftUndone().stream().map(Answer::node).toList());
+                findings.interruptedRecovery().stream().map(Reply::node).toList());
         assertEquals(
                 List.of(),
                 findings(nodes(), begun, answer("b", Role.NEWCOMER, 0, alone, ""))
-                        .leftUndone());
+                        .interruptedRecovery());
     }
 
     @Test
@@ -160,17 +160,17 @@ class FindingsTest {
                 answer("b", Role.CANDIDATE, 7),
                 answer("c", Role.CANDIDATE, 90, FIVE, conflict));
 
-        assertEquals(Optional.of("Node c reports that " + conflict), findings.obstacle());
-        assertFalse(findings.isMajority());
+        assertEquals(Optional.of("Node c reports that " + conflict), findings.problem());
+        assertFalse(findings.hasQuorum());
     }
 
     @Test
     void aNodeThatHasHaltedDoesNotSayWhoTheMembersAre() {
-        Answer left = answer("x", Role.HALTED, 90, Configuration.of(nodes("x", "y", "z")), "Given up");
+        Reply left = answer("x", Role.HALTED, 90, Configuration.of(nodes("x", "y", "z")), "Given up");
 
         assertEquals(
                 Optional.empty(),
                 findings(nodes("b", "c", "d", "e"), left, answer("a", Role.CANDIDATE, 7))
-                        .obstacle());
+                        .problem());
     }
 }

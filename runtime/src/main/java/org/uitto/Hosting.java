@@ -447,7 +447,7 @@ final class Hosting {
                 index -> history.map(check -> check.isCopied(index)).orElse(true));
         Behavior<RaftInput> behavior = Behaviors.setup(context -> {
             hub.tell(new NodeHub.Hosted(group, context.getSelf()));
-            return raftSetup.behaviorInTurn(startPermitter.orElseThrow(), () -> awaitingStartPermit.remove(group));
+            return raftSetup.behaviorWithPermit(startPermitter.orElseThrow(), () -> awaitingStartPermit.remove(group));
         });
         return new GroupMdc(group, self).on(RaftInput.class, behavior);
     }

@@ -54,10 +54,10 @@ final class EnvelopeLayout {
             case UNAWARE -> SenderInfo.UNAWARE;
             case SILENT -> SenderInfo.SILENT;
             case TOLD ->
-                SenderInfo.told(Optional.of(input.readLong())
+                SenderInfo.declaring(Optional.of(input.readLong())
                                 .filter(value -> value != 0)
                                 .map(GroupIdentity::new))
-                        .speaking(input.readVarInt(true));
+                        .withVersion(input.readVarInt(true));
         };
         String contact = LogLayout.text(input);
         return new PeerEnvelope(group, start, contact, PeerMessageLayout.read(input, limits), allegiance);

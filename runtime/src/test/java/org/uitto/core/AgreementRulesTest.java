@@ -92,6 +92,6 @@ class AgreementRulesTest {
 
         assertTrue(refusal(AGREEMENT.replacing(C, D, Member.at("127.0.0.1:4")))
                 .reason()
-                .startsWith("[c] do not speak"));
+                .startsWith("[c] do not support"));
     }
 }

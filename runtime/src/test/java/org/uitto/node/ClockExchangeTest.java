@@ -60,7 +60,7 @@ class ClockExchangeTest {
                     new NodeIncarnation(new StorageId(1), 1, 0),
                     peer.contact + "~1",
                     new Heartbeat(1, new NodeId("n"), 0, 0, false),
-                    SenderInfo.told(Optional.empty()).speaking(version)));
+                    SenderInfo.declaring(Optional.empty()).withVersion(version)));
         }
 
         long error() {

@@ -171,11 +171,11 @@ class WireLayoutTest {
                 PEER_ENVELOPE,
                 "67726f75f0" + "5500000000000000" + "8700" + "0d0c0b0a" + rest);
         check.golden(
-                new PeerEnvelope(group, START, "n1:7", heartbeat, SenderInfo.told(Optional.of(identity))),
+                new PeerEnvelope(group, START, "n1:7", heartbeat, SenderInfo.declaring(Optional.of(identity))),
                 PEER_ENVELOPE,
                 "67726f75f0" + "5500000000000000" + "878000" + "0d0c0b0a" + "7700000000000000" + "03" + rest);
         check.golden(
-                new PeerEnvelope(group, START, "n1:7", heartbeat, SenderInfo.told(Optional.empty())),
+                new PeerEnvelope(group, START, "n1:7", heartbeat, SenderInfo.declaring(Optional.empty())),
                 PEER_ENVELOPE,
                 "67726f75f0" + "5500000000000000" + "878000" + "0d0c0b0a" + "0000000000000000" + "03" + rest);
         Input asVersion01 = new Input(HexFormat.of().parseHex("5500000000000000" + "8700" + "0d0c0b0a"));
@@ -189,7 +189,7 @@ class WireLayoutTest {
         for (SenderInfo allegiance : List.of(
                 SenderInfo.UNAWARE,
                 SenderInfo.SILENT,
-                SenderInfo.told(Optional.of(new GroupIdentity(-1))).speaking(200))) {
+                SenderInfo.declaring(Optional.of(new GroupIdentity(-1))).withVersion(200))) {
             PeerEnvelope envelope =
                     new PeerEnvelope(new GroupId("g"), start, "n1:7", new HeartbeatReply(5, N1, 3, false), allegiance);
             KryoCodec codec = KryoCodec.get(KIT.system());

@@ -14,9 +14,9 @@ import org.uitto.role.internal.RaftInput.ChangeMembers;
 import org.uitto.role.internal.RaftInput.ChangeReply;
 import org.uitto.role.internal.RaftInput.GetStatus;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
+import org.uitto.role.internal.RaftInput.StartPermit;
 import org.uitto.role.internal.RaftInput.TransferLeadership;
 import org.uitto.role.internal.RaftInput.TransferReply;
-import org.uitto.role.internal.RaftInput.Turn;
 
 /**
  * The first phase of a replica when many start at once: it waits for a permit from the {@link StartPermitter}. Followed
@@ -43,7 +43,7 @@ final class AwaitingStartPermit extends AbstractBehavior<RaftInput> {
     @Override
     public Receive<RaftInput> createReceive() {
         return newReceiveBuilder()
-                .onMessageEquals(Turn.INSTANCE, this::begin)
+                .onMessageEquals(StartPermit.INSTANCE, this::begin)
                 .onMessage(PeerEnvelope.class, envelope -> {
                     if (!isContacted) {
                         isContacted = true;
@@ -72,7 +72,7 @@ final class AwaitingStartPermit extends AbstractBehavior<RaftInput> {
         onPermit.run();
         StartPermitter.Message finished =
                 new StartPermitter.Through(getContext().getSelf());
-        return setup.watchedBy(new StartupObserver(() -> permitter.tell(finished)))
+        return setup.withObserver(new StartupObserver(() -> permitter.tell(finished)))
                 .behavior();
     }
 

@@ -30,9 +30,9 @@ final class BootstrapGuard {
     private boolean existsElsewhere;
 
     BootstrapGuard(RoleContext node) {
-        Duration discoveryTime = node.given.transport().discoveryTime();
+        Duration discoveryTime = node.setup.transport().discoveryTime();
         this.node = node;
-        this.isEnabled = !discoveryTime.isZero() && node.given.configuration().isVoter(node.given.self());
+        this.isEnabled = !discoveryTime.isZero() && node.setup.configuration().isVoter(node.setup.self());
         this.discoveryEndNanos = node.nowNanos() + discoveryTime.toNanos();
     }
 
@@ -54,7 +54,7 @@ final class BootstrapGuard {
         }
         PeerMessage message = envelope.message();
         if (envelope.allegiance().group().isPresent()
-                && !node.given.configuration().isMember(message.from())) {
+                && !node.setup.configuration().isMember(message.from())) {
             onExistingGroup(envelope);
         }
         if (!ForeignGroupFilter.isHelloOrReply(message) || !isClosed()) {
@@ -69,16 +69,16 @@ final class BootstrapGuard {
     private void onExistingGroup(PeerEnvelope envelope) {
         if (!existsElsewhere) {
             existsElsewhere = true;
-            node.say()
+            node.logger()
                     .warn(
                             "Node {} does not bootstrap group {}: the group already exists on node {} at {}. If {} is a"
                                     + " member, it rejoins by itself. To start a new group of this name, stop the nodes"
                                     + " of the existing one and restart this node.",
-                            node.given.self(),
-                            node.given.group(),
+                            node.setup.self(),
+                            node.setup.group(),
                             envelope.message().from(),
                             ForeignNodes.addressOf(envelope),
-                            node.given.self());
+                            node.setup.self());
         }
     }
 
@@ -93,7 +93,7 @@ final class BootstrapGuard {
             List.copyOf(delayed.values()).forEach(node.actor.getSelf()::tell);
             delayed.clear();
         }
-        RaftSettings settings = node.given.settings();
+        RaftSettings settings = node.setup.settings();
         long leftNanos = discoveryEndNanos - node.nowNanos();
         node.timers.startSingleTimer(
                 BootstrapTick.INSTANCE,

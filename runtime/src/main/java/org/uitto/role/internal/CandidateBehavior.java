@@ -8,7 +8,7 @@ import org.uitto.core.RoleState;
  * {@link LeaderBehavior} on the votes of a quorum, by {@link FollowerBehavior} on a message from a leader or a later
  * term, and by {@link PreCandidateBehavior} on an election timeout.
  */
-final class CandidateBehavior extends NotLeading<RoleState.Candidate, CandidateRules> {
+final class CandidateBehavior extends NonLeaderBehavior<RoleState.Candidate, CandidateRules> {
     CandidateBehavior(RoleContext node, RoleState.Candidate state) {
         super(node, RoleState.Candidate.class, state);
     }

@@ -8,7 +8,7 @@ import org.uitto.core.RoleState;
  * while the group is quiescent. Entered from {@link Recovering} and from every other role. Followed by
  * {@link PreCandidateBehavior} on an election timeout, or by {@link CandidateBehavior} on a leadership transfer.
  */
-final class FollowerBehavior extends NotLeading<RoleState.Follower, FollowerRules> {
+final class FollowerBehavior extends NonLeaderBehavior<RoleState.Follower, FollowerRules> {
     FollowerBehavior(RoleContext node, RoleState.Follower state) {
         super(node, RoleState.Follower.class, state);
     }

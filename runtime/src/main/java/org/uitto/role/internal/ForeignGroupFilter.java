@@ -120,7 +120,7 @@ final class ForeignGroupFilter {
         StorageId lost = lostStorages.get(peer);
         return !understands
                 ? SenderInfo.SILENT
-                : SenderInfo.told(lost == null ? own : Optional.of(GroupIdentity.without(lost)));
+                : SenderInfo.declaring(lost == null ? own : Optional.of(GroupIdentity.without(lost)));
     }
 
     /** Returns whether {@code peer} has reported its group identity, or that it knows of none. */
@@ -128,7 +128,7 @@ final class ForeignGroupFilter {
         return senders.getOrDefault(peer, SenderInfo.UNAWARE).kind() == SenderInfo.Kind.TOLD;
     }
 
-    /** Returns the protocol version that {@code peer} has reported; {@link SenderInfo#UNSAID} if none. */
+    /** Returns the protocol version that {@code peer} has reported; {@link SenderInfo#UNKNOWN_VERSION} if none. */
     int versionOf(NodeId peer) {
         return senders.getOrDefault(peer, SenderInfo.SILENT).version();
     }

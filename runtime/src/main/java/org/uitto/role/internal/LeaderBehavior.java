@@ -24,41 +24,47 @@ import org.uitto.role.internal.RaftInput.TransferLeadership;
 import org.uitto.role.internal.RaftInput.TransferReply;
 
 /**
- * A node while it leads (paper §5.3). Its heartbeat timer has it show that it is alive, and ask itself whether it still leads; in a group at rest
- * that timer stands still. What was asked of an earlier leadership it ignores. Entered from {@link CandidateBehavior}; left for {@link
- * FollowerBehavior} when a later term shows or a quorum no longer answers.
+ * The behavior of a leader (paper §5.3). Its heartbeat timer triggers heartbeats and check-quorum, and is stopped while
+ * the group is quiescent. Requests for an earlier term are ignored. Entered from {@link CandidateBehavior}. Followed by
+ * {@link FollowerBehavior} on a later term, or when a quorum no longer replies.
  */
 final class LeaderBehavior extends RoleBehavior<RoleState.Leader, LeaderRules> {
-    /** So many times as long as it took to come to rest. */
-    private static final int LOOKS_FOR_THE_SILENT_AFTER = 15;
+    /**
+     * The interval at which a quiescent leader probes unresponsive peers, as a multiple of
+     * {@link RaftSettings#quiesceAfter()}.
+     */
+    private static final int ABSENT_PROBE_FACTOR = 15;
 
-    private final Relocations relocations;
+    private final AddressChanges relocations;
     private Idleness idleness = Idleness.NONE;
-    private Missed missed = Missed.NOBODY;
+    private AbsentPeers absent = AbsentPeers.NONE;
 
-    /** Who was silent when the group came to rest, and when it was woken: till then nobody was asked. */
-    private record Missed(Set<NodeId> peers, long wokenAtNanos) {
-        static final Missed NOBODY = new Missed(Set.of(), 0);
+    /**
+     * The peers that were unresponsive when the group quiesced, and the time when it woke. They were not contacted in
+     * between.
+     */
+    private record AbsentPeers(Set<NodeId> peers, long wokenAtNanos) {
+        static final AbsentPeers NONE = new AbsentPeers(Set.of(), 0);
     }
 
-    /** What the leader and its log had come to at a heartbeat, and since when nothing has come to it. */
+    /** The last index and read round at a heartbeat, and since when they have been unchanged. */
     private record Idleness(long lastIndex, long readRounds, long sinceNanos) {
-        /** None: at least one heartbeat is still to be sent, which tells all of what is committed. */
+        /** Not idle: at least one more heartbeat must tell the followers the commit index. */
         static final Idleness NONE = new Idleness(-1, -1, 0);
 
         static Idleness of(RoleContext node, RoleState.Leader state) {
             return new Idleness(node.view().log().last().index(), state.reads().started(), node.nowNanos());
         }
 
-        boolean isDisturbed(Idleness now) {
+        boolean differsFrom(Idleness now) {
             return lastIndex != now.lastIndex || readRounds != now.readRounds;
         }
     }
 
     LeaderBehavior(RoleContext node, RoleState.Leader state) {
         super(node, RoleState.Leader.class, state);
-        this.relocations =
-                new Relocations(2 * node.given.settings().electionTimeoutMax().toNanos());
+        this.relocations = new AddressChanges(
+                2 * node.setup.settings().electionTimeoutMax().toNanos());
     }
 
     @Override
@@ -66,16 +72,16 @@ final class LeaderBehavior extends RoleBehavior<RoleState.Leader, LeaderRules> {
         return new LeaderRules(node.view(), state(), node.nowNanos());
     }
 
-    /** Begins to lead. */
-    Behavior<RaftInput> lead() {
+    /** Starts the heartbeat timer and replication. */
+    Behavior<RaftInput> start() {
         startHeartbeats();
         return stay();
     }
 
     private void startHeartbeats() {
-        node.lateness().startOver();
+        node.pauseDetector().reset();
         node.timers.startTimerAtFixedRate(
-                HeartbeatTick.INSTANCE, node.given.settings().heartbeatInterval());
+                HeartbeatTick.INSTANCE, node.setup.settings().heartbeatInterval());
     }
 
     @Override
@@ -83,17 +89,17 @@ final class LeaderBehavior extends RoleBehavior<RoleState.Leader, LeaderRules> {
         node.timers.cancel(HeartbeatTick.INSTANCE);
     }
 
-    /** Whatever there is to decide wakes a leader that has been quiescent. */
+    /** Wakes a quiescent leader before any decision. */
     @Override
     Behavior<RaftInput> decide(Function<LeaderRules, Transition> rule) {
         wake();
         return super.decide(rule);
     }
 
-    /** Whatever was decided, what the log has gathered for a follower goes out as soon as its window has room. */
+    /** Sends pending entries to the followers after every decision, as far as the in-flight limits allow. */
     @Override
     Behavior<RaftInput> stay() {
-        perform(decided(LeaderRules::replicate));
+        perform(evaluate(LeaderRules::replicate));
         return this;
     }
 
@@ -112,7 +118,7 @@ final class LeaderBehavior extends RoleBehavior<RoleState.Leader, LeaderRules> {
         return decideIn(held.term(), LeaderRules::onProposalsHeld);
     }
 
-    /** Ignores what was asked of a leadership that is over; whoever did has been told so. */
+    /** Ignores requests for an earlier term; the sender has been notified of the leader change. */
     private Behavior<RaftInput> decideIn(long term, Function<LeaderRules, Transition> rule) {
         return term == state().term() ? decide(rule) : this;
     }
@@ -121,102 +127,111 @@ final class LeaderBehavior extends RoleBehavior<RoleState.Leader, LeaderRules> {
     Behavior<RaftInput> onTransferLeadership(TransferLeadership request) {
         wake();
         return orHalt(() -> {
-            Transition decision = decided(rules -> rules.onTransfer(request.target()));
+            Transition decision = evaluate(rules -> rules.onTransfer(request.target()));
             boolean isRefused = decision.refusal().isPresent();
             request.answer().accept(isRefused ? TransferReply.NO_SUCCESSOR : TransferReply.BEGUN);
-            return isRefused ? this : follow(decision);
+            return isRefused ? this : performAndSwitch(decision);
         });
     }
 
     @Override
     Behavior<RaftInput> onChangeMembers(ChangeMembers request) {
-        int spoken = node.given.settings().version();
-        if (request.change().version() > spoken) {
+        int supportedVersion = node.setup.settings().version();
+        if (request.change().version() > supportedVersion) {
             request.answer()
                     .accept(new ChangeReply.Refused(
                             false,
-                            node.given.self() + ", which leads, speaks version " + spoken + " only. Update it first."));
+                            "The leader, " + node.setup.self() + ", supports only protocol version " + supportedVersion
+                                    + ". Update it first."));
             return this;
         }
         wake();
-        if (!request.change().forced() && isMissingSomebody()) {
+        if (!request.change().forced() && isAwaitingAbsentPeer()) {
             request.answer()
-                    .accept(new ChangeReply.Refused(
-                            true, "The group was at rest, and asks who is there. Try again in a moment."));
+                    .accept(
+                            new ChangeReply.Refused(
+                                    true,
+                                    "The group was quiescent and is checking which members are reachable. Try again in a moment."));
             return this;
         }
         return orHalt(() -> {
-            Transition decision = decided(rules -> rules.onChange(request.change()));
+            Transition decision = evaluate(rules -> rules.onChange(request.change()));
             Set<NodeId> voters = request.change().votersAfter(node.view().configuration());
             request.answer()
                     .accept(decision.refusal()
                             .<ChangeReply>map(
                                     refusal -> new ChangeReply.Refused(refusal.maySucceedLater(), refusal.reason()))
                             .orElseGet(() -> new ChangeReply.Begun(voters)));
-            return follow(decision);
+            return performAndSwitch(decision);
         });
     }
 
-    /** Whether somebody who was silent before the group was at rest has still to answer, or to let a timeout pass. */
-    private boolean isMissingSomebody() {
+    /**
+     * Returns whether a peer that was unresponsive before quiescence has neither replied nor timed out since the group
+     * woke.
+     */
+    private boolean isAwaitingAbsentPeer() {
         return state().progress().entrySet().stream()
-                .anyMatch(peer -> missed.peers.contains(peer.getKey()) && isAwaited(peer.getValue()));
+                .anyMatch(peer -> absent.peers.contains(peer.getKey()) && isAwaited(peer.getValue()));
     }
 
-    /** Whether a peer has said nothing since the group was at rest, and has still time to. */
+    /** Returns whether {@code peer} has neither replied nor timed out since the group woke. */
     private boolean isAwaited(Progress peer) {
-        return peer.heardAtNanos() <= missed.wokenAtNanos
-                && node.nowNanos() - missed.wokenAtNanos
-                        <= node.given.settings().electionTimeoutMax().toNanos();
+        return peer.heardAtNanos() <= absent.wokenAtNanos
+                && node.nowNanos() - absent.wokenAtNanos
+                        <= node.setup.settings().electionTimeoutMax().toNanos();
     }
 
     @Override
     Behavior<RaftInput> onHeartbeatTick() {
         wake();
-        noteLateness();
-        noteRelocations();
+        checkForPause();
+        checkAddressChanges();
         return isTimeToQuiesce() ? quiesce() : decide(LeaderRules::onHeartbeatTick);
     }
 
     /**
-     * The time by which this node is late itself does not count against its disk: another leader would have it no better, and elections are more
-     * work.
+     * Excludes this node's own pauses from the time that its disk has stalled: another leader would do no better, and
+     * elections add load.
      */
-    private void noteLateness() {
+    private void checkForPause() {
         boolean isDiskIdle = state().durableIndex() == node.view().log().last().index();
-        long lateNanos = node.lateness().tick(node.nowNanos(), isDiskIdle);
+        long lateNanos = node.pauseDetector().tick(node.nowNanos(), isDiskIdle);
         if (lateNanos > 0 && !isDiskIdle) {
-            node.say()
+            node.logger()
                     .debug(
-                            "Node {} is {} ms late in group {}: its processors have more to do than they can",
-                            node.given.self(),
+                            "Node {} was paused for {} ms in group {}: its CPUs are overloaded",
+                            node.setup.self(),
                             TimeUnit.NANOSECONDS.toMillis(lateNanos),
-                            node.given.group());
-            perform(decided(rules -> rules.onLate(lateNanos)));
+                            node.setup.group());
+            perform(evaluate(rules -> rules.onLate(lateNanos)));
         }
     }
 
-    /** Has the configuration say where members are that have moved: it is all that whoever has not heard them goes by. */
-    private void noteRelocations() {
+    /**
+     * Writes changed member addresses to the configuration, which is the only source for nodes that have not heard from
+     * these members.
+     */
+    private void checkAddressChanges() {
         Map<NodeId, String> moved =
-                relocations.settled(node.view().configuration(), node.given.transport()::whereabouts, node.nowNanos());
+                relocations.settled(node.view().configuration(), node.setup.transport()::whereabouts, node.nowNanos());
         if (!moved.isEmpty()) {
-            Transition decision = decided(rules -> rules.onRelocated(moved));
+            Transition decision = evaluate(rules -> rules.onRelocated(moved));
             perform(decision);
             if (!decision.writes().isEmpty()) {
-                node.say().info("Members of group {} have moved, and are reached at {}", node.given.group(), moved);
+                node.logger().info("Member addresses of group {} changed to {}", node.setup.group(), moved);
             }
         }
     }
 
     /**
-     * Whether nothing has happened for so long that no more need be said. Whoever still has time to answer is waited for: else a leader
-     * whose followers are gone would rest again each time that it looks for them, and lead for ever.
+     * Returns whether the group has been idle long enough to quiesce. Peers that have not timed out yet are awaited:
+     * otherwise a leader whose followers are gone would quiesce again after every probe, and never step down.
      */
     private boolean isTimeToQuiesce() {
-        Duration after = node.given.settings().quiesceAfter();
+        Duration after = node.setup.settings().quiesceAfter();
         Idleness now = Idleness.of(node, state());
-        if (idleness.isDisturbed(now)
+        if (idleness.differsFrom(now)
                 || !rules().isAtRest()
                 || state().progress().values().stream().anyMatch(this::isAwaited)) {
             idleness = now;
@@ -225,51 +240,51 @@ final class LeaderBehavior extends RoleBehavior<RoleState.Leader, LeaderRules> {
     }
 
     private Behavior<RaftInput> quiesce() {
-        Transition decision = decided(LeaderRules::onQuiesce);
+        Transition decision = evaluate(LeaderRules::onQuiesce);
         perform(decision);
-        // None if it has ceased to be at rest since: a peer is silent for too long just now.
-        decision.consequence(Quiesced.class).ifPresent(this::quiesceWithout);
+        // Absent if the group is no longer idle because a peer has just timed out.
+        decision.consequence(Quiesced.class).ifPresent(this::onQuiesced);
         return this;
     }
 
     /**
-     * A member that is silent speaks when it is back, and wakes it; but not one on an empty disk, which knows nobody, nor a learner. So it
-     * looks for the silent now and then.
+     * Stops the heartbeats and schedules a probe of unresponsive peers. A returning voter wakes the leader by itself,
+     * but a learner does not, nor a node with an empty disk, which knows no peers.
      */
-    private void quiesceWithout(Quiesced quiesced) {
+    private void onQuiesced(Quiesced quiesced) {
         node.timers.cancel(HeartbeatTick.INSTANCE);
         Set<NodeId> silent = new HashSet<>(state().progress().keySet());
         silent.removeAll(quiesced.followers());
-        missed = new Missed(silent, 0);
+        absent = new AbsentPeers(silent, 0);
         if (!silent.isEmpty()) {
-            node.given.transport().pingAbsent(silent);
-            Duration quiesceAfter = node.given.settings().quiesceAfter();
-            node.timers.startSingleTimer(HeartbeatTick.INSTANCE, quiesceAfter.multipliedBy(LOOKS_FOR_THE_SILENT_AFTER));
+            node.setup.transport().pingAbsent(silent);
+            Duration quiesceAfter = node.setup.settings().quiesceAfter();
+            node.timers.startSingleTimer(HeartbeatTick.INSTANCE, quiesceAfter.multipliedBy(ABSENT_PROBE_FACTOR));
         }
     }
 
     private void wake() {
         if (state().quiescent()) {
-            perform(decided(rules -> rules.onWake(missed.peers)));
-            missed = new Missed(missed.peers, node.nowNanos());
+            perform(evaluate(rules -> rules.onWake(absent.peers)));
+            absent = new AbsentPeers(absent.peers, node.nowNanos());
             idleness = Idleness.NONE;
             startHeartbeats();
         }
     }
 
     @Override
-    RoleState known() {
-        return state().quiescent() ? rules().atRest(missed.peers) : state();
+    RoleState reportedState() {
+        return state().quiescent() ? rules().atRest(absent.peers) : state();
     }
 
     @Override
-    boolean isLateAnswer(PeerMessage message) {
+    boolean isLateReply(PeerMessage message) {
         return rules().isLateAnswer(message);
     }
 
     @Override
-    void onPeerRestarted(NodeId peer, boolean elsewhere) {
+    void onPeerRestarted(NodeId peer, boolean onNewStorage) {
         wake();
-        perform(decided(rules -> rules.onPeerRestarted(peer, elsewhere)));
+        perform(evaluate(rules -> rules.onPeerRestarted(peer, onNewStorage)));
     }
 }

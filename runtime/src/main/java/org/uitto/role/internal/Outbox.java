@@ -8,34 +8,38 @@ import org.uitto.core.Transition.Outbound;
 import org.uitto.log.NodeId;
 
 /**
- * Holds back what must not be said before the disk knows it (paper Figure 2). What waits for the same write leaves
- * together; of several acknowledgements to one leader only the last, which says it all.
+ * Holds back messages until the writes that they depend on are durable (paper Figure 2). Messages that wait for the
+ * same write are sent together; of consecutive acknowledgements to one leader only the last is sent, since it implies
+ * the others.
  */
 final class Outbox {
     /**
      * @param afterWrite the number of the write that must be durable first
-     * @param then runs behind the messages
+     * @param then runs after the messages have been sent
      */
     private record Held(long afterWrite, List<Outbound> messages, Runnable then) {}
 
-    /** Receives what may leave. */
+    /** Sends the released messages. */
     @FunctionalInterface
-    interface Gate {
-        void leave(Outbound message);
+    interface Sender {
+        void send(Outbound message);
     }
 
-    private final Gate gate;
+    private final Sender sender;
     private final List<Held> held = new ArrayList<>();
     private long durableWrite;
 
-    Outbox(Gate gate) {
-        this.gate = gate;
+    Outbox(Sender sender) {
+        this.sender = sender;
     }
 
-    /** Lets {@code messages} leave and runs {@code then} once the write of this number is durable: perhaps at once. */
+    /**
+     * Sends {@code messages} and runs {@code then} once the write {@code afterWrite} is durable; immediately if it
+     * already is.
+     */
     void post(long afterWrite, List<Outbound> messages, Runnable then) {
         if (afterWrite <= durableWrite) {
-            messages.forEach(gate::leave);
+            messages.forEach(sender::send);
             then.run();
         } else {
             held.add(new Held(afterWrite, messages, then));
@@ -43,21 +47,22 @@ final class Outbox {
     }
 
     /**
-     * Nothing that waits for an earlier write than this one is said any more: this node has no say, and whoever asked will ask again.
+     * Drops the messages that wait for an earlier write, because this node must rejoin. The requesters will retry.
      *
-     * @param writeNumber of the write that says so
+     * @param writeNumber the write that records the rejoin
      */
-    void fallSilentBefore(long writeNumber) {
+    void dropBefore(long writeNumber) {
         held.replaceAll(waiting -> waiting.afterWrite() < writeNumber
                 ? new Held(waiting.afterWrite(), List.of(), waiting.then())
                 : waiting);
     }
 
     /**
-     * {@code peer} speaks from another start than before: what waits was meant for the one that is over. A start on an old copy of a disk
-     * may stand for election in the same term once more, and must not get a vote that was given for a longer log.
+     * Drops the messages for {@code peer}, which has restarted: they were meant for its previous incarnation. A node
+     * that restarts on an old copy of its disk may be a candidate in the same term again, and must not get a vote that
+     * was granted for a longer log.
      */
-    void forget(NodeId peer) {
+    void dropMessagesTo(NodeId peer) {
         held.replaceAll(waiting -> new Held(
                 waiting.afterWrite(),
                 waiting.messages().stream()
@@ -66,27 +71,27 @@ final class Outbox {
                 waiting.then()));
     }
 
-    /** All writes up to this number are durable. */
-    void durable(long writeNumber) {
+    /** Releases the messages that wait for writes up to {@code writeNumber}. */
+    void onDurable(long writeNumber) {
         durableWrite = Math.max(durableWrite, writeNumber);
-        List<Outbound> leaving = new ArrayList<>();
-        List<Runnable> following = new ArrayList<>();
-        // Not in order of their numbers: what only reveals the term waits for less.
+        List<Outbound> released = new ArrayList<>();
+        List<Runnable> callbacks = new ArrayList<>();
+        // Not ordered by write number: a message that only reveals the term waits for an earlier write.
         held.removeIf(waiting -> {
             boolean ready = waiting.afterWrite() <= durableWrite;
             if (ready) {
-                leaving.addAll(waiting.messages());
-                following.add(waiting.then());
+                released.addAll(waiting.messages());
+                callbacks.add(waiting.then());
             }
             return ready;
         });
-        for (int i = 0; i < leaving.size(); i++) {
-            boolean superseded = i + 1 < leaving.size() && supersedes(leaving.get(i + 1), leaving.get(i));
+        for (int i = 0; i < released.size(); i++) {
+            boolean superseded = i + 1 < released.size() && supersedes(released.get(i + 1), released.get(i));
             if (!superseded) {
-                gate.leave(leaving.get(i));
+                sender.send(released.get(i));
             }
         }
-        following.forEach(Runnable::run);
+        callbacks.forEach(Runnable::run);
     }
 
     private static boolean supersedes(Outbound later, Outbound earlier) {

@@ -4,8 +4,8 @@ import java.util.Optional;
 import org.uitto.log.Configuration;
 
 /**
- * The group has agreed on a version of Uitto that this node does not speak. So it takes no part any more, and ends before it writes or says
- * anything in the group again.
+ * Thrown when the group has agreed on a protocol version that this node does not support. The replica halts before it
+ * writes or sends anything more.
  */
 final class OutdatedException extends IllegalStateException {
     private static final long serialVersionUID = 1;
@@ -17,18 +17,18 @@ final class OutdatedException extends IllegalStateException {
         this.reason = reason;
     }
 
-    /** What to say of it. */
     String reason() {
         return reason;
     }
 
-    /** Why the node that {@code given} is of can't go by {@code configuration}; empty if it can. */
-    static Optional<OutdatedException> of(RaftSetup given, Configuration configuration) {
-        int spoken = given.settings().version();
-        return configuration.version() <= spoken
+    /** Returns the exception to throw if this node does not support the version of {@code configuration}. */
+    static Optional<OutdatedException> of(RaftSetup setup, Configuration configuration) {
+        int supportedVersion = setup.settings().version();
+        return configuration.version() <= supportedVersion
                 ? Optional.empty()
-                : Optional.of(new OutdatedException("its members have agreed on version " + configuration.version()
-                        + " of what they write and say, from which there is no way back, and this node speaks version "
-                        + spoken + ". Update Uitto on this node, and start it again"));
+                : Optional.of(new OutdatedException("its members have upgraded to protocol version "
+                        + configuration.version()
+                        + ", which cannot be rolled back, and this node supports only version " + supportedVersion
+                        + ". Update Uitto on this node and restart it"));
     }
 }

@@ -1,42 +1,42 @@
 package org.uitto.role.internal;
 
 /**
- * How late a leader's own heartbeat timer goes off. A node that has more to do than its processors can, or has stood still, sees late what its
- * disk has finished, and must not hold that against the disk. Not thread-safe.
+ * Detects pauses of a leader from the delay of its heartbeat timer. A node that is overloaded or was suspended sees
+ * completed writes late, and must not mistake that for a stalled disk. Not thread-safe.
  */
 final class PauseDetector {
     private final long intervalNanos;
     private long tickAtNanos;
-    private long worstNanos;
+    private long maxDelayNanos;
     private boolean isRunning;
 
-    /** @param intervalNanos how often the timer goes off */
+    /** @param intervalNanos the interval of the timer */
     PauseDetector(long intervalNanos) {
         this.intervalNanos = intervalNanos;
     }
 
-    /** The timer starts over: nothing is known yet. */
-    void startOver() {
+    /** Discards the measurements, because the timer is restarted. */
+    void reset() {
         isRunning = false;
-        worstNanos = 0;
+        maxDelayNanos = 0;
     }
 
     /**
-     * The timer has gone off.
+     * Records a tick of the timer.
      *
-     * @param isDiskIdle whether the disk has finished all that there was to write
-     * @return how late it is; 0 unless that is more than an interval
+     * @param isDiskIdle whether the disk has completed all writes
+     * @return the delay of the tick; 0 unless it exceeds one interval
      */
     long tick(long nowNanos, boolean isDiskIdle) {
         long lateNanos = isRunning ? Math.max(0, nowNanos - tickAtNanos - intervalNanos) : 0;
-        worstNanos = isDiskIdle ? 0 : Math.max(worstNanos, lateNanos);
+        maxDelayNanos = isDiskIdle ? 0 : Math.max(maxDelayNanos, lateNanos);
         tickAtNanos = nowNanos;
         isRunning = true;
         return lateNanos > intervalNanos ? lateNanos : 0;
     }
 
-    /** The most that it was late since the disk was idle last. */
-    long worstNanos() {
-        return worstNanos;
+    /** Returns the longest delay since the disk was last idle. */
+    long maxDelayNanos() {
+        return maxDelayNanos;
     }
 }

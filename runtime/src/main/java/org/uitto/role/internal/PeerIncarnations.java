@@ -13,92 +13,94 @@ import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.StorageRecord;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
-/** On which storages a node and its peers are, and in which start of them. Owned by one actor; not thread-safe. */
+/** Tracks the storage ids and incarnations of a node and its peers. Owned by one actor; not thread-safe. */
 final class PeerIncarnations implements StorageView {
-    /** From which start of its sender a message is, among those that this node has heard of. */
-    enum SenderStart {
+    /** The relation of a message's incarnation to the known incarnations of its sender. */
+    enum SenderIncarnation {
         /**
-         * From a start that is over, or is said to be, or one that has forgotten a later, or another storage though the one that was heard of
-         * last is still heard of: what it says does not count.
+         * The message must be ignored. Its incarnation is superseded, is reported to have crashed, runs on rolled-back
+         * data, or runs on another storage while the known one is still active.
          */
-        BYGONE,
+        STALE,
         SAME,
-        /** From a later start than any message before. */
+        /** A later incarnation on the same storage. */
         RESTARTED,
-        /** From another storage than the messages before. */
-        ELSEWHERE
+        /** An incarnation on another storage. */
+        NEW_STORAGE
     }
 
-    /** A start, when it was heard of last, and until when what comes from it is taken for sent before it ended. */
-    private record Heard(NodeIncarnation start, long atNanos, long bygoneUntilNanos) {}
+    /**
+     * An incarnation, the time of its last message, and the time until which its messages count as sent before its
+     * crash.
+     */
+    private record LastSeen(NodeIncarnation start, long atNanos, long staleUntilNanos) {}
 
-    private final Map<NodeId, Heard> latest = new HashMap<>();
+    private final Map<NodeId, LastSeen> latest = new HashMap<>();
 
-    /** The latest start on each storage that was heard of: one that is replaced may come back one day. */
+    /** The latest known incarnation on each storage, since a replaced storage may come back. */
     private final Map<StorageId, NodeIncarnation> latestOn = new HashMap<>();
 
-    private final LongSupplier chance;
-    private final ForeignGroupFilter strangers;
+    private final LongSupplier random;
+    private final ForeignGroupFilter groupFilter;
     private final long silenceNanos;
     private StorageRecord record;
-    private NodeIncarnation ownStart;
+    private NodeIncarnation ownIncarnation;
 
     /**
-     * What {@code record} says, and nothing heard of yet.
+     * Creates the tracker from the persistent {@code record}.
      *
-     * @param chance draws names
-     * @param silenceNanos no storage that is in use is silent for so long: nothing else tells which of two is the later, and
-     *     what was said long ago may arrive last
+     * @param random generates storage ids
+     * @param silenceNanos the silence after which a storage counts as out of use. Nothing else shows which of two
+     *     storages is newer, since old messages may arrive last
      */
     PeerIncarnations(
             StorageRecord record,
-            NodeIncarnation ownStart,
-            LongSupplier chance,
-            ForeignGroupFilter strangers,
+            NodeIncarnation ownIncarnation,
+            LongSupplier random,
+            ForeignGroupFilter groupFilter,
             long silenceNanos) {
         this.record = record;
-        this.ownStart = ownStart;
-        this.chance = chance;
-        this.strangers = strangers;
+        this.ownIncarnation = ownIncarnation;
+        this.random = random;
+        this.groupFilter = groupFilter;
         this.silenceNanos = silenceNanos;
     }
 
-    /** Does what {@code mutation} says. */
     void apply(StorageSaved mutation) {
         record = mutation.value();
-        ownStart = new NodeIncarnation(record.own(), ownStart.incarnation(), ownStart.nonce());
+        ownIncarnation = new NodeIncarnation(record.own(), ownIncarnation.incarnation(), ownIncarnation.nonce());
     }
 
-    /** Notes which start of its sender {@code envelope}, which has come now, is from. */
-    SenderStart startOf(PeerEnvelope envelope, long nowNanos) {
+    /** Classifies and records the incarnation of a newly received {@code envelope}. */
+    SenderIncarnation classify(PeerEnvelope envelope, long nowNanos) {
         NodeId peer = envelope.message().from();
         NodeIncarnation start = envelope.start();
-        Heard known = latest.get(peer);
-        SenderStart from = known == null
-                ? SenderStart.SAME
-                : hasForgotten(start) ? SenderStart.BYGONE : startOf(start, known, nowNanos);
-        if (from != SenderStart.BYGONE) {
-            latest.put(peer, new Heard(start, nowNanos, nowNanos));
+        LastSeen known = latest.get(peer);
+        SenderIncarnation from = known == null
+                ? SenderIncarnation.SAME
+                : hasForgotten(start) ? SenderIncarnation.STALE : classify(start, known, nowNanos);
+        if (from != SenderIncarnation.STALE) {
+            latest.put(peer, new LastSeen(start, nowNanos, nowNanos));
         }
         latestOn.merge(start.storage(), start, (before, now) -> now.isLaterThan(before) ? now : before);
         return from;
     }
 
     /**
-     * The process of {@code peer} has ended, it is said. What it sent before may still be under way, and is no sign of life. What comes
-     * later than {@code untilNanos} shows that the news was wrong.
+     * Records a report that the process of {@code peer} has crashed. Its earlier messages may still be in flight and
+     * are no sign of life; a message after {@code untilNanos} shows that the report was false.
      */
-    void ended(NodeId peer, long untilNanos) {
-        latest.computeIfPresent(peer, (id, known) -> new Heard(known.start(), known.atNanos(), untilNanos));
+    void onCrashed(NodeId peer, long untilNanos) {
+        latest.computeIfPresent(peer, (id, known) -> new LastSeen(known.start(), known.atNanos(), untilNanos));
     }
 
-    private SenderStart startOf(NodeIncarnation start, Heard known, long nowNanos) {
+    private SenderIncarnation classify(NodeIncarnation start, LastSeen known, long nowNanos) {
         if (start.equals(known.start())) {
-            return nowNanos - known.bygoneUntilNanos() >= 0 ? SenderStart.SAME : SenderStart.BYGONE;
+            return nowNanos - known.staleUntilNanos() >= 0 ? SenderIncarnation.SAME : SenderIncarnation.STALE;
         } else if (start.storage().equals(known.start().storage())) {
-            return start.isLaterThan(known.start()) ? SenderStart.RESTARTED : SenderStart.BYGONE;
+            return start.isLaterThan(known.start()) ? SenderIncarnation.RESTARTED : SenderIncarnation.STALE;
         }
-        return nowNanos - known.atNanos() >= silenceNanos ? SenderStart.ELSEWHERE : SenderStart.BYGONE;
+        return nowNanos - known.atNanos() >= silenceNanos ? SenderIncarnation.NEW_STORAGE : SenderIncarnation.STALE;
     }
 
     @Override
@@ -108,12 +110,12 @@ final class PeerIncarnations implements StorageView {
 
     @Override
     public NodeIncarnation ownStart() {
-        return ownStart;
+        return ownIncarnation;
     }
 
     @Override
     public Optional<NodeIncarnation> latestStart(NodeId peer) {
-        return Optional.ofNullable(latest.get(peer)).map(Heard::start);
+        return Optional.ofNullable(latest.get(peer)).map(LastSeen::start);
     }
 
     @Override
@@ -124,21 +126,21 @@ final class PeerIncarnations implements StorageView {
 
     @Override
     public Optional<GroupIdentity> groupOf(NodeId peer) {
-        return strangers.groupOf(peer);
+        return groupFilter.groupOf(peer);
     }
 
     @Override
     public boolean tellsItsGroup(NodeId peer) {
-        return strangers.tellsItsGroup(peer);
+        return groupFilter.tellsItsGroup(peer);
     }
 
     @Override
     public int versionOf(NodeId peer) {
-        return strangers.versionOf(peer);
+        return groupFilter.versionOf(peer);
     }
 
     @Override
     public StorageId unusedName() {
-        return StorageId.drawn(chance.getAsLong());
+        return StorageId.drawn(random.getAsLong());
     }
 }

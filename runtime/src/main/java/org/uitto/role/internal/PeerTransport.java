@@ -11,37 +11,41 @@ import org.uitto.log.NodeId;
 import org.uitto.log.store.SnapshotTransfer;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
-/** Carries messages to peers, each at most once and in no promised order. Never blocks, never throws. */
+/** Sends messages to peers, at most once and in no guaranteed order. Never blocks or throws. */
 public interface PeerTransport {
-    /** The name of the actor below a replica that takes part in its group. */
+    /** The name of a replica's Raft actor. */
     String RAFT = "raft";
 
-    /** The name of the actor below a group's that takes what {@link #send(NodeId, SnapshotTransfer)} carries. */
+    /** The name of the Raft actor's child that receives the messages of {@link #send(NodeId, SnapshotTransfer)}. */
     String SNAPSHOTS = "snapshots";
 
-    /** {@code node} has been heard, and says that it is reached at {@code contact}. */
+    /** Records the address that {@code node} advertised in a message. */
     default void heardFrom(NodeId node, String contact) {}
 
-    /** Where {@code node}, or this one, is reached as it says itself, {@code host:port}; empty if it was not heard. */
+    /**
+     * Returns the {@code host:port} that {@code node}, which may be this one, advertises; empty if no message from it
+     * has arrived.
+     */
     default Optional<String> whereabouts(NodeId node) {
         return Optional.empty();
     }
 
-    /** Who takes part in the group from now on. */
+    /** Sets the current members of the group. */
     default void onConfiguration(Configuration configuration) {}
 
     /**
-     * This node's part in the group is {@code quiescent} from now on, until {@link #wake()}.
+     * Marks this replica as quiescent until {@link #wake()}.
      *
-     * @param followers who are to be told again and again, if this node leads; else empty, and it waits to be told
-     * @param raft is told to wake if the other side is not heard in time
+     * @param followers the followers to notify periodically if this node is the leader; otherwise empty, and it expects
+     *     such notices
+     * @param raft the actor to wake if the other side times out
      */
     void quiesce(Quiescent quiescent, SortedSet<NodeId> followers, ActorRef<RaftInput> raft);
 
     /** Keeps this quiescent leader discoverable by the {@code absent} members until {@link #wake()}. Follows {@link #quiesce}. */
     default void pingAbsent(Set<NodeId> absent) {}
 
-    /** Sends {@code query} to the nodes outside the first members that may have this group. */
+    /** Sends {@code query} to the nodes outside the initial members that may have this group. */
     default void discover(PeerEnvelope query) {}
 
     /** Returns how long, from now, a reply to {@link #discover} may take; zero if this transport has no discovery. */
@@ -60,6 +64,8 @@ public interface PeerTransport {
         send(to, envelope);
     }
 
-    /** Sends {@code message} to {@code to}'s snapshot storage of the same group, without holding up the other messages. */
+    /**
+     * Sends {@code message} to {@code to}'s snapshot storage of the same group, without delaying the other messages.
+     */
     void send(NodeId to, SnapshotTransfer message);
 }

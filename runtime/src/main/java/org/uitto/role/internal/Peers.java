@@ -10,17 +10,20 @@ import org.uitto.log.internal.GroupIdentity;
 import org.uitto.log.internal.LogView;
 import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.StorageRecord;
-import org.uitto.role.internal.PeerIncarnations.SenderStart;
+import org.uitto.role.internal.PeerIncarnations.SenderIncarnation;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
-/** The other nodes of a group as one node hears them: of which group, in which start, on which storage; and the way to them. Not thread-safe. */
+/**
+ * One replica's connection to its peers: sends messages, and tracks the group identity, incarnation and storage of each
+ * sender. Not thread-safe.
+ */
 final class Peers {
     /** After this many maximum election timeouts of silence, a node of another group counts as stopped. */
     private static final int EXPIRY_TIMEOUTS = 4;
 
-    private final RaftSetup given;
-    private final Supplier<Logger> say;
-    private final ForeignGroupFilter strangers;
+    private final RaftSetup setup;
+    private final Supplier<Logger> logger;
+    private final ForeignGroupFilter groupFilter;
     private final PeerIncarnations storages;
     private final LogView log;
     private final ForeignNodes foreignNodes;
@@ -31,56 +34,54 @@ final class Peers {
 
     private long followedAtNanos;
 
-    /** Nobody was heard yet by a node with this record and log, in this start. */
-    Peers(RaftSetup given, Supplier<Logger> say, StorageRecord record, NodeIncarnation ownStart, LogView log) {
-        this.given = given;
-        this.say = say;
+    Peers(RaftSetup setup, Supplier<Logger> logger, StorageRecord record, NodeIncarnation ownStart, LogView log) {
+        this.setup = setup;
+        this.logger = logger;
         this.log = log;
-        long longestTimeoutNanos = given.settings().electionTimeoutMax().toNanos();
-        this.expiryNanos = EXPIRY_TIMEOUTS * longestTimeoutNanos;
-        this.strangers = new ForeignGroupFilter();
+        long maxTimeoutNanos = setup.settings().electionTimeoutMax().toNanos();
+        this.expiryNanos = EXPIRY_TIMEOUTS * maxTimeoutNanos;
+        this.groupFilter = new ForeignGroupFilter();
         this.foreignNodes = new ForeignNodes(expiryNanos);
-        // Who has nothing else to say greets when its election timer runs out.
+        // A node with nothing else to send sends a hello on each election timeout.
         this.storages =
-                new PeerIncarnations(record, ownStart, given.random()::nextLong, strangers, 2 * longestTimeoutNanos);
+                new PeerIncarnations(record, ownStart, setup.random()::nextLong, groupFilter, 2 * maxTimeoutNanos);
     }
 
-    /** Who is on which storage. */
     PeerIncarnations storages() {
         return storages;
     }
 
-    /** Has a message leave; whether it arrives is another matter. */
+    /** Sends a message, without any guarantee of delivery. */
     void send(Outbound outbound) {
-        given.observer().onSent(outbound.to(), outbound.message());
-        SenderInfo allegiance = strangers
+        setup.observer().onSent(outbound.to(), outbound.message());
+        SenderInfo senderInfo = groupFilter
                 .senderInfoFor(outbound.to(), group())
-                .speaking(given.settings().version());
-        given.transport()
+                .withVersion(setup.settings().version());
+        setup.transport()
                 .send(
                         outbound.to(),
                         new PeerEnvelope(
-                                given.group(), storages.ownStart(), given.contact(), outbound.message(), allegiance));
+                                setup.group(), storages.ownStart(), setup.contact(), outbound.message(), senderInfo));
     }
 
-    /** Whose {@code envelope}, which has come now, is. */
-    ForeignGroupFilter.Origin speakerOf(PeerEnvelope envelope) {
+    /** Classifies the sender of a newly received {@code envelope}. */
+    ForeignGroupFilter.Origin originOf(PeerEnvelope envelope) {
         NodeId peer = envelope.message().from();
         StorageId storage = envelope.start().storage();
-        boolean isGivenUp = storages.record().hasGivenUp(storage);
+        boolean isDeclaredLost = storages.record().hasGivenUp(storage);
         // After a restore the former cluster may still be running, and only a node without an identity could mistake
         // this group for its own.
-        boolean isFenced = isGivenUp && (storages.record().hasFenced(storage) || hasNoIdentity(envelope));
-        strangers.recordStorage(peer, storage, isFenced);
+        boolean isFenced = isDeclaredLost && (storages.record().hasFenced(storage) || hasNoIdentity(envelope));
+        groupFilter.recordStorage(peer, storage, isFenced);
         ForeignGroupFilter.Origin origin =
-                strangers.originOf(envelope, group().isPresent() ? group() : follow(envelope));
+                groupFilter.originOf(envelope, group().isPresent() ? group() : follow(envelope));
         Optional<GroupIdentity> known = group().or(() -> log.identityAt(Long.MAX_VALUE));
-        if (strangers.isFromSuccessor(envelope, known, storages.ownStart().storage())) {
+        if (groupFilter.isFromSuccessor(envelope, known, storages.ownStart().storage())) {
             return ForeignGroupFilter.Origin.FOREIGN;
         }
         boolean isLost = isFenced
                 || ForeignGroupFilter.isFromPredecessor(envelope, group())
-                || (isGivenUp && origin != ForeignGroupFilter.Origin.FOREIGN);
+                || (isDeclaredLost && origin != ForeignGroupFilter.Origin.FOREIGN);
         return isLost ? ForeignGroupFilter.originOfLostNode(envelope) : origin;
     }
 
@@ -117,16 +118,16 @@ final class Peers {
                 || !foreignNodes.add(envelope, other.get(), nowNanos())) {
             return false;
         }
-        say.get()
+        logger.get()
                 .warn(
                         "Node {} at {} belongs to another group named {} (identity {}) than node {} (identity {}); its"
                                 + " messages are ignored. Was a backup restored on some nodes only, or is data left from an"
-                                + " earlier cluster? See \"Two groups of one name\" in docs/operate/runbook.md.",
+                                + " earlier cluster? See docs/operate/runbook.md.",
                         envelope.message().from(),
                         ForeignNodes.addressOf(envelope),
-                        given.group(),
+                        setup.group(),
                         other.get(),
-                        given.self(),
+                        setup.self(),
                         group().get());
         return true;
     }
@@ -144,21 +145,24 @@ final class Peers {
     }
 
     private void sendNotice(NodeId to, String address, int weight) {
-        given.transport().sendTo(to, address, notice(weight, SenderInfo.told(group())));
+        setup.transport().sendTo(to, address, notice(weight, SenderInfo.declaring(group())));
     }
 
-    private PeerEnvelope notice(int weight, SenderInfo allegiance) {
+    private PeerEnvelope notice(int weight, SenderInfo senderInfo) {
         return new PeerEnvelope(
-                given.group(),
+                setup.group(),
                 storages.ownStart(),
-                given.contact(),
-                ForeignNodes.notice(given.self(), storages.ownStart(), weight),
-                allegiance.speaking(given.settings().version()));
+                setup.contact(),
+                ForeignNodes.notice(setup.self(), storages.ownStart(), weight),
+                senderInfo.withVersion(setup.settings().version()));
     }
 
-    /** Asks other nodes whether the group exists. The query is a notice without an identity, which version 0.1 can read too. */
+    /**
+     * Asks other nodes whether the group exists. The query is a notice without an identity, which release 0.1 can read
+     * too.
+     */
     void discover() {
-        given.transport().discover(notice(0, SenderInfo.SILENT));
+        setup.transport().discover(notice(0, SenderInfo.SILENT));
     }
 
     /** Returns whether {@code envelope} is from {@link #discover}. */
@@ -178,33 +182,36 @@ final class Peers {
         return group().flatMap(own -> foreignNodes.conflict(own, weight));
     }
 
-    /** From which start of its sender {@code envelope}, which has come now from a peer, is. */
-    SenderStart startOf(PeerEnvelope envelope) {
-        return storages.startOf(envelope, nowNanos());
+    /** Classifies and records the incarnation of a newly received {@code envelope}. */
+    SenderIncarnation classifyIncarnation(PeerEnvelope envelope) {
+        return storages.classify(envelope, nowNanos());
     }
 
     /** Returns why this node must halt, if a recovery has fenced it off. */
-    Optional<String> fencing() {
-        return strangers
+    Optional<String> fencingReason() {
+        return groupFilter
                 .succeededBy()
                 .map(survivor ->
-                        "most of its nodes, this one among them, were given up for lost, and the group goes on without them: "
+                        "a forced recovery has declared most of its nodes lost, including this one, and the group continues without them, as reported by "
                                 + survivor
-                                + " has told so. This node's data of this group are left as they are, and of no use to it any more. Look at"
-                                + " \"recover\" in docs/operate/backup.md for how the node takes part again. Its folder has the data of all its groups:"
-                                + " empty it only if no other group needs them");
+                                + ". This node's data of this group is unchanged, but can no longer be used. See"
+                                + " \"recover\" in docs/operate/runbook.md for how the node can rejoin. Its folder has the data of all its groups:"
+                                + " empty it only if no other group needs it");
     }
 
     private Optional<GroupIdentity> group() {
         return storages.record().group();
     }
 
-    /** Ignores what {@code peer}, which is said to have crashed, has sent before, for no longer than its silence would go unnoticed. */
-    void ignoreRemainsOf(NodeId peer) {
-        storages.ended(peer, nowNanos() + given.settings().electionTimeoutMax().toNanos());
+    /**
+     * Ignores the messages that {@code peer} sent before its reported crash, for at most the maximum election timeout.
+     */
+    void ignoreInFlightFrom(NodeId peer) {
+        storages.onCrashed(
+                peer, nowNanos() + setup.settings().electionTimeoutMax().toNanos());
     }
 
     private long nowNanos() {
-        return given.clock().getAsLong();
+        return setup.clock().getAsLong();
     }
 }

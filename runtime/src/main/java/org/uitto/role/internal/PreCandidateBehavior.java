@@ -4,10 +4,11 @@ import org.uitto.core.PreCandidateRules;
 import org.uitto.core.RoleState;
 
 /**
- * A node while it asks whether it would be elected (thesis §9.6). Its election timer has it ask again. Entered when no leader is heard of; left for
- * {@link CandidateBehavior} when a quorum would elect it, for {@link FollowerBehavior} when a leader or a later term shows.
+ * The behavior of a node in the pre-vote phase (thesis §9.6). Entered on an election timeout; each further timeout
+ * repeats the pre-vote. Followed by {@link CandidateBehavior} on the pre-votes of a quorum, or by
+ * {@link FollowerBehavior} on a message from a leader or a later term.
  */
-final class PreCandidateBehavior extends NotLeading<RoleState.PreCandidate, PreCandidateRules> {
+final class PreCandidateBehavior extends NonLeaderBehavior<RoleState.PreCandidate, PreCandidateRules> {
     PreCandidateBehavior(RoleContext node, RoleState.PreCandidate state) {
         super(node, RoleState.PreCandidate.class, state);
     }

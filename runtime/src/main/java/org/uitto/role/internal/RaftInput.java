@@ -21,94 +21,97 @@ import org.uitto.log.store.SnapshotDraft;
 import org.uitto.log.store.SnapshotNotice;
 import org.uitto.role.GroupStatus;
 
-/** All that can reach the actor that takes part in a group. */
+/** The protocol of a replica's Raft actor. */
 public sealed interface RaftInput extends NoSerializationVerificationNeeded {
     /**
-     * A message of a peer, as it travels.
+     * A peer message with its routing data.
      *
-     * @param start of the sender: what an earlier start said no longer counts
-     * @param contact where the sender is reached, as it says
-     * @param allegiance of which group the sender is: others may have had the same name
+     * @param start the sender's incarnation; messages from earlier incarnations are ignored
+     * @param contact the address that the sender advertises
+     * @param allegiance the sender's group identity and protocol version, since several groups may have the same name
      */
     record PeerEnvelope(
             GroupId group, NodeIncarnation start, String contact, PeerMessage message, SenderInfo allegiance)
             implements RaftInput, DeadLetterSuppression {
-        /** As version 0.1 has sent it. */
+        /** Creates an envelope as release 0.1 sends it. */
         public PeerEnvelope(GroupId group, NodeIncarnation start, String contact, PeerMessage message) {
             this(group, start, contact, message, SenderInfo.UNAWARE);
         }
     }
 
-    /** The process of a peer is gone, as its machine says. Not certain: whoever acts on it must do no harm if it lives. */
+    /**
+     * The machine of a peer reports that its process is gone. The report may be false, so handling it must be harmless
+     * if the peer is alive.
+     */
     record PeerCrashed(NodeId peer) implements RaftInput {}
 
-    /** The leader is there and says nothing by itself; comes until this node's part in the group is known to be at rest as well. */
+    /** The leader is alive and quiescent. Repeated until this replica is known to be quiescent too. */
     record LeaderQuiescent(Quiescent leader) implements RaftInput {}
 
-    /** The log store has something to tell. */
+    /** A notice from the log store. */
     record LogChanged(LogNotice notice) implements RaftInput {}
 
     /**
-     * Entries to replicate; without effect unless this node leads {@code term}.
+     * Proposes entries for replication. Ignored unless this node is the leader of {@code term}.
      *
-     * @param term the term that the proposer believes this node to lead
+     * @param term the term in which the proposer believes this node to be the leader
      */
     record Propose(long term, Payloads payloads) implements RaftInput {}
 
     /**
-     * Asks whether this node still leads {@code term}, later than now; without effect unless it does.
+     * Requests a confirmation that this node is still the leader of {@code term}. Ignored if it is not.
      *
-     * @param ticket comes back in {@link RaftNotice.ReadsReady}
+     * @param ticket returned in {@link RaftNotice.ReadsReady}
      */
     record ConfirmReads(long term, long ticket, boolean byLease) implements RaftInput {
-        /** Asks a quorum. */
+        /** Requests a confirmation by a quorum, not by a lease. */
         public ConfirmReads(long term, long ticket) {
             this(term, ticket, false);
         }
     }
 
     /**
-     * Hands leadership over.
+     * Starts a leadership transfer.
      *
-     * @param target to whom; empty for the one that can take over soonest
-     * @param answer takes at once whether it was begun, on this node's thread
+     * @param target the intended leader; empty for the voter that can take over soonest
+     * @param answer receives immediately, on the actor's thread, whether the transfer has started
      */
     record TransferLeadership(Optional<NodeId> target, Consumer<TransferReply> answer) implements RaftInput {
-        /** For whoever does not care what comes of it. */
+        /** Creates a request whose reply is discarded. */
         public TransferLeadership(Optional<NodeId> target) {
             this(target, reply -> {});
         }
     }
 
     /**
-     * Nothing is proposed in {@code term} any more until {@link RaftNotice.TransferAbandoned}: the answer to {@link
-     * RaftNotice.TransferBegun}.
+     * Acknowledges {@link RaftNotice.TransferBegun}: nothing more is proposed in {@code term} until
+     * {@link RaftNotice.TransferAbandoned}.
      */
     record ProposalsHeld(long term) implements RaftInput {}
 
-    /** The answer to {@link TransferLeadership}. */
+    /** The reply to {@link TransferLeadership}. */
     enum TransferReply {
-        /** It was begun. It may come to nothing all the same: whoever wants to know looks who leads in a moment. */
+        /** The transfer has started. It may still fail, so the caller must check who becomes leader. */
         BEGUN,
-        /** This node does not lead. */
+        /** This node is not the leader. */
         NOT_LEADER,
-        /** The target is no other member whose word counts and that answers. */
+        /** The target is not another reachable voter. */
         NO_SUCCESSOR
     }
 
     /**
-     * Begins to change who takes part in the group.
+     * Starts a membership change.
      *
-     * @param answer takes at once whether it was begun, on this node's thread
+     * @param answer receives immediately, on the actor's thread, whether the change has started
      */
     record ChangeMembers(MembershipChange change, Consumer<ChangeReply> answer) implements RaftInput {}
 
-    /** The answer to {@link ChangeMembers}. */
+    /** The reply to {@link ChangeMembers}. */
     sealed interface ChangeReply extends NoSerializationVerificationNeeded {
         /**
-         * It was begun, or all is as it is to be. Whoever wants to know when it is done looks at the configuration.
+         * The change has started, or there was nothing to change. The configuration shows when it is complete.
          *
-         * @param voters who are to decide in the end
+         * @param voters the voters after the change
          */
         record Begun(Set<NodeId> voters) implements ChangeReply {
             public Begun {
@@ -117,55 +120,56 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
         }
 
         /**
-         * It was not begun, and nothing has changed.
+         * The change was refused, and nothing has changed.
          *
-         * @param maySucceedLater whether the same may be begun a moment later
-         * @param reason in words for the operator
+         * @param maySucceedLater whether a retry a moment later may succeed
+         * @param reason the explanation for the operator
          */
         record Refused(boolean maySucceedLater, String reason) implements ChangeReply {}
 
-        /** This node does not lead. */
+        /** This node is not the leader. */
         record NotLeader() implements ChangeReply {}
     }
 
-    /** The snapshot storage has something to tell. */
+    /** A notice from the snapshot storage. */
     record SnapshotChanged(SnapshotNotice notice) implements RaftInput {}
 
     /**
-     * The replicated state after the entry at {@code index}, which is committed, as bytes that may still be in the making. Answered with {@link
-     * RaftNotice.SnapshotEnded}.
+     * A snapshot of the state machine after the committed entry at {@code index}; it may still be being serialized. The
+     * reply is {@link RaftNotice.SnapshotEnded}.
      */
     record SnapshotTaken(long index, SnapshotDraft draft) implements RaftInput {}
 
-    /** Asks for the name of the snapshot in use. Answered with {@link RaftNotice.SnapshotInUse}. */
+    /** Requests the description of the current snapshot. The reply is {@link RaftNotice.SnapshotInUse}. */
     record GetSnapshot() implements RaftInput {}
 
     /**
-     * The replicated state of this node is not what the log makes of it: {@code snapshot} is to take its place, and what the log
-     * holds behind that is to be applied anew. Answered with {@link RaftNotice.StateReplaced}, or never.
+     * Requests that this node's diverged state be replaced with {@code snapshot} and the entries after it. The reply,
+     * if any, is {@link RaftNotice.StateReplaced}.
      *
      * @param source a node that has this snapshot
      */
     record ReplaceState(SnapshotInfo snapshot, NodeId source) implements RaftInput {}
 
-    /** The state machine can't go on on this node, and so neither can the node in the group. */
+    /** The state machine has failed on this node, so the replica must halt. */
     record StateMachineFailed(String reason) implements RaftInput {}
 
-    /** Asks how this node stands in the group. */
+    /** Requests the status of this replica. */
     record GetStatus(ActorRef<GroupStatus> replyTo) implements RaftInput {}
 
     /**
-     * Asks for entries that this state machine was told to be committed. Answered with what the log still has of them.
+     * Requests entries that the state machine knows to be committed. The reply has those that are not compacted yet.
      *
-     * @param lastIndex the last that is wanted, inclusive
-     * @param maxBytes how much is wanted at a time; one entry may be more
+     * @param lastIndex the last requested index, inclusive
+     * @param maxBytes the size limit of the reply; a single entry may exceed it
      */
     record GetEntries(long firstIndex, long lastIndex, long maxBytes, ActorRef<Entries> replyTo) implements RaftInput {}
 
     /**
-     * Entries of the log.
+     * The reply to {@link GetEntries}.
      *
-     * @param firstIndex the first of them, or the first that there could be; later than asked for if the log was compacted
+     * @param firstIndex the index of the first entry, even if there is none; later than requested if the log was
+     *     compacted
      */
     record Entries(long firstIndex, List<EntryBatch> batches) implements NoSerializationVerificationNeeded {
         public Entries {
@@ -173,8 +177,8 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
         }
     }
 
-    /** This node may begin in the group. */
-    enum Turn implements RaftInput {
+    /** Permits this replica to start. */
+    enum StartPermit implements RaftInput {
         INSTANCE
     }
 
@@ -188,17 +192,17 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
         INSTANCE
     }
 
-    /** The timer of the election may have run out. */
+    /** The election timeout may have expired. */
     enum ElectionTimerFired implements RaftInput {
         INSTANCE
     }
 
-    /** In the midst of quiescence the other side was not heard in time, or sees the group otherwise. */
+    /** Wakes a quiescent replica, because the other side has timed out or has a different view of the group. */
     enum Wake implements RaftInput {
         INSTANCE
     }
 
-    /** Time for a leader to send heartbeats. */
+    /** Triggers the leader's heartbeats. */
     enum HeartbeatTick implements RaftInput {
         INSTANCE
     }

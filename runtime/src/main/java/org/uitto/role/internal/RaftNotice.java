@@ -9,12 +9,12 @@ import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.SnapshotInfo;
 import org.uitto.log.store.SnapshotBytes;
 
-/** What the actor that takes part in a group tells the one that holds the replicated state. */
+/** A notice from a replica's Raft actor to its state machine. */
 public sealed interface RaftNotice extends NoSerializationVerificationNeeded {
-    /** Calls the method of {@code handler} that is for this notice. */
+    /** Calls the method of {@code handler} for this notice. */
     <R> R accept(Handler<R> handler);
 
-    /** One method per notice: whoever forgets one does not compile. */
+    /** A visitor with one method per notice, so that an unhandled notice is a compile error. */
     interface Handler<R> {
         R onLogRecovered(LogRecovered notice);
 
@@ -44,12 +44,13 @@ public sealed interface RaftNotice extends NoSerializationVerificationNeeded {
     }
 
     /**
-     * The log was read back from disk; the first notice of a start, but for the snapshot that the log begins with.
+     * The log has been recovered from disk. The first notice after a start, apart from the snapshot that the log builds
+     * on.
      *
      * @param last the position of the last entry, committed or not; {@link LogPosition#ZERO} if there is none
      */
     record LogRecovered(LogPosition last) implements RaftNotice {
-        /** Of a log that is known by its length alone. */
+        /** Creates the notice for a log whose last term is unknown. */
         public LogRecovered(long lastIndex) {
             this(new LogPosition(Long.MAX_VALUE, lastIndex));
         }
@@ -66,18 +67,18 @@ public sealed interface RaftNotice extends NoSerializationVerificationNeeded {
     }
 
     /**
-     * The state is what this snapshot holds, whatever it was before.
+     * Replaces the state with that of a snapshot.
      *
-     * @param position of the last entry that it includes
-     * @param bytes as they were given in {@link RaftInput.SnapshotTaken}, on this node or another
+     * @param position the last entry that the snapshot includes
+     * @param bytes the contents from {@link RaftInput.SnapshotTaken}, on this node or another
      */
     record SnapshotRestored(LogPosition position, SnapshotBytes bytes) implements RaftNotice {
-        /** Of a snapshot whose last entry is known by its index alone. */
+        /** Creates the notice for a snapshot whose last term is unknown. */
         public SnapshotRestored(long index, SnapshotBytes bytes) {
             this(new LogPosition(0, index), bytes);
         }
 
-        /** The index of the last entry that it includes. */
+        /** The index of the last entry that the snapshot includes. */
         public long index() {
             return position.index();
         }
@@ -88,7 +89,7 @@ public sealed interface RaftNotice extends NoSerializationVerificationNeeded {
         }
     }
 
-    /** What {@link RaftInput.GetSnapshot} asks for; empty as long as there is none. */
+    /** The reply to {@link RaftInput.GetSnapshot}; empty if there is no snapshot. */
     record SnapshotInUse(Optional<SnapshotInfo> snapshot) implements RaftNotice {
         @Override
         public <R> R accept(Handler<R> handler) {
@@ -97,9 +98,9 @@ public sealed interface RaftNotice extends NoSerializationVerificationNeeded {
     }
 
     /**
-     * What {@link RaftInput.ReplaceState} asks for is here and durable.
+     * The snapshot requested by {@link RaftInput.ReplaceState} has been fetched and is durable.
      *
-     * @param following all committed entries behind it: applied to it they make the state that this replica should have now
+     * @param following all committed entries after it; applying them yields the correct current state
      */
     record StateReplaced(SnapshotRestored restored, List<EntryBatch> following) implements RaftNotice {
         public StateReplaced {
@@ -113,9 +114,9 @@ public sealed interface RaftNotice extends NoSerializationVerificationNeeded {
     }
 
     /**
-     * What was given in {@link RaftInput.SnapshotTaken} was stored, or was not; the next may be given.
+     * The snapshot of {@link RaftInput.SnapshotTaken} has been stored or discarded, so the next may be taken.
      *
-     * @param trouble why it was not
+     * @param trouble why it was not stored; empty on success
      */
     record SnapshotEnded(Optional<String> trouble) implements RaftNotice {
         @Override
@@ -125,10 +126,10 @@ public sealed interface RaftNotice extends NoSerializationVerificationNeeded {
     }
 
     /**
-     * Entries are committed: apply them.
+     * Entries are committed and must be applied.
      *
-     * @param batches contiguous from the one after the last that was told or that a snapshot includes; the first begins at
-     *     index 1
+     * @param batches contiguous from the entry after the last one that was delivered or that a snapshot includes; the
+     *     log starts at index 1
      */
     record Committed(List<EntryBatch> batches) implements RaftNotice {
         public Committed {
@@ -142,17 +143,17 @@ public sealed interface RaftNotice extends NoSerializationVerificationNeeded {
     }
 
     /**
-     * This node leads from now on.
+     * This node has become leader.
      *
-     * @param uncommitted what the log holds beyond what is committed: it will be committed if this node goes on leading
+     * @param uncommitted the entries after the commit index, which will be committed if this node remains leader
      */
     record LeadershipGained(long term, List<EntryBatch> uncommitted) implements RaftNotice {
         public LeadershipGained {
             uncommitted = List.copyOf(uncommitted);
         }
 
-        /** The index of the last entry in {@link #uncommitted} that an earlier leader has left; 0 if there is none. */
-        public long olderUpToIndex() {
+        /** Returns the index of the last entry in {@link #uncommitted} from an earlier term; 0 if there is none. */
+        public long lastIndexOfEarlierTerms() {
             return uncommitted.stream()
                     .filter(batch -> batch.term() < term)
                     .mapToLong(EntryBatch::lastIndex)
@@ -167,7 +168,7 @@ public sealed interface RaftNotice extends NoSerializationVerificationNeeded {
     }
 
     /**
-     * Another node leads from now on, or nobody known.
+     * The leader is now another node, or unknown.
      *
      * @param leader empty while no leader of {@code term} is known
      */
@@ -178,7 +179,7 @@ public sealed interface RaftNotice extends NoSerializationVerificationNeeded {
         }
     }
 
-    /** This node leads, and has received the first message of a peer since that peer started. */
+    /** This node is the leader, and has received a peer's first message since that peer started. */
     record PeerStarted() implements RaftNotice {
         @Override
         public <R> R accept(Handler<R> handler) {
@@ -186,7 +187,10 @@ public sealed interface RaftNotice extends NoSerializationVerificationNeeded {
         }
     }
 
-    /** Leadership is being handed over: nothing more is to be proposed, which {@link RaftInput.ProposalsHeld} confirms. */
+    /**
+     * A leadership transfer has started. The state machine must stop proposing, and confirm that with
+     * {@link RaftInput.ProposalsHeld}.
+     */
     record TransferBegun() implements RaftNotice {
         @Override
         public <R> R accept(Handler<R> handler) {
@@ -194,7 +198,7 @@ public sealed interface RaftNotice extends NoSerializationVerificationNeeded {
         }
     }
 
-    /** Nothing came of handing leadership over: this node goes on leading. */
+    /** The leadership transfer was aborted: this node remains leader. */
     record TransferAbandoned() implements RaftNotice {
         @Override
         public <R> R accept(Handler<R> handler) {
@@ -202,7 +206,7 @@ public sealed interface RaftNotice extends NoSerializationVerificationNeeded {
         }
     }
 
-    /** Leadership was confirmed, later than these reads were asked for (thesis §6.4). */
+    /** Leadership was confirmed after these reads were requested (thesis §6.4). */
     record ReadsReady(List<Long> tickets) implements RaftNotice {
         public ReadsReady {
             tickets = List.copyOf(tickets);
@@ -214,7 +218,7 @@ public sealed interface RaftNotice extends NoSerializationVerificationNeeded {
         }
     }
 
-    /** This node takes no further part in the group. */
+    /** This replica has halted. */
     record ParticipationEnded(String reason) implements RaftNotice {
         @Override
         public <R> R accept(Handler<R> handler) {

@@ -5,22 +5,22 @@ import org.uitto.core.ProtocolLimits;
 import org.uitto.log.internal.ProtocolVersion;
 
 /**
- * How a node takes part in its groups.
+ * The Raft settings of a node.
  *
- * @param heartbeatInterval how often a leader shows that it is alive
- * @param electionTimeoutMin the shortest time without a leader after which a follower asks to be elected
- * @param electionTimeoutMax the longest; each timeout is drawn between the two
- * @param resendInterval after how long without an answer a leader sends entries again
- * @param maxAppendBytes the most that one message carries in entries, unless a single entry is larger
- * @param maxInFlightMessages how many messages with entries may be under way to one follower
- * @param maxInFlightBytes how many bytes of entries may be under way to one follower
- * @param retainedLogBytes how many bytes of entries a log keeps although a snapshot has them
+ * @param heartbeatInterval the interval between a leader's heartbeats
+ * @param electionTimeoutMin the minimum election timeout
+ * @param electionTimeoutMax the maximum election timeout; each timeout is random between the two
+ * @param resendInterval how long a leader waits for a reply before it resends entries
+ * @param maxAppendBytes the maximum size of the entries in one message, unless a single entry is larger
+ * @param maxInFlightMessages the maximum number of messages with entries in flight to one follower
+ * @param maxInFlightBytes the maximum size of the entries in flight to one follower
+ * @param retainedLogBytes the size of the entries that are kept although a snapshot covers them
  * @param lease see {@link ProtocolLimits#leaseNanos()}
  * @param snapshotPartBytes the size of the parts in which snapshots are stored
- * @param snapshotChunkBytes the most bytes of a snapshot in one message
- * @param snapshotBufferBytes a larger snapshot is not held in memory
- * @param quiesceAfter after how long in which nothing has happened a group becomes quiescent; never if zero
- * @param version the {@link ProtocolVersion} that the node speaks
+ * @param snapshotChunkBytes the maximum number of snapshot bytes in one message
+ * @param snapshotBufferBytes the maximum size of a snapshot that is held in memory
+ * @param quiesceAfter the idle time after which a group becomes quiescent; zero for never
+ * @param version the {@link ProtocolVersion} that the node supports
  */
 public record RaftSettings(
         Duration heartbeatInterval,
@@ -37,18 +37,18 @@ public record RaftSettings(
         int snapshotBufferBytes,
         Duration quiesceAfter,
         int version) {
-    /** Refuses, with an {@link IllegalArgumentException}, timeouts with which no group would ever settle. */
+    /** Throws an {@link IllegalArgumentException} for timeouts that would prevent a stable leader. */
     public RaftSettings {
         if (electionTimeoutMin.compareTo(heartbeatInterval) <= 0
                 || electionTimeoutMax.compareTo(electionTimeoutMin) < 0) {
-            throw new IllegalArgumentException("With election timeouts from " + electionTimeoutMin.toMillis() + " to "
-                    + electionTimeoutMax.toMillis() + " ms and a heartbeat every " + heartbeatInterval.toMillis()
-                    + " ms there would be one election after the other. Let the shortest be four heartbeats long, and the"
-                    + " longest twice that.");
+            throw new IllegalArgumentException("Election timeouts from " + electionTimeoutMin.toMillis() + " to "
+                    + electionTimeoutMax.toMillis() + " ms with a heartbeat every " + heartbeatInterval.toMillis()
+                    + " ms would cause constant elections. Set the minimum to four heartbeat intervals, and the"
+                    + " maximum to twice that.");
         }
     }
 
-    /** Settings of a node that speaks the present version, and holds snapshots of any size in memory. */
+    /** Creates settings with the current protocol version that hold snapshots of any size in memory. */
     public RaftSettings(
             Duration heartbeatInterval,
             Duration electionTimeoutMin,
@@ -79,7 +79,7 @@ public record RaftSettings(
                 ProtocolVersion.PRESENT);
     }
 
-    /** Settings without leases, for groups that never become quiescent. */
+    /** Creates settings without leases and quiescence. */
     public RaftSettings(
             Duration heartbeatInterval,
             Duration electionTimeoutMin,
@@ -106,7 +106,7 @@ public record RaftSettings(
                 Duration.ZERO);
     }
 
-    /** The part of the settings that the rules go by. */
+    /** Returns the settings that the rules need. */
     ProtocolLimits limits() {
         return new ProtocolLimits(
                 electionTimeoutMin.toNanos(),
@@ -119,17 +119,14 @@ public record RaftSettings(
                 lease.toNanos());
     }
 
-    /** The same with another lease. */
     public RaftSettings withLease(Duration newLease) {
         return with(newLease, quiesceAfter, version);
     }
 
-    /** The same, but for when groups become quiescent. */
     public RaftSettings withQuiesceAfter(Duration newQuiesceAfter) {
         return with(lease, newQuiesceAfter, version);
     }
 
-    /** The same for a node that speaks another version. */
     public RaftSettings withVersion(int newVersion) {
         return with(lease, quiesceAfter, newVersion);
     }

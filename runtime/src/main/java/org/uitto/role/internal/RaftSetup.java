@@ -11,17 +11,17 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 
 /**
- * One node's part in one group, with all that it needs for it.
+ * The parameters and collaborators of one replica's Raft actor.
  *
- * @param contact where this node is reached, for its peers
- * @param configuration who takes part as long as the log does not say; {@link Configuration#UNKNOWN} on a node that its group
- *     is yet to add
- * @param settings timeouts and windows
- * @param transport the way to the peers
+ * @param contact the address that this node advertises to its peers
+ * @param configuration the configuration to use until the log contains one; {@link Configuration#UNKNOWN} on a node
+ *     that has yet to be added
+ * @param settings timeouts and limits
+ * @param transport sends messages to peers
  * @param stateMachine the actor that holds the replicated state
  * @param clock monotonic nanoseconds
- * @param random draws election timeouts
- * @param observer watches each decision
+ * @param random generates election timeouts and ids
+ * @param observer is called for each decision
  * @param isHistoryCopied see {@link org.uitto.core.NodeView#isHistoryCopied()}
  */
 public record RaftSetup(
@@ -36,8 +36,8 @@ public record RaftSetup(
         RandomGenerator random,
         RoleObserver observer,
         LongPredicate isHistoryCopied) {
-    /** The same, with another observer beside the present one. */
-    RaftSetup watchedBy(RoleObserver other) {
+    /** Returns a copy with an additional observer. */
+    RaftSetup withObserver(RoleObserver other) {
         return new RaftSetup(
                 group,
                 self,
@@ -52,12 +52,12 @@ public record RaftSetup(
                 isHistoryCopied);
     }
 
-    /** The actor that takes part once {@code turns} says that it may begin; it runs {@code onTurn} then. */
-    public Behavior<RaftInput> behaviorInTurn(ActorRef<StartPermitter.Message> turns, Runnable onTurn) {
-        return Behaviors.setup(context -> new AwaitingStartPermit(context, this, turns, onTurn));
+    /** Returns a Raft actor that waits for a start permit from {@code permitter}, and then runs {@code onPermit}. */
+    public Behavior<RaftInput> behaviorWithPermit(ActorRef<StartPermitter.Message> permitter, Runnable onPermit) {
+        return Behaviors.setup(context -> new AwaitingStartPermit(context, this, permitter, onPermit));
     }
 
-    /** The actor that takes part. It recovers its log from the journal first, by itself. */
+    /** Returns the Raft actor, which starts by recovering its log from the journal. */
     public Behavior<RaftInput> behavior() {
         return Behaviors.setup(context -> {
             context.setLoggerName(RaftSetup.class);

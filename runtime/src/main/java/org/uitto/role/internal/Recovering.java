@@ -44,11 +44,12 @@ import org.uitto.role.internal.RaftInput.TransferReply;
 import org.uitto.role.internal.RaftNotice.SnapshotRestored;
 
 /**
- * A node while it reads its log and its snapshot back from disk. The first of all phases; followed by {@link
- * FollowerBehavior} or {@link RejoiningBehavior}, or by {@link Halted} if they can't be read. What peers say meanwhile is dropped: they say it again.
+ * The phase in which a replica recovers its log and snapshot from disk. Followed by {@link FollowerBehavior} or
+ * {@link RejoiningBehavior}, or by {@link Halted} if recovery fails. Peer messages are dropped meanwhile; the peers
+ * resend them.
  */
 final class Recovering extends AbstractBehavior<RaftInput> {
-    private final RaftSetup given;
+    private final RaftSetup setup;
     private final TimerScheduler<RaftInput> timers;
     private final ActorRef<LogNotice> notices;
     private org.apache.pekko.actor.ActorRef logStore;
@@ -56,33 +57,33 @@ final class Recovering extends AbstractBehavior<RaftInput> {
     private final org.apache.pekko.actor.ActorRef snapshots;
     private @Nullable Recovered recovered;
 
-    Recovering(RaftSetup given, ActorContext<RaftInput> context, TimerScheduler<RaftInput> timers) {
+    Recovering(RaftSetup setup, ActorContext<RaftInput> context, TimerScheduler<RaftInput> timers) {
         super(context);
-        this.given = given;
+        this.setup = setup;
         this.timers = timers;
         this.notices = context.messageAdapter(LogNotice.class, LogChanged::new);
         this.logStore = openLog();
         ActorRef<SnapshotNotice> snapshotNotices = context.messageAdapter(SnapshotNotice.class, SnapshotChanged::new);
         this.snapshots = Adapter.actorOf(
-                context, SnapshotStorage.props(snapshotsGiven(), snapshotNotices), PeerTransport.SNAPSHOTS);
+                context, SnapshotStorage.props(snapshotStorageSetup(), snapshotNotices), PeerTransport.SNAPSHOTS);
     }
 
     private org.apache.pekko.actor.ActorRef openLog() {
-        String persistenceId = LogStore.persistenceId(given.group(), given.self(), generation);
-        Props log = LogStore.props(persistenceId, given.random()::nextLong, notices, given.observer()::log);
+        String persistenceId = LogStore.persistenceId(setup.group(), setup.self(), generation);
+        Props log = LogStore.props(persistenceId, setup.random()::nextLong, notices, setup.observer()::log);
         return Adapter.actorOf(getContext(), log, "log-" + generation);
     }
 
-    private StorageSetup snapshotsGiven() {
+    private StorageSetup snapshotStorageSetup() {
         return new StorageSetup(
-                given.group(),
-                given.self(),
-                given.settings().snapshotPartBytes(),
-                given.settings().snapshotChunkBytes(),
-                given.settings().snapshotBufferBytes(),
-                given.transport()::send,
-                given.clock(),
-                given.observer()::log);
+                setup.group(),
+                setup.self(),
+                setup.settings().snapshotPartBytes(),
+                setup.settings().snapshotChunkBytes(),
+                setup.settings().snapshotBufferBytes(),
+                setup.transport()::send,
+                setup.clock(),
+                setup.observer()::log);
     }
 
     @Override
@@ -99,9 +100,9 @@ final class Recovering extends AbstractBehavior<RaftInput> {
 
     private Behavior<RaftInput> onLog(LogChanged changed) {
         if (changed.notice() instanceof LogFailed failed) {
-            return failed.damaged() && !isAlone() ? beginAnew(failed) : halt(failed.reason(), failed.cause());
+            return failed.damaged() && !isAlone() ? startNewGeneration(failed) : halt(failed.reason(), failed.cause());
         } else if (changed.notice() instanceof Persisted) {
-            return start(Objects.requireNonNull(recovered), Optional.empty()); // With a log that was discarded.
+            return start(Objects.requireNonNull(recovered), Optional.empty()); // The log has been discarded.
         }
         Recovered log = (Recovered) changed.notice();
         recovered = log;
@@ -121,32 +122,32 @@ final class Recovering extends AbstractBehavior<RaftInput> {
                     ? discardLog(recovered, unreadable.reason())
                     : halt(unreadable.reason(), unreadable.cause());
         }
-        throw new IllegalStateException("Nothing was asked of the snapshots that they answer: " + changed.notice());
+        throw new IllegalStateException("Unexpected snapshot notice during recovery: " + changed.notice());
     }
 
     private boolean isAlone() {
-        return given.configuration().isMember(given.self())
-                && given.configuration().peersOf(given.self()).isEmpty();
+        return setup.configuration().isMember(setup.self())
+                && setup.configuration().peersOf(setup.self()).isEmpty();
     }
 
     /**
-     * What was acknowledged can't be told any more, so the node goes on as one that never was, and gets everything from its
-     * peers. The events stay where they are, for whoever wants to look at them.
+     * Starts over with an empty log. What this node has acknowledged is no longer known, so it rejoins and gets all
+     * data from its peers. The old journal events are kept for inspection.
      */
-    private Behavior<RaftInput> beginAnew(LogFailed failed) {
-        sayThatItBeginsAnew(failed.reason());
+    private Behavior<RaftInput> startNewGeneration(LogFailed failed) {
+        logRebuild(failed.reason());
         generation++;
         logStore = openLog();
         return this;
     }
 
-    /** A log without the snapshot that it builds on is none. Term and vote are still known, and kept. */
+    /** Discards a log whose snapshot is corrupt, since it is useless without it. The term and vote are kept. */
     private Behavior<RaftInput> discardLog(Recovered log, String reason) {
-        sayThatItBeginsAnew(reason);
-        StorageId name = StorageId.drawn(given.random().nextLong());
-        StorageRecord renamed = log.storage().renamed(name);
-        NodeIncarnation start =
-                new NodeIncarnation(name, log.start().incarnation(), log.start().nonce());
+        logRebuild(reason);
+        StorageId storageId = StorageId.drawn(setup.random().nextLong());
+        StorageRecord renamed = log.storage().renamed(storageId);
+        NodeIncarnation start = new NodeIncarnation(
+                storageId, log.start().incarnation(), log.start().nonce());
         recovered = new Recovered(new LogWindow(), log.saved(), renamed, start);
         logStore.tell(
                 new LogStore.Write(1, List.of(new LogDiscarded(), new StorageSaved(renamed))),
@@ -154,51 +155,51 @@ final class Recovering extends AbstractBehavior<RaftInput> {
         return this;
     }
 
-    private void sayThatItBeginsAnew(String reason) {
-        given.observer()
+    private void logRebuild(String reason) {
+        setup.observer()
                 .log(getContext().getLog())
                 .error(
-                        "Node {} can't go on with its data of group {}: {} It is rebuilt from the other members, and"
-                                + " has no say until a leader has admitted it again; nothing has to be done.",
-                        given.self(),
-                        given.group(),
+                        "Node {} cannot use its data of group {}: {} It is rebuilt from the other members, and"
+                                + " does not vote until a leader has readmitted it; no action is needed.",
+                        setup.self(),
+                        setup.group(),
                         reason);
     }
 
     private Behavior<RaftInput> start(Recovered log, Optional<Loaded> snapshot) {
         Optional<OutdatedException> outdated = log.log()
                 .configurationAt(Long.MAX_VALUE)
-                .flatMap(configuration -> OutdatedException.of(given, configuration));
+                .flatMap(configuration -> OutdatedException.of(setup, configuration));
         if (outdated.isPresent()) {
             return refuse(outdated.get().reason(), outdated.get());
         }
-        // What a snapshot holds was committed (paper §7).
+        // A snapshot contains only committed entries (paper §7).
         long commitIndex =
                 snapshot.map(loaded -> loaded.snapshot().position().index()).orElse(0L);
         RoleState initial = log.storage().admitted()
                 ? new Follower(log.saved(), commitIndex, Optional.empty())
                 : new Newcomer(log.saved(), commitIndex, Optional.empty(), Set.of());
-        RoleContext node = new RoleContext(given, getContext(), timers, logStore, snapshots, log);
-        given.observer().onStarted(initial, log.log());
+        RoleContext node = new RoleContext(setup, getContext(), timers, logStore, snapshots, log);
+        setup.observer().onStarted(initial, log.log());
         snapshot.ifPresent(loaded ->
-                given.stateMachine().tell(new SnapshotRestored(loaded.snapshot().position(), loaded.bytes())));
-        given.stateMachine().tell(new RaftNotice.LogRecovered(log.log().last()));
-        return node.begin(initial);
+                setup.stateMachine().tell(new SnapshotRestored(loaded.snapshot().position(), loaded.bytes())));
+        setup.stateMachine().tell(new RaftNotice.LogRecovered(log.log().last()));
+        return node.start(initial);
     }
 
     private Behavior<RaftInput> halt(String reason, Throwable cause) {
         Behavior<RaftInput> refused = refuse(reason, cause);
-        given.observer().onStorageFailed(cause);
+        setup.observer().onStorageFailed(cause);
         return refused;
     }
 
     private Behavior<RaftInput> refuse(String reason, Throwable cause) {
-        given.observer()
+        setup.observer()
                 .log(getContext().getLog())
-                .error("Node {} takes no part in group {}: {}", given.self(), given.group(), reason, cause);
-        given.observer().onRefused(reason, cause);
-        given.stateMachine().tell(new RaftNotice.ParticipationEnded(reason));
-        return Halted.behavior(StatusReport.withoutLog(given, GroupStatus.Role.HALTED, Optional.of(reason)));
+                .error("Node {} cannot start its replica of group {}: {}", setup.self(), setup.group(), reason, cause);
+        setup.observer().onRefused(reason, cause);
+        setup.stateMachine().tell(new RaftNotice.ParticipationEnded(reason));
+        return Halted.behavior(StatusReport.withoutLog(setup, GroupStatus.Role.HALTED, Optional.of(reason)));
     }
 
     private Behavior<RaftInput> onTransferLeadership(TransferLeadership request) {
@@ -212,7 +213,7 @@ final class Recovering extends AbstractBehavior<RaftInput> {
     }
 
     private Behavior<RaftInput> onGetStatus(GetStatus request) {
-        request.replyTo().tell(StatusReport.withoutLog(given, GroupStatus.Role.RECOVERING, Optional.empty()));
+        request.replyTo().tell(StatusReport.withoutLog(setup, GroupStatus.Role.RECOVERING, Optional.empty()));
         return this;
     }
 }

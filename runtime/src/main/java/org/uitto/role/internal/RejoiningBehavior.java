@@ -9,57 +9,60 @@ import org.uitto.core.RoleState;
 import org.uitto.log.NodeId;
 
 /**
- * A node while its word does not count, for its storage is not the one by which its peers know it, or may not be. It stores what it is sent, but
- * ignores whoever asks for its vote. Its election timer has it greet again those who may not have heard it. Entered from {@link Recovering}, and
- * from every role when it turns out that the disk has lost something; left for {@link FollowerBehavior}.
+ * The behavior of a non-voting node whose storage is not, or may not be, the one that its peers know. It stores entries
+ * but grants no votes, and repeats its hello on each election timeout. Entered from {@link Recovering}, and from any
+ * role when the disk turns out to have lost data. Followed by {@link FollowerBehavior}.
  */
-final class RejoiningBehavior extends NotLeading<RoleState.Newcomer, NewcomerRules> {
-    private final long beganAtNanos;
-    private Set<NodeId> saidToBeAwaited = Set.of();
-    private boolean hasNamedLeader;
+final class RejoiningBehavior extends NonLeaderBehavior<RoleState.Newcomer, NewcomerRules> {
+    private final long startedAtNanos;
+    private Set<NodeId> loggedAwaited = Set.of();
+    private boolean hasLoggedLeader;
 
     RejoiningBehavior(RoleContext node, RoleState.Newcomer state) {
         super(node, RoleState.Newcomer.class, state);
-        this.beganAtNanos = node.nowNanos();
+        this.startedAtNanos = node.nowNanos();
     }
 
-    /** Whoever starts the nodes of a new cluster by hand reads for minutes what one of them says that waits for the others. */
+    /**
+     * Logs what the node is waiting for, which can take minutes when an operator starts the nodes of a new cluster by
+     * hand.
+     */
     @Override
     Behavior<RaftInput> stay() {
         if (state().leader().isPresent()) {
-            sayWhoLeads(state().leader().get());
-        } else if (node.nowNanos() - beganAtNanos
-                >= node.given.settings().electionTimeoutMax().toNanos()) {
-            sayWhoIsAwaited();
+            logLeader(state().leader().get());
+        } else if (node.nowNanos() - startedAtNanos
+                >= node.setup.settings().electionTimeoutMax().toNanos()) {
+            logAwaitedMembers();
         }
         return this;
     }
 
-    private void sayWhoLeads(NodeId leader) {
-        if (!hasNamedLeader) {
-            hasNamedLeader = true;
-            node.say()
+    private void logLeader(NodeId leader) {
+        if (!hasLoggedLeader) {
+            hasLoggedLeader = true;
+            node.logger()
                     .info(
-                            "Node {} has no say in group {} yet: its disk is new to the group, and gets all data from the"
-                                    + " others. {} leads",
-                            node.given.self(),
-                            node.given.group(),
+                            "Node {} does not vote in group {} yet: its disk is new to the group, so it copies all data from the"
+                                    + " other members. The leader is {}",
+                            node.setup.self(),
+                            node.setup.group(),
                             leader);
         }
     }
 
-    /** Once, and again when one of them has come. */
-    private void sayWhoIsAwaited() {
-        Set<NodeId> awaited = new TreeSet<>(node.view().configuration().peersOf(node.given.self()));
+    /** Logs the missing members once, and again whenever they change. */
+    private void logAwaitedMembers() {
+        Set<NodeId> awaited = new TreeSet<>(node.view().configuration().peersOf(node.setup.self()));
         awaited.removeAll(state().confirmedBy());
-        if (!awaited.isEmpty() && !awaited.equals(saidToBeAwaited)) {
-            saidToBeAwaited = awaited;
-            node.say()
+        if (!awaited.isEmpty() && !awaited.equals(loggedAwaited)) {
+            loggedAwaited = awaited;
+            node.logger()
                     .info(
-                            "Node {} waits for {}: group {} is new here, and begins once all its members have been started",
-                            node.given.self(),
+                            "Node {} waits for {}: group {} is new here, and bootstraps once all its members have been started",
+                            node.setup.self(),
                             awaited.stream().map(NodeId::value).collect(Collectors.joining(" and ")),
-                            node.given.group());
+                            node.setup.group());
         }
     }
 

@@ -17,7 +17,7 @@ import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.log.store.SnapshotNotice.Fetched;
 import org.uitto.log.store.SnapshotNotice.NotSaved;
 import org.uitto.log.store.SnapshotNotice.Saved;
-import org.uitto.role.internal.PeerIncarnations.SenderStart;
+import org.uitto.role.internal.PeerIncarnations.SenderIncarnation;
 import org.uitto.role.internal.RaftInput.BootstrapTick;
 import org.uitto.role.internal.RaftInput.ChangeMembers;
 import org.uitto.role.internal.RaftInput.ConfirmReads;
@@ -41,14 +41,14 @@ import org.uitto.role.internal.RaftInput.TransferLeadership;
 import org.uitto.role.internal.RaftInput.Wake;
 
 /**
- * What all roles do alike: each input goes to the rules of the role, and what they decide is done. What differs is in {@link LeaderBehavior} and
- * {@link NotLeading}.
+ * The base class of all roles: passes each input to the rules of the role, and executes the resulting transition. The
+ * differences are in {@link LeaderBehavior} and {@link NonLeaderBehavior}.
  *
- * @param <S> what the node knows in this role
+ * @param <S> the state of this role
  * @param <R> the rules of this role
  */
 abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> extends AbstractBehavior<RaftInput>
-        permits NotLeading, LeaderBehavior {
+        permits NonLeaderBehavior, LeaderBehavior {
     final RoleContext node;
     private final Class<S> role;
 
@@ -62,8 +62,8 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         this.state = state;
     }
 
-    /** Takes on the role that a state is of. */
-    record Entrance(RoleContext node) implements RoleState.Handler<Behavior<RaftInput>> {
+    /** Creates the behavior for a role's state. */
+    record BehaviorFactory(RoleContext node) implements RoleState.Handler<Behavior<RaftInput>> {
         @Override
         public Behavior<RaftInput> onNewcomer(RoleState.Newcomer newcomer) {
             return new RejoiningBehavior(node, newcomer);
@@ -86,7 +86,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
 
         @Override
         public Behavior<RaftInput> onLeader(RoleState.Leader leader) {
-            return new LeaderBehavior(node, leader).lead();
+            return new LeaderBehavior(node, leader).start();
         }
     }
 
@@ -94,7 +94,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         return state;
     }
 
-    /** The rules of this role, for a decision that is taken now. */
+    /** Returns the rules of this role for a decision at the current time. */
     abstract R rules();
 
     @Override
@@ -113,7 +113,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
                         SnapshotTaken.class,
                         taken -> same(() -> node.snapshots().save(taken)))
                 .onMessage(SnapshotChanged.class, this::onSnapshot)
-                .onMessage(GetSnapshot.class, question -> same(node.snapshots()::tellWhichIsInUse))
+                .onMessage(GetSnapshot.class, question -> same(node.snapshots()::reportCurrent))
                 .onMessage(
                         ReplaceState.class,
                         request -> same(() -> node.snapshots().fetchState(request)))
@@ -126,74 +126,75 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
                 .onMessage(TransferLeadership.class, this::onTransferLeadership)
                 .onMessage(ChangeMembers.class, this::onChangeMembers)
                 .onMessage(GetStatus.class, this::onGetStatus)
-                .onMessage(GetEntries.class, request -> same(() -> node.tellEntries(request)))
+                .onMessage(GetEntries.class, request -> same(() -> node.replyWithEntries(request)))
                 .build();
     }
 
-    /** Entries to replicate. */
+    /** Handles entries to replicate. */
     abstract Behavior<RaftInput> onPropose(Propose propose);
 
-    /** Reads that wait for a confirmation of leadership. */
+    /** Handles reads that wait for a confirmation of leadership. */
     abstract Behavior<RaftInput> onConfirmReads(ConfirmReads confirm);
 
-    /** Whoever proposes holds back what comes, since leadership is being handed over. */
+    /** Handles the proposer's acknowledgement of a leadership transfer. */
     abstract Behavior<RaftInput> onProposalsHeld(ProposalsHeld held);
 
-    /** An operator's wish, or the user's, that another node lead. */
+    /** Handles a request for a leadership transfer, from an operator or the application. */
     abstract Behavior<RaftInput> onTransferLeadership(TransferLeadership request);
 
-    /** An operator's wish that other nodes take part. */
+    /** Handles an operator's request for a membership change. */
     abstract Behavior<RaftInput> onChangeMembers(ChangeMembers request);
 
-    /** Time for heartbeats. */
     abstract Behavior<RaftInput> onHeartbeatTick();
 
-    /** A peer speaks from another start than before. */
-    abstract void onPeerRestarted(NodeId peer, boolean elsewhere);
+    /** Handles the first message from a new incarnation of a peer. */
+    abstract void onPeerRestarted(NodeId peer, boolean onNewStorage);
 
-    /** Whether {@code message} answers what was said last before all came to rest, and so is no reason to wake. */
-    abstract boolean isLateAnswer(PeerMessage message);
+    /**
+     * Returns whether {@code message} replies to the last heartbeat before quiescence, and so does not wake the group.
+     */
+    abstract boolean isLateReply(PeerMessage message);
 
     private Behavior<RaftInput> onPeer(PeerEnvelope envelope) {
         PeerMessage message = envelope.message();
-        node.given.observer().onReceived(envelope);
-        if (message.from().equals(node.given.self())) {
-            return this; // What this node has said, to another that is said to be here.
+        node.setup.observer().onReceived(envelope);
+        if (message.from().equals(node.setup.self())) {
+            return this; // Its own message, sent to a peer that is configured with this node's address.
         }
         if (Peers.isDiscovery(envelope)) {
             node.peers().onDiscovery(envelope, weight());
-            boolean isMissed = state instanceof RoleState.Leader
+            boolean isAbsentMember = state instanceof RoleState.Leader
                     && node.view().configuration().isMember(message.from());
-            return isMissed ? decide(rules -> rules.onStranger(message.from())) : this;
+            return isAbsentMember ? decide(rules -> rules.onStranger(message.from())) : this;
         }
-        ForeignGroupFilter.Origin origin = node.peers().speakerOf(envelope);
+        ForeignGroupFilter.Origin origin = node.peers().originOf(envelope);
         if (origin != ForeignGroupFilter.Origin.PEER) {
-            return onStranger(envelope, origin);
+            return onForeignMessage(envelope, origin);
         } else if (node.bootstrapGuard().delays(envelope)) {
             return this;
         }
         boolean isFirst = node.storages().latestStart(message.from()).isEmpty();
-        SenderStart start = node.peers().startOf(envelope);
-        if (start != SenderStart.SAME) {
-            node.forgetWhatWaitsFor(message.from());
+        SenderIncarnation start = node.peers().classifyIncarnation(envelope);
+        if (start != SenderIncarnation.SAME) {
+            node.dropPendingMessagesTo(message.from());
         }
-        if (start == SenderStart.BYGONE && !(message instanceof Hello)) {
+        if (start == SenderIncarnation.STALE && !(message instanceof Hello)) {
             return decide(rules -> rules.onBygone(message.from(), envelope.start()));
         }
-        node.given.transport().heardFrom(message.from(), envelope.contact());
-        boolean hasRestarted = start == SenderStart.RESTARTED || start == SenderStart.ELSEWHERE;
+        node.setup.transport().heardFrom(message.from(), envelope.contact());
+        boolean hasRestarted = start == SenderIncarnation.RESTARTED || start == SenderIncarnation.NEW_STORAGE;
         if (hasRestarted) {
-            onPeerRestarted(message.from(), start == SenderStart.ELSEWHERE);
+            onPeerRestarted(message.from(), start == SenderIncarnation.NEW_STORAGE);
         }
         if ((isFirst || hasRestarted) && state instanceof RoleState.Leader) {
-            node.given.stateMachine().tell(new RaftNotice.PeerStarted());
+            node.setup.stateMachine().tell(new RaftNotice.PeerStarted());
         }
-        return isLateAnswer(message) ? this : decide(rules -> rules.onMessage(message));
+        return isLateReply(message) ? this : decide(rules -> rules.onMessage(message));
     }
 
     /** Handles a message that must not reach the rules. Only a recovery halts this node; any other group is reported. */
-    private Behavior<RaftInput> onStranger(PeerEnvelope envelope, ForeignGroupFilter.Origin origin) {
-        Optional<String> fencing = node.peers().fencing();
+    private Behavior<RaftInput> onForeignMessage(PeerEnvelope envelope, ForeignGroupFilter.Origin origin) {
+        Optional<String> fencing = node.peers().fencingReason();
         if (fencing.isPresent()) {
             return node.halt(state, fencing.get(), new IllegalStateException(fencing.get()));
         } else if (origin == ForeignGroupFilter.Origin.UNDECLARED) {
@@ -206,7 +207,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
     private Behavior<RaftInput> onConflictTick() {
         if (node.peers().notifyForeignNodes(weight())) {
             node.timers.startSingleTimer(
-                    ConflictTick.INSTANCE, node.given.settings().electionTimeoutMax());
+                    ConflictTick.INSTANCE, node.setup.settings().electionTimeoutMax());
         }
         return this;
     }
@@ -216,14 +217,14 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         return state.leader().isPresent() ? node.view().configuration().voters().size() : 0;
     }
 
-    /** The process of a peer is gone, as its machine says. */
+    /** Handles a report that the process of a peer is gone. */
     Behavior<RaftInput> onPeerCrashed(PeerCrashed crashed) {
         return decide(rules -> rules.onPeerCrashed(crashed.peer()));
     }
 
     private Behavior<RaftInput> onLog(LogChanged changed) {
         if (changed.notice() instanceof Persisted persisted) {
-            node.durable(persisted);
+            node.onDurable(persisted);
             return decide(rules -> rules.onPersisted(persisted.last(), persisted.saved()));
         }
         if (changed.notice() instanceof LogFailed failed) {
@@ -231,35 +232,36 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
             node.storageFailed(failed.cause());
             return halted;
         }
-        throw new IllegalStateException("The log of a running node can't recover again: " + changed.notice());
+        throw new IllegalStateException("Unexpected log notice after recovery: " + changed.notice());
     }
 
     private Behavior<RaftInput> onSnapshot(SnapshotChanged changed) {
         Snapshots snapshots = node.snapshots();
         if (changed.notice() instanceof Saved saved) {
             Behavior<RaftInput> next = decide(rules -> rules.onSnapshotSaved(saved.snapshot()));
-            snapshots.settle(saved);
+            snapshots.complete(saved);
             return next;
         } else if (changed.notice() instanceof Fetched fetched) {
             long commitIndex = state.commitIndex();
-            boolean replacesState = snapshots.isToReplaceState(fetched.snapshot());
+            boolean replacesState = snapshots.isStateReplacement(fetched.snapshot());
             Behavior<RaftInput> next = decide(rules -> replacesState
                     ? rules.onStateFetched(fetched.snapshot())
                     : rules.onSnapshotFetched(fetched.snapshot()));
-            snapshots.settle(fetched, commitIndex);
+            snapshots.complete(fetched, commitIndex);
             return next;
         } else if (changed.notice() instanceof NotSaved notSaved) {
-            snapshots.settle(notSaved);
+            snapshots.complete(notSaved);
             return this;
         }
-        throw new IllegalStateException("A running node reads no snapshot back: " + changed.notice());
+        throw new IllegalStateException("Unexpected snapshot notice after recovery: " + changed.notice());
     }
 
     private Behavior<RaftInput> onElectionTimer() {
         if (!node.electionTimeout().hasExpired()) {
             return this;
         }
-        // A single first member needs no confirmation, so its election must wait. A newcomer only repeats its hello.
+        // A single initial member needs no confirmation, so its election must wait. A rejoining node only repeats its
+        // hello.
         boolean mustWait = node.bootstrapGuard().isClosed() && !(state instanceof RoleState.Newcomer);
         return mustWait ? same(node.electionTimeout()::restart) : decide(Rules::onElectionTimeout);
     }
@@ -271,12 +273,14 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
     private Behavior<RaftInput> onGetStatus(GetStatus request) {
         request.replyTo()
                 .tell(node.status(
-                        known(), RoleObserver.roleIn(state), node.peers().conflict(weight())));
+                        reportedState(),
+                        RoleObserver.roleIn(state),
+                        node.peers().conflict(weight())));
         return this;
     }
 
-    /** What this node can say for certain now. */
-    RoleState known() {
+    /** Returns the state to report in the status. */
+    RoleState reportedState() {
         return state;
     }
 
@@ -285,17 +289,17 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         return this;
     }
 
-    /** Has the rules of this role decide and does what they say. */
+    /** Evaluates a rule of this role and executes its transition. */
     Behavior<RaftInput> decide(Function<R, Transition> rule) {
-        return orHalt(() -> follow(decided(rule)));
+        return orHalt(() -> performAndSwitch(evaluate(rule)));
     }
 
-    /** What a rule of this role decides now. */
-    final Transition decided(Function<R, Transition> rule) {
+    /** Evaluates a rule of this role without executing its transition. */
+    final Transition evaluate(Function<R, Transition> rule) {
         return Rules.decide(rules(), rule);
     }
 
-    /** Whoever can't decide, or can't do what it has decided, takes no further part: what it knows may be wrong. */
+    /** Runs {@code deciding}, and halts the replica if that throws, because its state may then be wrong. */
     final Behavior<RaftInput> orHalt(Supplier<Behavior<RaftInput>> deciding) {
         try {
             return deciding.get();
@@ -306,8 +310,8 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         }
     }
 
-    /** Does what a decision says and becomes what it says. */
-    final Behavior<RaftInput> follow(Transition decision) {
+    /** Executes a transition and returns the behavior of the next state. */
+    final Behavior<RaftInput> performAndSwitch(Transition decision) {
         RoleState next = perform(decision);
         if (role.isInstance(next)) {
             return stay();
@@ -316,7 +320,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         return node.enter(next);
     }
 
-    /** Does what a decision says; leaving the role, if it says so, is left to the caller. */
+    /** Executes a transition. The caller must handle a role change. */
     final RoleState perform(Transition decision) {
         RoleState next = node.perform(state, decision);
         if (role.isInstance(next)) {
@@ -325,11 +329,11 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         return next;
     }
 
-    /** Goes on in this role, with a new state. */
+    /** Continues in this role after a transition. */
     Behavior<RaftInput> stay() {
         return this;
     }
 
-    /** Puts away what only this role needs. */
+    /** Releases the resources of this role. */
     void leaveRole() {}
 }

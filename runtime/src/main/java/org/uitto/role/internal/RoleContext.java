@@ -33,11 +33,11 @@ import org.uitto.role.internal.RaftNotice.LeaderChanged;
 import org.uitto.role.internal.RaftNotice.ParticipationEnded;
 
 /**
- * What the roles of one node in one group share: the log, the ways to the disk, the peers and the state machine, and the one place where
- * decisions are carried out, {@link #perform}. Holds no rule of Raft.
+ * The state that all roles of one replica share: the log and the connections to the disk, the peers and the state
+ * machine. {@link #perform} is the only place where transitions are executed. Contains no Raft rules.
  */
 final class RoleContext {
-    final RaftSetup given;
+    final RaftSetup setup;
     final ActorContext<RaftInput> actor;
     final TimerScheduler<RaftInput> timers;
     private final ActorRef logStore;
@@ -49,49 +49,50 @@ final class RoleContext {
     private final Outbox outbox;
     private final Snapshots snapshots;
     private final ElectionTimeout electionTimeout;
-    private final PauseDetector lateness;
-    private final TransitionEventHandler aftermath;
+    private final PauseDetector pauseDetector;
+    private final TransitionEventHandler eventHandler;
     private final BootstrapGuard bootstrapGuard;
-    private long configurationTold;
+    private long publishedConfigurationIndex;
 
     RoleContext(
-            RaftSetup given,
+            RaftSetup setup,
             ActorContext<RaftInput> actor,
             TimerScheduler<RaftInput> timers,
             ActorRef logStore,
             ActorRef snapshotStorage,
             Recovered recovered) {
-        this.given = given;
+        this.setup = setup;
         this.actor = actor;
         this.timers = timers;
         this.logStore = logStore;
         this.snapshotStorage = snapshotStorage;
-        this.peers = new Peers(given, this::say, recovered.storage(), recovered.start(), recovered.log());
+        this.peers = new Peers(setup, this::logger, recovered.storage(), recovered.start(), recovered.log());
         this.log = recovered.log();
         this.view = new NodeView(
-                given.self(),
-                given.configuration(),
+                setup.self(),
+                setup.configuration(),
                 log,
                 peers.storages(),
-                given.settings().limits(),
-                given.clock().getAsLong(),
-                given.isHistoryCopied());
-        this.writes = new Writes(log, peers.storages(), new Written());
+                setup.settings().limits(),
+                setup.clock().getAsLong(),
+                setup.isHistoryCopied());
+        this.writes = new Writes(log, peers.storages(), new WriteDispatcher());
         this.outbox = new Outbox(peers::send);
-        this.snapshots = new Snapshots(given, this::say, snapshotStorage, log);
+        this.snapshots = new Snapshots(setup, this::logger, snapshotStorage, log);
         this.electionTimeout = new ElectionTimeout(
-                given.settings().electionTimeoutMin(),
-                given.settings().electionTimeoutMax(),
-                given.clock(),
-                given.random(),
-                new ElectionAlarm(timers));
-        this.lateness = new PauseDetector(given.settings().heartbeatInterval().toNanos());
-        this.aftermath = new TransitionEventHandler(this, electionTimeout);
+                setup.settings().electionTimeoutMin(),
+                setup.settings().electionTimeoutMax(),
+                setup.clock(),
+                setup.random(),
+                new SchedulerTimer(timers));
+        this.pauseDetector =
+                new PauseDetector(setup.settings().heartbeatInterval().toNanos());
+        this.eventHandler = new TransitionEventHandler(this, electionTimeout);
         this.bootstrapGuard = new BootstrapGuard(this);
-        tellWhoTakesPart();
+        publishConfiguration();
     }
 
-    private record ElectionAlarm(TimerScheduler<RaftInput> timers) implements ElectionTimeout.Timer {
+    private record SchedulerTimer(TimerScheduler<RaftInput> timers) implements ElectionTimeout.Timer {
         @Override
         public void set(Duration after) {
             timers.startSingleTimer(ElectionTimerFired.INSTANCE, after);
@@ -103,8 +104,8 @@ final class RoleContext {
         }
     }
 
-    /** Whom a write concerns. */
-    private final class Written implements Writes.Concerned {
+    /** Passes writes on to the log store, the transport and the snapshot storage. */
+    private final class WriteDispatcher implements Writes.Concerned {
         @Override
         public void toDisk(long writeNumber, List<LogMutation> mutations) {
             logStore.tell(new LogStore.Write(writeNumber, mutations), Adapter.toClassic(actor.getSelf()));
@@ -112,7 +113,7 @@ final class RoleContext {
 
         @Override
         public void logChanged() {
-            tellWhoTakesPart();
+            publishConfiguration();
         }
 
         @Override
@@ -121,17 +122,14 @@ final class RoleContext {
         }
     }
 
-    /** How long no leader is heard before this node stands. */
     ElectionTimeout electionTimeout() {
         return electionTimeout;
     }
 
-    /** How late this node's own timer is while it leads. */
-    PauseDetector lateness() {
-        return lateness;
+    PauseDetector pauseDetector() {
+        return pauseDetector;
     }
 
-    /** What the rules may look at. */
     NodeView view() {
         return view;
     }
@@ -140,122 +138,119 @@ final class RoleContext {
         return bootstrapGuard;
     }
 
-    /** The other nodes. */
     Peers peers() {
         return peers;
     }
 
-    /** Who is on which storage. */
     PeerIncarnations storages() {
         return peers.storages();
     }
 
-    /** The way of snapshots. */
     Snapshots snapshots() {
         return snapshots;
     }
 
     long nowNanos() {
-        return given.clock().getAsLong();
+        return setup.clock().getAsLong();
     }
 
-    /** Where the node says what it does. */
-    Logger say() {
-        return given.observer().log(actor.getLog());
+    Logger logger() {
+        return setup.observer().log(actor.getLog());
     }
 
-    /** Has the rules begin in {@code initial}, and takes on the role that they say. */
-    Behavior<RaftInput> begin(RoleState initial) {
+    /** Starts the rules in {@code initial} and returns the behavior of the resulting role. */
+    Behavior<RaftInput> start(RoleState initial) {
         electionTimeout.restart();
         bootstrapGuard.tick();
         return enter(perform(initial, Rules.decide(Rules.of(view, initial, nowNanos()), Rules::onStarted)));
     }
 
-    /** The behavior of the role that {@code state} is of. */
+    /** Returns the behavior for the role of {@code state}. */
     Behavior<RaftInput> enter(RoleState state) {
-        return state.accept(new RoleBehavior.Entrance(this));
+        return state.accept(new RoleBehavior.BehaviorFactory(this));
     }
 
     /**
-     * Carries a decision out: the log, the disk, the peers, what follows for others, the timer. The one place that does.
+     * Executes a transition: applies its writes, sends its messages, handles its events and sets the election timer.
      *
-     * @return what the node knows from now on
+     * @return the next state
      */
     RoleState perform(RoleState before, Transition decision) {
-        Transition transition = given.observer().onDecision(before, decision, log);
+        Transition transition = setup.observer().onDecision(before, decision, log);
         writes.write(transition.writes(), nowNanos());
-        given.observer().onTransition(before, transition, log);
+        setup.observer().onTransition(before, transition, log);
         boolean restartsLater = transition.timer() == ElectionTimer.RESTART_ONCE_DURABLE;
         outbox.post(writes.lastTerm(), transition.sendNow(), () -> {});
         outbox.post(writes.last(), transition.sendOnceDurable(), restartsLater ? electionTimeout::restart : () -> {});
-        transition.consequences().forEach(consequence -> consequence.accept(aftermath));
+        transition.consequences().forEach(consequence -> consequence.accept(eventHandler));
         electionTimeout.apply(transition.timer());
         return transition.next();
     }
 
-    /** What was to be said before the last write, which has taken this node's say, is not said. */
-    void fallSilent() {
-        outbox.fallSilentBefore(writes.last());
+    /** Drops the messages that wait for writes before the last one, which has made this node non-voting. */
+    void dropPendingMessages() {
+        outbox.dropBefore(writes.last());
     }
 
-    void forgetWhatWaitsFor(NodeId peer) {
-        outbox.forget(peer);
+    void dropPendingMessagesTo(NodeId peer) {
+        outbox.dropMessagesTo(peer);
     }
 
     /**
-     * The way to the others is what the newest configuration says; whether it is committed makes no difference (paper §6).
+     * Passes the newest configuration to the transport, whether it is committed or not (paper §6).
      *
-     * @throws OutdatedException if this node is not to take part by it; nothing of it is on its way to the disk yet
+     * @throws OutdatedException if this node does not support its version; it has not been sent to the disk yet
      */
-    private void tellWhoTakesPart() {
-        if (log.configurationIndex() != configurationTold) {
-            configurationTold = log.configurationIndex();
+    private void publishConfiguration() {
+        if (log.configurationIndex() != publishedConfigurationIndex) {
+            publishedConfigurationIndex = log.configurationIndex();
             Configuration configuration = view.configuration();
-            OutdatedException.of(given, configuration).ifPresent(outdated -> {
+            OutdatedException.of(setup, configuration).ifPresent(outdated -> {
                 throw outdated;
             });
-            given.transport().onConfiguration(configuration);
+            setup.transport().onConfiguration(configuration);
         }
     }
 
-    void tellEntries(GetEntries wanted) {
-        long first = Math.max(wanted.firstIndex(), log.base().index() + 1);
-        long last = Math.min(wanted.lastIndex(), log.last().index());
-        wanted.replyTo().tell(new Entries(first, first > last ? List.of() : log.read(first, last, wanted.maxBytes())));
+    void replyWithEntries(GetEntries request) {
+        long first = Math.max(request.firstIndex(), log.base().index() + 1);
+        long last = Math.min(request.lastIndex(), log.last().index());
+        request.replyTo()
+                .tell(new Entries(first, first > last ? List.of() : log.read(first, last, request.maxBytes())));
     }
 
-    /** Lets go what waited for these writes. */
-    void durable(Persisted persisted) {
-        given.observer().onDurable(persisted);
+    /** Releases the messages that waited for these writes. */
+    void onDurable(Persisted persisted) {
+        setup.observer().onDurable(persisted);
         writes.durable(persisted, nowNanos());
-        outbox.durable(persisted.writeNumber());
+        outbox.onDurable(persisted.writeNumber());
     }
 
-    /** Ends this node's part in the group; it goes on answering for its status. */
+    /** Halts the replica, which then only reports its status. */
     Behavior<RaftInput> halt(RoleState state, String reason, Throwable cause) {
-        String unsafe = cause instanceof InvariantViolation ? " This is a bug in Uitto or damage on a disk." : "";
-        say().error(
-                        "Node {} takes no further part in group {}: {}.{} Its data was left as it is.",
-                        given.self(),
-                        given.group(),
+        String hint = cause instanceof InvariantViolation ? " This is a bug in Uitto or a corrupt disk." : "";
+        logger().error(
+                        "Node {} halted its replica of group {}: {}.{} Its data was left unchanged.",
+                        setup.self(),
+                        setup.group(),
                         reason,
-                        unsafe,
+                        hint,
                         cause);
-        given.observer().onHalted(state, reason, cause);
+        setup.observer().onHalted(state, reason, cause);
         if (state.isQuiescent()) {
-            given.transport().wake();
+            setup.transport().wake();
         }
         timers.cancelAll();
         actor.stop(Adapter.toTyped(logStore));
         actor.stop(Adapter.toTyped(snapshotStorage));
-        given.stateMachine().tell(new LeaderChanged(state.term(), Optional.empty()));
-        given.stateMachine().tell(new ParticipationEnded(reason));
+        setup.stateMachine().tell(new LeaderChanged(state.term(), Optional.empty()));
+        setup.stateMachine().tell(new ParticipationEnded(reason));
         return Halted.behavior(status(state, GroupStatus.Role.HALTED, Optional.of(reason)));
     }
 
-    /** After this node's part has ended because of its log. */
+    /** Notifies the observer that the replica has halted because its log failed. */
     void storageFailed(Throwable cause) {
-        given.observer().onStorageFailed(cause);
+        setup.observer().onStorageFailed(cause);
     }
 
     private static Optional<NodeId> transferTarget(RoleState state) {
@@ -264,8 +259,8 @@ final class RoleContext {
 
     GroupStatus status(RoleState state, GroupStatus.Role role, Optional<String> trouble) {
         return new GroupStatus(
-                given.group(),
-                given.self(),
+                setup.group(),
+                setup.self(),
                 storages().ownStart().incarnation(),
                 role,
                 state.term(),
@@ -279,6 +274,6 @@ final class RoleContext {
                 transferTarget(state),
                 state.isQuiescent(),
                 trouble,
-                given.settings().version());
+                setup.settings().version());
     }
 }

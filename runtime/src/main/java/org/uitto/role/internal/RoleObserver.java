@@ -11,14 +11,14 @@ import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
 /**
- * Watches a node decide, on the node's own thread: for tests that check invariants at every step, and for whoever wants to
- * see the protocol at work. The methods change nothing unless overridden; none may block or throw.
+ * Observes a replica's Raft actor on that actor's thread, for example to check invariants at every step or to trace the
+ * protocol. The default methods do nothing. No method may block or throw.
  */
 public interface RoleObserver {
-    /** Watches nothing. */
+    /** An observer that does nothing. */
     RoleObserver NONE = new RoleObserver() {};
 
-    /** The role of a node that takes part, in the words of its status. */
+    /** Returns the role that the status reports for {@code state}. */
     static GroupStatus.Role roleIn(RoleState state) {
         if (state instanceof RoleState.Follower) {
             return GroupStatus.Role.FOLLOWER;
@@ -30,48 +30,48 @@ public interface RoleObserver {
         return state instanceof RoleState.Candidate ? GroupStatus.Role.CANDIDATE : GroupStatus.Role.LEADER;
     }
 
-    /** The node can't take part at all: its log or its snapshot can't be read back. */
+    /** Called when the replica cannot start, for example because its log or snapshot cannot be read. */
     default void onRefused(String reason, Throwable cause) {}
 
-    /** The node has recovered with {@code log} and begins as {@code initial}. */
+    /** Called when the replica has recovered {@code log} and starts in {@code initial}. */
     default void onStarted(RoleState initial, LogView log) {}
 
     /**
-     * The node is about to do what its rules have decided. A test may have it do something else, to see that its checks
-     * notice.
+     * Called before a transition is executed. A test may return another transition, to verify that its checks detect
+     * the bug.
      */
     default Transition onDecision(RoleState before, Transition decision, LogView log) {
         return decision;
     }
 
-    /** The node has decided; {@code log} is already as {@code transition} wants it, messages have not been sent. */
+    /** Called when {@code transition} has been applied to {@code log}, before its messages are sent. */
     default void onTransition(RoleState before, Transition transition, LogView log) {}
 
-    /** The node takes no further part in the group, for {@code reason}, which {@code cause} has brought about. */
+    /** Called when the replica halts. */
     default void onHalted(RoleState state, String reason, Throwable cause) {}
 
     /**
-     * What ended the node's part was its journal or its snapshot store, which could not be written or read. Nobody knows what of
-     * the last write is durable; a start of its own finds out. Follows {@link #onHalted} or {@link #onRefused}.
+     * Called after {@link #onHalted} or {@link #onRefused} if the cause was a failure of the journal or the snapshot
+     * store. It is unknown how much of the last write is durable until a restart recovers the log.
      */
     default void onStorageFailed(Throwable cause) {}
 
-    /** A write, and all before it, has become durable. */
+    /** Called when a write and all earlier ones have become durable. */
     default void onDurable(Persisted persisted) {}
 
-    /** A message of a peer has arrived; that of a start which is over is dropped after this. */
+    /** Called when a peer message arrives, before messages from stale incarnations are dropped. */
     default void onReceived(PeerEnvelope envelope) {}
 
-    /** A message leaves for {@code to}; whether it arrives is another matter. */
+    /** Called when a message is sent to {@code to}. */
     default void onSent(NodeId to, PeerMessage message) {}
 
-    /** Where the node says what it does, instead of in {@code own}, the log of its actor. */
+    /** Returns the logger that the replica uses instead of its actor's logger {@code own}. */
     default Logger log(Logger own) {
         return own;
     }
 
-    /** This observer and then {@code other}. */
+    /** Returns an observer that calls this one and then {@code other}. */
     default RoleObserver and(RoleObserver other) {
-        return new Observers(this, other);
+        return new CompositeObserver(this, other);
     }
 }

@@ -5,39 +5,39 @@ import org.uitto.log.internal.GroupIdentity;
 import org.uitto.log.internal.ProtocolVersion;
 
 /**
- * Of which group a message says that its sender is, and which version it speaks.
+ * The group identity and protocol version that a message declares for its sender.
  *
- * @param kind how much it can say
- * @param group the identity of the sender's group; empty if the sender does not know it, or does not say it
- * @param version the {@link ProtocolVersion} that the sender speaks; {@link #UNSAID} if it does not say it
+ * @param kind how much the message declares
+ * @param group the identity of the sender's group; empty if the sender does not know or declare it
+ * @param version the {@link ProtocolVersion} that the sender supports; {@link #UNKNOWN_VERSION} if it is not declared
  */
 public record SenderInfo(Kind kind, Optional<GroupIdentity> group, int version) {
-    /** How much a message says of its sender's group. */
+    /** The amount of information that a message has about its sender's group. */
     public enum Kind {
-        /** Nothing: version 0.1 has sent it, to which groups are their names. */
+        /** None: the sender runs release 0.1, which identifies groups by name only. */
         UNAWARE,
-        /** Nothing yet: the sender has not heard whether the receiver understands more. */
+        /** None yet: the sender does not know whether the receiver supports group identities. */
         SILENT,
-        /** All that the sender knows. */
+        /** The sender declares its identity, or that it knows of none. */
         TOLD
     }
 
-    /** Stands for a version that is not known. */
-    public static final int UNSAID = 0;
+    /** The value of an undeclared version. */
+    public static final int UNKNOWN_VERSION = 0;
 
-    /** Of a message of version 0.1. */
+    /** The info of a message from release 0.1. */
     public static final SenderInfo UNAWARE = new SenderInfo(Kind.UNAWARE, Optional.empty(), ProtocolVersion.FIRST);
 
-    /** To a receiver that may be of version 0.1. */
-    public static final SenderInfo SILENT = new SenderInfo(Kind.SILENT, Optional.empty(), UNSAID);
+    /** The info for a receiver that may run release 0.1. */
+    public static final SenderInfo SILENT = new SenderInfo(Kind.SILENT, Optional.empty(), UNKNOWN_VERSION);
 
-    /** To a receiver that understands it. */
-    public static SenderInfo told(Optional<GroupIdentity> group) {
+    /** Returns the info for a receiver that supports group identities. */
+    public static SenderInfo declaring(Optional<GroupIdentity> group) {
         return new SenderInfo(Kind.TOLD, group, ProtocolVersion.PRESENT);
     }
 
-    /** The same from a sender that speaks {@code newVersion}, if it says so at all. */
-    public SenderInfo speaking(int newVersion) {
+    /** Returns a copy with {@code newVersion}, if this info declares a version at all. */
+    public SenderInfo withVersion(int newVersion) {
         return kind == Kind.TOLD && version != newVersion ? new SenderInfo(kind, group, newVersion) : this;
     }
 }

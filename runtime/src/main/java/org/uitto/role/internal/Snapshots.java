@@ -19,21 +19,23 @@ import org.uitto.role.internal.RaftNotice.SnapshotInUse;
 import org.uitto.role.internal.RaftNotice.SnapshotRestored;
 import org.uitto.role.internal.RaftNotice.StateReplaced;
 
-/** The way of snapshots between the state machine of one node and its storage. Decides nothing; not thread-safe. */
+/**
+ * Passes snapshots between a replica's state machine and its snapshot storage. Contains no Raft rules; not thread-safe.
+ */
 final class Snapshots {
-    private static final String OVERTAKEN = "a newer one came from the leader meanwhile";
+    private static final String SUPERSEDED = "a newer snapshot arrived from the leader meanwhile";
 
-    private final RaftSetup given;
-    private final Supplier<Logger> say;
+    private final RaftSetup setup;
+    private final Supplier<Logger> logger;
     private final ActorRef storage;
     private final LogView log;
 
-    /** What is being fetched to take the place of the state machine's state. */
+    /** The snapshot that is being fetched to replace a diverged state. */
     private Optional<SnapshotInfo> replacesState = Optional.empty();
 
-    Snapshots(RaftSetup given, Supplier<Logger> say, ActorRef storage, LogView log) {
-        this.given = given;
-        this.say = say;
+    Snapshots(RaftSetup setup, Supplier<Logger> logger, ActorRef storage, LogView log) {
+        this.setup = setup;
+        this.logger = logger;
         this.storage = storage;
         this.log = log;
     }
@@ -42,69 +44,69 @@ final class Snapshots {
         storage.tell(request, ActorRef.noSender());
     }
 
-    /** Has the state stored that the state machine gives, unless the log has gone past it. */
+    /** Stores a snapshot from the state machine, unless the log has been compacted beyond it. */
     void save(SnapshotTaken taken) {
         long index = taken.index();
         if (index > log.base().index() && index <= log.last().index()) {
             tell(new SnapshotStorage.Save(
-                    log.positionAt(index), log.configurationAt(index).orElse(given.configuration()), taken.draft()));
+                    log.positionAt(index), log.configurationAt(index).orElse(setup.configuration()), taken.draft()));
         } else {
-            given.stateMachine().tell(new SnapshotEnded(Optional.of(OVERTAKEN)));
+            setup.stateMachine().tell(new SnapshotEnded(Optional.of(SUPERSEDED)));
         }
     }
 
-    /** After the decision what to do with this node's own snapshot. */
-    void settle(Saved saved) {
+    /** Completes the saving of this node's own snapshot, after the rules have adopted or ignored it. */
+    void complete(Saved saved) {
         boolean discarded = discardUnlessUsed(saved.snapshot());
-        given.stateMachine().tell(new SnapshotEnded(discarded ? Optional.of(OVERTAKEN) : Optional.empty()));
+        setup.stateMachine().tell(new SnapshotEnded(discarded ? Optional.of(SUPERSEDED) : Optional.empty()));
     }
 
-    /** After it is known that this node's own snapshot was not stored. */
-    void settle(NotSaved notSaved) {
-        say.get()
+    /** Reports that this node's own snapshot was not stored. */
+    void complete(NotSaved notSaved) {
+        logger.get()
                 .info(
-                        "Node {} did not store a snapshot of group {} at {}: {}. It tries again later.",
-                        given.self(),
-                        given.group(),
+                        "Node {} did not store a snapshot of group {} at {}: {}. It will retry later.",
+                        setup.self(),
+                        setup.group(),
                         notSaved.position(),
                         notSaved.reason());
-        given.stateMachine().tell(new SnapshotEnded(Optional.of(notSaved.reason())));
+        setup.stateMachine().tell(new SnapshotEnded(Optional.of(notSaved.reason())));
     }
 
-    void tellWhichIsInUse() {
-        given.stateMachine().tell(new SnapshotInUse(log.snapshot().map(StoredSnapshot::info)));
+    void reportCurrent() {
+        setup.stateMachine().tell(new SnapshotInUse(log.snapshot().map(StoredSnapshot::info)));
     }
 
-    /** Gets a snapshot that this node needs for its state, though not for its log. */
+    /** Fetches a snapshot that this node needs for its state but not for its log. */
     void fetchState(ReplaceState request) {
         replacesState = Optional.of(request.snapshot());
         tell(new SnapshotStorage.Fetch(request.snapshot(), request.source()));
     }
 
-    boolean isToReplaceState(StoredSnapshot snapshot) {
+    boolean isStateReplacement(StoredSnapshot snapshot) {
         return replacesState.filter(snapshot.info()::equals).isPresent();
     }
 
     /**
-     * After the decision what to do with a snapshot of another node.
+     * Completes the fetching of another node's snapshot, after the rules have adopted or ignored it.
      *
-     * @param commitIndex what was committed before that, and told to the state machine
+     * @param commitIndex the commit index before that decision, which the state machine already knows
      */
-    void settle(Fetched fetched, long commitIndex) {
-        boolean replaces = isToReplaceState(fetched.snapshot());
+    void complete(Fetched fetched, long commitIndex) {
+        boolean replaces = isStateReplacement(fetched.snapshot());
         replacesState = replaces ? Optional.empty() : replacesState;
         if (discardUnlessUsed(fetched.snapshot())) {
             return;
         }
-        say.get()
+        logger.get()
                 .info(
-                        "Node {} takes over {} of group {} from another node",
-                        given.self(),
+                        "Node {} installs {} of group {} from another node",
+                        setup.self(),
                         fetched.snapshot().info(),
-                        given.group());
+                        setup.group());
         LogPosition position = fetched.snapshot().position();
         SnapshotRestored restored = new SnapshotRestored(position, fetched.bytes());
-        given.stateMachine()
+        setup.stateMachine()
                 .tell(
                         replaces
                                 ? new StateReplaced(

@@ -23,7 +23,7 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
     /** What it hears. */
     public sealed interface Message extends NoSerializationVerificationNeeded {}
 
-    /** {@code raft} is to begin, and waits for {@link RaftInput.Turn}. */
+    /** {@code raft} is to begin, and waits for {@link RaftInput.StartPermit}. */
     record Waits(ActorRef<RaftInput> raft) implements Message {}
 
     /** Another node has said something to {@code raft}: there its group has begun. */
@@ -106,7 +106,7 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
     private Behavior<Message> goOn() {
         for (ActorRef<RaftInput> raft : order.next(clock.getAsLong())) {
             waiting.remove(raft.path().toString());
-            raft.tell(RaftInput.Turn.INSTANCE);
+            raft.tell(RaftInput.StartPermit.INSTANCE);
         }
         if (order.isAnybodyWaiting() && !isTicking) {
             isTicking = true;

@@ -36,7 +36,7 @@ final class TransitionEventHandler implements Consequence.Handler {
 
     TransitionEventHandler(RoleContext node, ElectionTimeout electionTimeout) {
         this.node = node;
-        this.given = node.given;
+        this.given = node.setup;
         this.electionTimeout = electionTimeout;
         this.stateMachine = given.stateMachine();
         this.log = node.view().log();
@@ -61,7 +61,7 @@ final class TransitionEventHandler implements Consequence.Handler {
 
     @Override
     public void onSayWon(SayWon won) {
-        node.say()
+        node.logger()
                 .info(
                         "Node {} has a say in group {} from now on, with storage {}",
                         given.self(),
@@ -71,8 +71,8 @@ final class TransitionEventHandler implements Consequence.Handler {
 
     @Override
     public void onSayLost(SayLost lost) {
-        node.fallSilent();
-        node.say()
+        node.dropPendingMessages();
+        node.logger()
                 .error(
                         "The data of node {} in group {} is not what it once was: it lacks what the other members"
                                 + " know it to have had. Was an old copy put in its place? The node has no say until a"
@@ -124,7 +124,7 @@ final class TransitionEventHandler implements Consequence.Handler {
 
     @Override
     public void onDiskStalled(DiskStalled stalled) {
-        node.say()
+        node.logger()
                 .warn(
                         "Node {} gives up leading group {}: nothing that it writes has become durable for {} ms. What it"
                                 + " has written is at index {}, its log ends at {}. Its own timers were at most {} ms"
@@ -134,7 +134,7 @@ final class TransitionEventHandler implements Consequence.Handler {
                         TimeUnit.NANOSECONDS.toMillis(stalled.sinceNanos()),
                         stalled.durableIndex(),
                         log.last().index(),
-                        TimeUnit.NANOSECONDS.toMillis(node.lateness().worstNanos()));
+                        TimeUnit.NANOSECONDS.toMillis(node.pauseDetector().maxDelayNanos()));
     }
 
     @Override

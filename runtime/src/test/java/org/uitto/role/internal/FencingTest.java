@@ -44,13 +44,13 @@ class FencingTest {
 
     @Test
     void aRestoredNodeDoesNotTellTheClusterOfItsBackupToHalt() {
-        assertEquals(SenderInfo.told(Optional.of(OURS)), replyToB(RECORD.givingUp(List.of(storageOf(B)))));
+        assertEquals(SenderInfo.declaring(Optional.of(OURS)), replyToB(RECORD.givingUp(List.of(storageOf(B)))));
     }
 
     @Test
     void aRecoveredNodeTellsALostNodeToHalt() {
         assertEquals(
-                SenderInfo.told(Optional.of(GroupIdentity.without(storageOf(B)))),
+                SenderInfo.declaring(Optional.of(GroupIdentity.without(storageOf(B)))),
                 replyToB(RECORD.fencing(List.of(storageOf(B)))));
     }
 

@@ -207,8 +207,8 @@ final class NodeBench implements AutoCloseable {
 
     /** Delivers {@code message} from a node of {@code group}. */
     void hear(PeerMessage message, GroupIdentity group) {
-        node.tell(
-                new PeerEnvelope(GROUP, startOf(message.from(), 1), "", message, SenderInfo.told(Optional.of(group))));
+        node.tell(new PeerEnvelope(
+                GROUP, startOf(message.from(), 1), "", message, SenderInfo.declaring(Optional.of(group))));
     }
 
     /** How the node stands when it has handled all that it was told before. */

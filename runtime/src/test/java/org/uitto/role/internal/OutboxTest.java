@@ -45,11 +45,11 @@ class OutboxTest {
     void nothingLeavesBeforeItsWriteIsDurable() {
         post(2, vote(4));
 
-        outbox.durable(1);
+        outbox.onDurable(1);
         assertEquals(List.of(), left);
-        outbox.durable(2);
+        outbox.onDurable(2);
         assertEquals(List.of(vote(4)), left);
-        outbox.durable(3);
+        outbox.onDurable(3);
         assertEquals(List.of(vote(4)), left);
     }
 
@@ -59,8 +59,8 @@ class OutboxTest {
         List<String> ran = new ArrayList<>();
         outbox.post(2, List.of(vote(4)), () -> ran.add("restart"));
 
-        outbox.fallSilentBefore(3);
-        outbox.durable(2);
+        outbox.dropBefore(3);
+        outbox.onDurable(2);
 
         assertEquals(List.of(), left);
         assertEquals(List.of("restart"), ran);
@@ -72,15 +72,15 @@ class OutboxTest {
     void whatWaitsForAPeerIsNotForItsNextStart() {
         post(2, vote(4), matched(A, 4, 7));
 
-        outbox.forget(B);
-        outbox.durable(2);
+        outbox.dropMessagesTo(B);
+        outbox.onDurable(2);
 
         assertEquals(List.of(matched(A, 4, 7)), left);
     }
 
     @Test
     void whatIsDurableAlreadyLeavesAtOnce() {
-        outbox.durable(5);
+        outbox.onDurable(5);
 
         post(5, vote(4));
         post(0, vote(4));
@@ -93,9 +93,9 @@ class OutboxTest {
         post(2, matched(B, 4, 7));
         post(1, vote(4));
 
-        outbox.durable(1);
+        outbox.onDurable(1);
         assertEquals(List.of(vote(4)), left);
-        outbox.durable(2);
+        outbox.onDurable(2);
         assertEquals(List.of(vote(4), matched(B, 4, 7)), left);
     }
 
@@ -104,7 +104,7 @@ class OutboxTest {
         outbox.post(1, List.of(vote(4)), () -> left.add("then"));
         outbox.post(1, List.of(), () -> left.add("and then"));
 
-        outbox.durable(1);
+        outbox.onDurable(1);
 
         assertEquals(List.of(vote(4), "then", "and then"), left);
     }
@@ -115,7 +115,7 @@ class OutboxTest {
         post(2, matched(B, 4, 3));
         post(3, matched(B, 4, 3), matched(B, 4, 9));
 
-        outbox.durable(3);
+        outbox.onDurable(3);
 
         assertEquals(List.of(matched(B, 4, 9)), left);
     }
@@ -134,7 +134,7 @@ class OutboxTest {
                 matched(B, 5, 12));
         all.forEach(message -> post(1, message));
 
-        outbox.durable(1);
+        outbox.onDurable(1);
 
         assertEquals(all, left);
     }

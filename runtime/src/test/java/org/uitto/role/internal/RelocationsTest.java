@@ -20,7 +20,7 @@ class RelocationsTest {
     private static final Configuration PRESENT =
             Configuration.of(Map.of(A, Member.at("10.0.0.1:7351"), B, Member.at("10.0.0.2:7351"), C, Member.UNKNOWN));
 
-    private final Relocations relocations = new Relocations(100);
+    private final AddressChanges relocations = new AddressChanges(100);
     private final Map<NodeId, String> heard = new HashMap<>(Map.of(A, "10.0.0.1:7351"));
 
     private Map<NodeId, String> settledAt(long nowNanos) {

@@ -11,7 +11,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.StorageRecord;
-import org.uitto.role.internal.PeerIncarnations.SenderStart;
+import org.uitto.role.internal.PeerIncarnations.SenderIncarnation;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
 class StoragesTest {
@@ -28,16 +28,16 @@ class StoragesTest {
             new ForeignGroupFilter(),
             SILENCE);
 
-    private SenderStart heard(NodeIncarnation start, long atNanos) {
-        return storages.startOf(
+    private SenderIncarnation heard(NodeIncarnation start, long atNanos) {
+        return storages.classify(
                 new PeerEnvelope(new GroupId("one"), start, "host:1~7", new Heartbeat(1, B, 0, 0, false)), atNanos);
     }
 
     @Test
     void tellsALaterStartFromAnEarlier() {
-        assertEquals(SenderStart.SAME, heard(FIRST, 0));
-        assertEquals(SenderStart.RESTARTED, heard(AGAIN, 1));
-        assertEquals(SenderStart.BYGONE, heard(FIRST, SILENCE * 2));
+        assertEquals(SenderIncarnation.SAME, heard(FIRST, 0));
+        assertEquals(SenderIncarnation.RESTARTED, heard(AGAIN, 1));
+        assertEquals(SenderIncarnation.STALE, heard(FIRST, SILENCE * 2));
         assertEquals(Optional.of(AGAIN), storages.latestStart(B));
     }
 
@@ -45,28 +45,28 @@ class StoragesTest {
     void tellsAStartFromOneThatHasForgottenIt() {
         heard(AGAIN, 0);
 
-        assertEquals(SenderStart.BYGONE, heard(new NodeIncarnation(AGAIN.storage(), AGAIN.incarnation(), 13), 1));
+        assertEquals(SenderIncarnation.STALE, heard(new NodeIncarnation(AGAIN.storage(), AGAIN.incarnation(), 13), 1));
     }
 
     @Test
     void whatACrashedStartHasSentIsBygoneUnlessItGoesOn() {
         heard(FIRST, 0);
 
-        storages.ended(B, 100);
+        storages.onCrashed(B, 100);
 
-        assertEquals(SenderStart.BYGONE, heard(FIRST, 99));
-        assertEquals(SenderStart.SAME, heard(FIRST, 100), "the news was wrong");
-        storages.ended(B, 200);
-        assertEquals(SenderStart.RESTARTED, heard(AGAIN, 101));
-        assertEquals(SenderStart.SAME, heard(AGAIN, 102));
+        assertEquals(SenderIncarnation.STALE, heard(FIRST, 99));
+        assertEquals(SenderIncarnation.SAME, heard(FIRST, 100), "the news was wrong");
+        storages.onCrashed(B, 200);
+        assertEquals(SenderIncarnation.RESTARTED, heard(AGAIN, 101));
+        assertEquals(SenderIncarnation.SAME, heard(AGAIN, 102));
     }
 
     @Test
     void believesInAnotherStorageOnceTheKnownOneIsSilent() {
         heard(FIRST, 0);
 
-        assertEquals(SenderStart.BYGONE, heard(ELSEWHERE, SILENCE - 1));
-        assertEquals(SenderStart.ELSEWHERE, heard(ELSEWHERE, SILENCE));
+        assertEquals(SenderIncarnation.STALE, heard(ELSEWHERE, SILENCE - 1));
+        assertEquals(SenderIncarnation.NEW_STORAGE, heard(ELSEWHERE, SILENCE));
         assertEquals(Optional.of(ELSEWHERE), storages.latestStart(B));
     }
 
@@ -77,8 +77,8 @@ class StoragesTest {
         heard(ELSEWHERE, SILENCE);
         heard(ELSEWHERE, SILENCE + SILENCE / 2);
 
-        assertEquals(SenderStart.BYGONE, heard(FIRST, SILENCE * 2));
-        assertEquals(SenderStart.SAME, heard(ELSEWHERE, SILENCE * 2 + 1));
+        assertEquals(SenderIncarnation.STALE, heard(FIRST, SILENCE * 2));
+        assertEquals(SenderIncarnation.SAME, heard(ELSEWHERE, SILENCE * 2 + 1));
         assertEquals(Optional.of(ELSEWHERE), storages.latestStart(B));
     }
 
@@ -92,7 +92,7 @@ class StoragesTest {
 
         NodeIncarnation copy = new NodeIncarnation(AGAIN.storage(), AGAIN.incarnation(), 13);
 
-        assertEquals(SenderStart.BYGONE, heard(copy, SILENCE * 4));
+        assertEquals(SenderIncarnation.STALE, heard(copy, SILENCE * 4));
         assertEquals(Optional.of(ELSEWHERE), storages.latestStart(B));
     }
 }

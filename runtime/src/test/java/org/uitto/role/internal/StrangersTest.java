@@ -37,10 +37,10 @@ class StrangersTest {
 
     @Test
     void tellsThePeersOfItsGroupFromOthers() {
-        assertEquals(Origin.PEER, heard(leads(B), SenderInfo.told(OURS)));
-        assertEquals(Origin.PEER, heard(leads(B), SenderInfo.told(Optional.empty())), "it has yet to learn it");
+        assertEquals(Origin.PEER, heard(leads(B), SenderInfo.declaring(OURS)));
+        assertEquals(Origin.PEER, heard(leads(B), SenderInfo.declaring(Optional.empty())), "it has yet to learn it");
         assertEquals(Origin.PEER, heard(leads(B), SenderInfo.UNAWARE), "version 0.1 knows only names");
-        assertEquals(Origin.FOREIGN, heard(leads(B), SenderInfo.told(THEIRS)));
+        assertEquals(Origin.FOREIGN, heard(leads(B), SenderInfo.declaring(THEIRS)));
     }
 
     @Test
@@ -55,7 +55,7 @@ class StrangersTest {
         heard(leads(B), SenderInfo.UNAWARE);
         assertEquals(SenderInfo.SILENT, strangers.senderInfoFor(B, OURS));
         heard(new Hello(1, B, START), SenderInfo.SILENT);
-        assertEquals(SenderInfo.told(OURS), strangers.senderInfoFor(B, OURS));
+        assertEquals(SenderInfo.declaring(OURS), strangers.senderInfoFor(B, OURS));
         heard(leads(B), SenderInfo.UNAWARE);
         assertEquals(SenderInfo.SILENT, strangers.senderInfoFor(B, OURS), "it was taken back to version 0.1");
     }
@@ -74,7 +74,8 @@ class StrangersTest {
 
     private boolean isSuccessors(Optional<GroupIdentity> told, Optional<GroupIdentity> known) {
         return strangers.isFromSuccessor(
-                new PeerEnvelope(new GroupId("one"), START, "host:7", new Hello(1, C, START), SenderInfo.told(told)),
+                new PeerEnvelope(
+                        new GroupId("one"), START, "host:7", new Hello(1, C, START), SenderInfo.declaring(told)),
                 known,
                 LOST);
     }
@@ -84,8 +85,8 @@ class StrangersTest {
         Optional<GroupIdentity> successor = Optional.of(OURS.get().successor(77));
         Hello hello = new Hello(1, B, START);
 
-        assertTrue(ForeignGroupFilter.isFromPredecessor(from(hello, SenderInfo.told(OURS)), successor));
-        assertFalse(ForeignGroupFilter.isFromPredecessor(from(hello, SenderInfo.told(OURS)), OURS));
+        assertTrue(ForeignGroupFilter.isFromPredecessor(from(hello, SenderInfo.declaring(OURS)), successor));
+        assertFalse(ForeignGroupFilter.isFromPredecessor(from(hello, SenderInfo.declaring(OURS)), OURS));
         assertFalse(ForeignGroupFilter.isFromPredecessor(from(hello, SenderInfo.SILENT), successor));
         assertEquals(Origin.UNDECLARED, ForeignGroupFilter.originOfLostNode(from(hello, SenderInfo.SILENT)));
         assertEquals(
@@ -107,6 +108,6 @@ class StrangersTest {
 
         assertTrue(isSuccessors(told.group(), Optional.empty()));
         strangers.recordStorage(B, START.storage(), false);
-        assertEquals(SenderInfo.told(OURS), strangers.senderInfoFor(B, OURS), "it has other data now");
+        assertEquals(SenderInfo.declaring(OURS), strangers.senderInfoFor(B, OURS), "it has other data now");
     }
 }

@@ -608,7 +608,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         lineage.giveToBehavior(ahead.lineage());
         door.onLeaderReady(new Leadership<>(term, ahead, behavior, parts));
         updateLineage();
-        signals.leadershipGained(term, gained.olderUpToIndex());
+        signals.leadershipGained(term, gained.lastIndexOfEarlierTerms());
         comparison.leadershipGained(term);
         repair.leads(true);
         answerHandOvers(TransferOutcome.Result.ABANDONED); // It is this node again.

@@ -15,12 +15,12 @@ import org.uitto.role.internal.RaftInput.TransferLeadership;
 import org.uitto.role.internal.RaftInput.TransferReply;
 
 /**
- * The roles that do not lead: what is asked of a leader they refuse, or leave alone if whoever asked learns by itself that another leads. All
- * of them hear the election timer, each to its own end.
+ * The base class of all roles but the leader. It refuses requests for a leader, or ignores them if the sender is
+ * notified of leader changes anyway.
  */
-abstract sealed class NotLeading<S extends RoleState, R extends Rules<S>> extends RoleBehavior<S, R>
+abstract sealed class NonLeaderBehavior<S extends RoleState, R extends Rules<S>> extends RoleBehavior<S, R>
         permits RejoiningBehavior, FollowerBehavior, PreCandidateBehavior, CandidateBehavior {
-    NotLeading(RoleContext node, Class<S> role, S state) {
+    NonLeaderBehavior(RoleContext node, Class<S> role, S state) {
         super(node, role, state);
     }
 
@@ -36,46 +36,49 @@ abstract sealed class NotLeading<S extends RoleState, R extends Rules<S>> extend
         return this;
     }
 
-    /** Ignored: the handover that this belongs to is over. */
+    /** Ignored: belongs to a finished leadership transfer. */
     @Override
     final Behavior<RaftInput> onProposalsHeld(ProposalsHeld held) {
         return this;
     }
 
-    /** Refused: it has no leadership to hand over. */
+    /** Refused: this node is not the leader. */
     @Override
     final Behavior<RaftInput> onTransferLeadership(TransferLeadership request) {
         request.answer().accept(TransferReply.NOT_LEADER);
         return this;
     }
 
-    /** Refused: only a leader changes who takes part. */
+    /** Refused: only a leader changes the membership. */
     @Override
     final Behavior<RaftInput> onChangeMembers(ChangeMembers request) {
         request.answer().accept(new ChangeReply.NotLeader());
         return this;
     }
 
-    /** Ignored: the last tick of a leadership that is over. */
+    /** Ignored: a late tick from when this node was leader. */
     @Override
     final Behavior<RaftInput> onHeartbeatTick() {
         return this;
     }
 
-    /** Ignored: it keeps nothing about its peers that another start makes void. */
+    /** Ignored: this role keeps no state that a peer's restart invalidates. */
     @Override
-    final void onPeerRestarted(NodeId peer, boolean elsewhere) {}
+    final void onPeerRestarted(NodeId peer, boolean onNewStorage) {}
 
-    /** Never: it has asked nobody, and whoever speaks to it wakes it. */
+    /** Returns false: this role awaits no replies while quiescent, so any message wakes it. */
     @Override
-    final boolean isLateAnswer(PeerMessage message) {
+    final boolean isLateReply(PeerMessage message) {
         return false;
     }
 
-    /** What the peer has sent before it crashed is no sign of life. To a leader it is more: it tells what is on a disk, and that is so still. */
+    /**
+     * Also ignores what the peer sent before it crashed, since that is no sign of life. A leader does process such
+     * messages: they report what is on a disk, which remains true.
+     */
     @Override
     final Behavior<RaftInput> onPeerCrashed(PeerCrashed crashed) {
-        node.peers().ignoreRemainsOf(crashed.peer());
+        node.peers().ignoreInFlightFrom(crashed.peer());
         return super.onPeerCrashed(crashed);
     }
 }

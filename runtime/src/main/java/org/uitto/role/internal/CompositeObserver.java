@@ -11,68 +11,73 @@ import org.uitto.log.internal.LogView;
 import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
-/** Several observers of the same node, told one after the other. They stand in one row, for they are told of each message. */
-final class Observers implements RoleObserver {
-    private final RoleObserver[] row;
+/**
+ * Calls several observers of the same node in order. Nested composites are flattened, because observers are called for
+ * every message.
+ */
+final class CompositeObserver implements RoleObserver {
+    private final RoleObserver[] observers;
 
-    Observers(RoleObserver first, RoleObserver second) {
-        this.row = Stream.of(first, second)
-                .flatMap(each -> each instanceof Observers several ? Arrays.stream(several.row) : Stream.of(each))
+    CompositeObserver(RoleObserver first, RoleObserver second) {
+        this.observers = Stream.of(first, second)
+                .flatMap(each -> each instanceof CompositeObserver composite
+                        ? Arrays.stream(composite.observers)
+                        : Stream.of(each))
                 .toArray(RoleObserver[]::new);
     }
 
     @Override
     public void onRefused(String reason, Throwable cause) {
-        for (RoleObserver each : row) {
+        for (RoleObserver each : observers) {
             each.onRefused(reason, cause);
         }
     }
 
     @Override
     public void onStarted(RoleState initial, LogView log) {
-        for (RoleObserver each : row) {
+        for (RoleObserver each : observers) {
             each.onStarted(initial, log);
         }
     }
 
     @Override
     public void onTransition(RoleState before, Transition transition, LogView log) {
-        for (RoleObserver each : row) {
+        for (RoleObserver each : observers) {
             each.onTransition(before, transition, log);
         }
     }
 
     @Override
     public void onHalted(RoleState state, String reason, Throwable cause) {
-        for (RoleObserver each : row) {
+        for (RoleObserver each : observers) {
             each.onHalted(state, reason, cause);
         }
     }
 
     @Override
     public void onStorageFailed(Throwable cause) {
-        for (RoleObserver each : row) {
+        for (RoleObserver each : observers) {
             each.onStorageFailed(cause);
         }
     }
 
     @Override
     public void onDurable(Persisted persisted) {
-        for (RoleObserver each : row) {
+        for (RoleObserver each : observers) {
             each.onDurable(persisted);
         }
     }
 
     @Override
     public void onReceived(PeerEnvelope envelope) {
-        for (RoleObserver each : row) {
+        for (RoleObserver each : observers) {
             each.onReceived(envelope);
         }
     }
 
     @Override
     public void onSent(NodeId to, PeerMessage message) {
-        for (RoleObserver each : row) {
+        for (RoleObserver each : observers) {
             each.onSent(to, message);
         }
     }
@@ -80,7 +85,7 @@ final class Observers implements RoleObserver {
     @Override
     public Transition onDecision(RoleState before, Transition decision, LogView log) {
         Transition decided = decision;
-        for (RoleObserver each : row) {
+        for (RoleObserver each : observers) {
             decided = each.onDecision(before, decided, log);
         }
         return decided;
@@ -89,7 +94,7 @@ final class Observers implements RoleObserver {
     @Override
     public Logger log(Logger own) {
         Logger chosen = own;
-        for (RoleObserver each : row) {
+        for (RoleObserver each : observers) {
             chosen = each.log(chosen);
         }
         return chosen;

@@ -69,7 +69,7 @@ final class Call {
     }
 
     long setting(ReplicatedConfig setting) {
-        return keyspace().settings().getOrDefault(setting, setting.standard());
+        return keyspace().settings().getOrDefault(setting, setting.defaultValue());
     }
 
     void set(ReplicatedConfig setting, long value) {

@@ -22,7 +22,7 @@ final class CallCounts {
     void executed(String command, Bytes reply) {
         Calls stats = calls.computeIfAbsent(command, name -> new Calls());
         stats.count++;
-        if (!reply.isEmpty() && Replies.isError(reply)) {
+        if (!reply.isEmpty() && EncodedReplies.isError(reply)) {
             stats.failed++;
             count(reply.slice(1, Math.min(reply.length(), 64)).toString());
         }

@@ -199,9 +199,9 @@ final class Client {
     }
 
     private static boolean isComplete(PendingRequest first) {
-        Runnable due = first.atItsTurn;
+        Runnable due = first.whenFirst;
         if (due != null) {
-            first.atItsTurn = null;
+            first.whenFirst = null;
             due.run();
         }
         return first.reply != null;

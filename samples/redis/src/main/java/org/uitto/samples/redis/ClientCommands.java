@@ -83,7 +83,7 @@ final class ClientCommands {
     }
 
     private String flags(Client client) {
-        String flags = (server.questions().isBlocked(client) ? "b" : "")
+        String flags = (server.requests().isBlocked(client) ? "b" : "")
                 + (client.transaction == null ? "" : "x")
                 + (client.subscriptions() > 0 ? "P" : "");
         return flags.isEmpty() ? "N" : flags;
@@ -173,11 +173,9 @@ final class ClientCommands {
             throw new RedisError("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
         }
         for (Client client : server.clients()) {
-            if (client.id == id
-                    && client.stalledOn != null
-                    && server.questions().isBlocked(client)) {
+            if (client.id == id && client.stalledOn != null && server.requests().isBlocked(client)) {
                 client.stalledOn.isUnblocked = isError;
-                server.questions().giveUp(client.stalledOn);
+                server.requests().cancel(client.stalledOn);
                 return Reply.ONE;
             }
         }

@@ -63,7 +63,7 @@ final class ClusterView {
     Optional<Reply> moved(int slot) {
         Leadership leadership = of(slots.groupOf(slot));
         Contact address =
-                isCluster && slot != Slots.NONE && leadership.isAnothers() ? addresses.get(leadership.latest()) : null;
+                isCluster && slot != Slots.NONE && leadership.isRemote() ? addresses.get(leadership.latest()) : null;
         return address == null ? Optional.empty() : Optional.of(new Reply.Error("MOVED " + slot + " " + address));
     }
 
@@ -94,7 +94,7 @@ final class ClusterView {
                         addresses.keySet().stream()
                                 .filter(node ->
                                         !node.equals(master) && masterOf(node).equals(master))
-                                .filter(node -> groups.stream().noneMatch(group -> group.misses(node))))
+                                .filter(node -> groups.stream().noneMatch(group -> group.suspects(node))))
                 .toList();
     }
 

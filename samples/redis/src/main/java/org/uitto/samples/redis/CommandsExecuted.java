@@ -44,7 +44,7 @@ final class CommandsExecuted implements KryoSerializable {
             return after;
         }
         ExecutionContext context = new ExecutionContext(commands, state, timeMillis, seed);
-        changes.forEach(context::repeat);
+        changes.forEach(context::replay);
         return context.state();
     }
 
@@ -54,20 +54,20 @@ final class CommandsExecuted implements KryoSerializable {
         output.writeVarInt(event.changes.size(), true);
         for (ExecutionContext.Change change : event.changes) {
             output.writeVarInt(change.number() * 2 + (change.hasWaited() ? 1 : 0), true);
-            Layout.writeAll(output, change.arguments());
+            BytesCodec.writeAll(output, change.arguments());
         }
-        Layout.end(output);
+        BytesCodec.end(output);
     }
 
     static CommandsExecuted read(Input input) {
         long timeMillis = input.readVarLong(true);
         long seed = input.readLong();
         List<ExecutionContext.Change> changes = new ArrayList<>();
-        for (int left = Layout.readCount(input); left > 0; left--) {
+        for (int left = BytesCodec.readCount(input); left > 0; left--) {
             int number = input.readVarInt(true);
-            changes.add(new ExecutionContext.Change(number / 2, number % 2 == 1, Layout.readAll(input)));
+            changes.add(new ExecutionContext.Change(number / 2, number % 2 == 1, BytesCodec.readAll(input)));
         }
-        Layout.readEnd(input);
+        BytesCodec.readEnd(input);
         return new CommandsExecuted(timeMillis, seed, changes, null, null);
     }
 }

@@ -108,7 +108,7 @@ final class DumpCommands {
         try {
             Value value = dump.at(0) == OWN_TYPE
                     ? RedisType.of(dump.at(1)).read(new Input(dump.shared(), 2, end - 2))
-                    : new RedisValues(call).read(new DumpReader(dump.slice(0, end)));
+                    : new RdbDecoder(call).read(new DumpReader(dump.slice(0, end)));
             if (value.bytes() == 0 && !(value instanceof RedisString) && !(value instanceof Stream)) {
                 throw new IllegalArgumentException("A collection cannot be empty");
             }

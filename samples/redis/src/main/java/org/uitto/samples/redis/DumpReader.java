@@ -5,14 +5,14 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads the pieces that Redis' dumps are made of: lengths, strings, and the lists in which it packs small things. */
+/** Reads the primitives of Redis' RDB format: lengths, strings and listpacks. */
 final class DumpReader {
     private static final int PACKED_HEADER_BYTES = 6;
     private static final int END = 0xff;
 
     private final ByteBuffer bytes;
 
-    /** Throws {@link java.nio.BufferUnderflowException} wherever there is less than there should be. */
+    /** Creates a reader. Its methods throw {@link java.nio.BufferUnderflowException} on truncated input. */
     DumpReader(Bytes bytes) {
         this.bytes = ByteBuffer.wrap(bytes.shared()).order(ByteOrder.LITTLE_ENDIAN);
     }
@@ -21,7 +21,7 @@ final class DumpReader {
         return bytes.get() & 0xff;
     }
 
-    /** Eight bytes, the lowest first. */
+    /** Reads a little-endian 64-bit integer. */
     long fixed() {
         return bytes.getLong();
     }
@@ -42,11 +42,11 @@ final class DumpReader {
         };
     }
 
-    /** A length of things that take a byte each at least. */
+    /** Reads an element count, which cannot exceed the number of remaining bytes. */
     int count() {
         long count = length();
         if (count < 0 || count > bytes.remaining()) {
-            throw new IllegalArgumentException("There can't be " + count);
+            throw new IllegalArgumentException("Invalid element count " + count);
         }
         return (int) count;
     }
@@ -70,9 +70,9 @@ final class DumpReader {
             case 3 -> {
                 int packed = count();
                 long length = length();
-                yield unpacked(raw(packed), length);
+                yield decompress(raw(packed), length);
             }
-            default -> throw new IllegalArgumentException("There is no such string");
+            default -> throw new IllegalArgumentException("Unknown string encoding");
         };
     }
 
@@ -84,10 +84,10 @@ final class DumpReader {
         return all;
     }
 
-    /** LZF: runs of bytes, and places before where some of them were already. */
-    private static Bytes unpacked(Bytes packed, long length) {
+    /** Decompresses LZF: literal runs and back references. */
+    private static Bytes decompress(Bytes packed, long length) {
         if (length > Math.min(packed.length() * 300L, StringCommands.MAX_BYTES)) {
-            throw new IllegalArgumentException("It can't be so long");
+            throw new IllegalArgumentException("Invalid uncompressed length");
         }
         byte[] all = new byte[(int) length];
         int to = 0;
@@ -109,21 +109,21 @@ final class DumpReader {
         return Bytes.wrap(all);
     }
 
-    /** The elements of a packed list (listpack), numbers as text. */
-    static List<Bytes> packedList(Bytes packed) {
+    /** Returns the elements of a listpack, with integers as text. */
+    static List<Bytes> listpack(Bytes packed) {
         DumpReader reader = new DumpReader(packed);
         reader.raw(PACKED_HEADER_BYTES);
         List<Bytes> all = new ArrayList<>();
         while ((reader.bytes.get(reader.bytes.position()) & 0xff) != END) {
             int start = reader.bytes.position();
-            all.add(reader.packedElement());
+            all.add(reader.listpackElement());
             int size = reader.bytes.position() - start;
             reader.raw(size < 128 ? 1 : size < 16_383 ? 2 : size < 2_097_151 ? 3 : size < 268_435_455 ? 4 : 5);
         }
         return all;
     }
 
-    private Bytes packedElement() {
+    private Bytes listpackElement() {
         int first = oneByte();
         if (first < 0x80) {
             return Bytes.of(first);
@@ -140,7 +140,7 @@ final class DumpReader {
             case 0xf2 -> Bytes.of(oneByte() | oneByte() << 8 | bytes.get() << 16);
             case 0xf3 -> Bytes.of(bytes.getInt());
             case 0xf4 -> Bytes.of(bytes.getLong());
-            default -> throw new IllegalArgumentException("There is no such element");
+            default -> throw new IllegalArgumentException("Unknown listpack encoding");
         };
     }
 }

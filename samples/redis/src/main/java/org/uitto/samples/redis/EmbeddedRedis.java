@@ -13,8 +13,8 @@ import org.uitto.tools.server.ServiceCommand;
 import org.uitto.tools.server.ServingNode;
 
 /**
- * A Redis in this process: one node, which keeps its data in a folder, or one of a cluster. For tests, and for applications that bring
- * their own.
+ * An in-process Redis-compatible server: a single node with a data directory, or one node of a cluster. For tests, and
+ * for applications that embed Redis.
  */
 public final class EmbeddedRedis implements AutoCloseable {
     static final String LOOPBACK = ServiceCommand.LOOPBACK;
@@ -26,25 +26,26 @@ public final class EmbeddedRedis implements AutoCloseable {
     }
 
     /**
-     * Starts one on a free port of this machine, and returns when it serves.
+     * Starts a single node on a free loopback port, and returns when it is ready.
      *
-     * @param data the folder for its data, which is made if it is missing; what is in it from before is there again
-     * @throws SettingsRefused if the folder can't be used
+     * @param data the data directory; it is created if missing, and existing data is recovered
+     * @throws SettingsRefused if the directory cannot be used
      */
     public static EmbeddedRedis start(Path data) {
         return start(single(data), LOOPBACK, 0);
     }
 
-    /** The settings of a node that is alone. */
+    /** Returns the settings of a single-node cluster. */
     static Config single(Path data) {
         return ServingNode.alone(data, "redis");
     }
 
     /**
-     * Starts the node that {@code settings} describe, and returns when it serves: in a cluster that takes a majority.
+     * Starts the node that {@code settings} describe, and returns when it is ready, which in a cluster requires a
+     * majority.
      *
-     * @param port 0 for any that is free
-     * @throws SettingsRefused if it can't be
+     * @param port 0 for any free port
+     * @throws SettingsRefused if the node cannot start with these settings
      */
     static EmbeddedRedis start(Config settings, String host, int port) {
         Config all = ConfigFactory.parseResources("redis-node.conf")
@@ -58,9 +59,9 @@ public final class EmbeddedRedis implements AutoCloseable {
     }
 
     /**
-     * Serves it on a node that runs already, where its settings say.
+     * Serves the Redis protocol on a running node, at the address in its settings.
      *
-     * @throws SettingsRefused if it can't listen there
+     * @throws SettingsRefused if the address is missing or cannot be bound
      */
     public static void serve(ActorSystem<?> system) {
         Config settings = system.settings().config();
@@ -69,13 +70,13 @@ public final class EmbeddedRedis implements AutoCloseable {
         String node = settings.getString("uitto.node");
         Contact address = own.addresses().get(node);
         if (address == null) {
-            throw new SettingsRefused("uitto-redis.addresses does not say where node " + node
-                    + " serves clients. Write it as " + node + " = \"127.0.0.1:6379\".");
+            throw new SettingsRefused("uitto-redis.addresses has no client address for node " + node
+                    + ". Add one such as " + node + " = \"127.0.0.1:6379\".");
         }
         RedisNode.start(system, own, new InetSocketAddress(address.host(), address.port()));
     }
 
-    /** Where clients find it, such as {@code redis://127.0.0.1:6379}. */
+    /** Returns the client URL, such as {@code redis://127.0.0.1:6379}. */
     public URI uri() {
         return node.uri();
     }
@@ -84,7 +85,7 @@ public final class EmbeddedRedis implements AutoCloseable {
         return node;
     }
 
-    /** Ends it. Its data stay. */
+    /** Stops the server. Its data is kept. */
     @Override
     public void close() {
         node.close();

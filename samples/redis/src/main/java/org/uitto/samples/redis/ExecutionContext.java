@@ -7,16 +7,16 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands that run on a keyspace one after another, at one time: on the leader to find out what comes of them, and on the other
- * replicas those again that have changed something. Used by one thread, once.
+ * Executes a sequence of commands on a keyspace at one fixed time. The leader uses it to compute the replies, and the
+ * other replicas to replay the commands that changed something. Single-use and not thread-safe.
  */
-@SuppressWarnings("ReferenceEquality") // What has changed is another object.
+@SuppressWarnings("ReferenceEquality") // A changed value is a different instance.
 final class ExecutionContext {
     /**
-     * A command that has changed something.
+     * A command that changed the keyspace.
      *
-     * @param number which of the turn it was: its chance depends on it
-     * @param hasWaited whether who asked has waited for it, see {@link Call#hasWaited}
+     * @param number its position in the sequence, which seeds its random generator
+     * @param hasWaited whether it had blocked before, see {@link Call#hasWaited}
      */
     record Change(int number, boolean hasWaited, List<Bytes> arguments) {}
 
@@ -29,7 +29,7 @@ final class ExecutionContext {
     private Keyspace state;
     private int number;
 
-    /** @param seed what happens by chance depends on it */
+    /** @param seed the seed of all random choices */
     ExecutionContext(CommandTable commands, Keyspace state, long nowMillis, long seed) {
         this.commands = commands;
         this.nowMillis = nowMillis;
@@ -37,23 +37,24 @@ final class ExecutionContext {
         this.state = state.timeMillis() == nowMillis ? state : state.at(nowMillis);
     }
 
-    /** Runs a command. If it is refused, or fails, it has changed nothing. */
+    /** Runs a command. A rejected or failed command changes nothing. */
     Reply run(List<Bytes> arguments) {
         return run(number, false, arguments);
     }
 
-    /** Runs a command that has found nothing before. */
-    Reply runAgain(List<Bytes> arguments) {
+    /** Retries a blocked command. */
+    Reply retry(List<Bytes> arguments) {
         return run(number, true, arguments);
     }
 
-    /** Runs again what has run on the leader. */
-    void repeat(Change change) {
+    /** Replays a command that ran on the leader. */
+    void replay(Change change) {
         Keyspace before = state;
         run(change.number, change.hasWaited, change.arguments);
         if (state == before) {
-            throw new IllegalStateException("Nothing came of " + change.arguments.get(0)
-                    + ", which has changed something on the leader. Is this node of an older version?");
+            throw new IllegalStateException(
+                    "Replay of " + change.arguments.get(0)
+                            + " changed nothing, but it changed the state on the leader. Check whether this node runs an older version.");
         }
     }
 
@@ -70,7 +71,7 @@ final class ExecutionContext {
         } catch (RedisError refusal) {
             undo(before, touchedBefore);
             return refusal.reply();
-        } catch (RuntimeException failure) { // The same on every replica: no reason for any to end.
+        } catch (RuntimeException failure) { // The failure is the same on every replica, so none needs to stop.
             undo(before, touchedBefore);
             return new Reply.Error("ERR internal error: " + failure);
         }
@@ -86,15 +87,18 @@ final class ExecutionContext {
     }
 
     void put(Bytes key, Value value, long expiresAtMillis) {
-        boolean isNews = isNews(key, value);
+        boolean mayUnblock = mayUnblock(key, value);
         state = state.with(key, value, expiresAtMillis);
-        if (isNews) {
+        if (mayUnblock) {
             touched.add(key);
         }
     }
 
-    /** Whether there may be something for those who wait: not if a stream has the same entries to give, as after each {@code XACK}. */
-    private boolean isNews(Bytes key, Value value) {
+    /**
+     * Returns whether this write may unblock a client. A stream with the same entries and groups, as after
+     * {@code XACK}, cannot.
+     */
+    private boolean mayUnblock(Bytes key, Value value) {
         Keyspace.Entry entry = value instanceof Stream ? entry(key) : null;
         return !(value instanceof Stream after
                 && entry != null
@@ -118,7 +122,7 @@ final class ExecutionContext {
     }
 
     void publish(PubSubBacklog.Message message) {
-        state = state.with(state.bulletin().plus(message));
+        state = state.with(state.backlog().plus(message));
     }
 
     long nowMillis() {
@@ -126,7 +130,7 @@ final class ExecutionContext {
     }
 
     Random random() {
-        // Two that follow each other would begin alike.
+        // Hash the seed, because consecutive seeds give similar first values.
         return new Random(
                 Hashing.murmur3_128((int) seed).hashLong(seed + number).asLong());
     }
@@ -135,19 +139,19 @@ final class ExecutionContext {
         return state.entry(key, nowMillis);
     }
 
-    /** Those that have changed something so far, in order. */
+    /** Returns the commands that have changed the keyspace so far, in order. */
     List<Change> changes() {
         return changes;
     }
 
-    /** Whether all keys have gone since this was last asked. */
+    /** Returns whether the keyspace was flushed since the last call. */
     boolean takeCleared() {
         boolean taken = isCleared;
         isCleared = false;
         return taken;
     }
 
-    /** The keys that were changed one by one since this was last asked, in order, some of them repeatedly. */
+    /** Returns the keys that were modified individually since the last call, in order, possibly with duplicates. */
     List<Bytes> takeTouched() {
         if (touched.isEmpty()) {
             return List.of();

@@ -1,9 +1,9 @@
 package org.uitto.samples.redis;
 
-/** The commands that say when keys expire. */
+/** The commands that set and query key expiry. */
 final class ExpiryCommands {
     private static final int NO_KEY = -2;
-    private static final int NO_TIME = -1;
+    private static final int NO_EXPIRY = -1;
 
     private ExpiryCommands() {}
 
@@ -29,7 +29,7 @@ final class ExpiryCommands {
     private static Reply time(Call call, long sinceMillis, int unit) {
         Keyspace.Entry entry = call.entry(call.arg(1));
         if (entry == null || entry.expiresAtMillis() == Keyspace.NEVER) {
-            return Reply.of(entry == null ? NO_KEY : NO_TIME);
+            return Reply.of(entry == null ? NO_KEY : NO_EXPIRY);
         }
         return Reply.of((entry.expiresAtMillis() - sinceMillis + unit / 2) / unit);
     }
@@ -66,9 +66,9 @@ final class ExpiryCommands {
         }
 
         boolean allow(long before, long after) {
-            boolean hadTime = before != Keyspace.NEVER;
-            return !((onlyFirst && hadTime)
-                    || (onlyAgain && !hadTime)
+            boolean hadExpiry = before != Keyspace.NEVER;
+            return !((onlyFirst && hadExpiry)
+                    || (onlyAgain && !hadExpiry)
                     || (onlyLater && after <= before)
                     || (onlyEarlier && after >= before));
         }

@@ -1,6 +1,6 @@
 package org.uitto.samples.redis;
 
-/** Redis' patterns for names: {@code *}, {@code ?}, {@code [a-z]}, {@code [^a]}, and a backslash before what is meant as it stands. */
+/** A Redis glob pattern: {@code *}, {@code ?}, {@code [a-z]}, {@code [^a]}, and backslash escapes. */
 final class Glob {
     private final Bytes pattern;
 
@@ -8,7 +8,7 @@ final class Glob {
         this.pattern = pattern;
     }
 
-    /** Takes as long as both are, multiplied, at most: only the last star is ever tried again. */
+    /** Matches in O(pattern length * text length), because only the last star is backtracked. */
     boolean matches(Bytes text) {
         int p = 0;
         int t = 0;
@@ -34,7 +34,7 @@ final class Glob {
         return p == pattern.length();
     }
 
-    /** Where what begins at {@code start} ends: a letter, or a class of them. */
+    /** Returns the end of the token, a character or a class, that starts at {@code start}. */
     private int end(int start) {
         if (isEscape(start)) {
             return start + 2;
@@ -52,29 +52,29 @@ final class Glob {
         return pattern.at(at) == '\\' && at + 1 < pattern.length();
     }
 
-    private boolean accepts(int start, int letter) {
+    private boolean accepts(int start, int character) {
         if (isEscape(start)) {
-            return pattern.at(start + 1) == letter;
+            return pattern.at(start + 1) == character;
         }
         int first = pattern.at(start);
-        return first == '[' ? classAccepts(start + 1, letter) : first == '?' || first == letter;
+        return first == '[' ? classAccepts(start + 1, character) : first == '?' || first == character;
     }
 
-    private boolean classAccepts(int start, int letter) {
+    private boolean classAccepts(int start, int character) {
         boolean isInverted = start < pattern.length() && pattern.at(start) == '^';
         boolean isIn = false;
         int at = isInverted ? start + 1 : start;
         while (at < pattern.length() && pattern.at(at) != ']') {
             if (isEscape(at)) {
-                isIn |= pattern.at(at + 1) == letter;
+                isIn |= pattern.at(at + 1) == character;
                 at += 2;
             } else if (at + 2 < pattern.length() && pattern.at(at + 1) == '-') {
                 int one = pattern.at(at);
                 int other = pattern.at(at + 2);
-                isIn |= letter >= Math.min(one, other) && letter <= Math.max(one, other);
+                isIn |= character >= Math.min(one, other) && character <= Math.max(one, other);
                 at += 3;
             } else {
-                isIn |= pattern.at(at++) == letter;
+                isIn |= pattern.at(at++) == character;
             }
         }
         return isIn != isInverted;

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What Redis calls a hash: fields with their values. Small ones are shown in the order in which their fields came.
+ * A Redis hash. Small hashes are listed in insertion order.
  *
- * @param isLarge whether it ever had many fields, or a long one
- * @param arrivals how many fields have come so far
+ * @param isLarge whether it has ever exceeded the listpack limits
+ * @param arrivals the number of fields inserted so far
  */
 record Hash(Tree<Bytes, Field> fields, boolean isLarge, long arrivals, long bytes) implements Value {
     static final RedisType<Hash> KIND =
@@ -20,10 +20,10 @@ record Hash(Tree<Bytes, Field> fields, boolean isLarge, long arrivals, long byte
 
     private static final int OVERHEAD_BYTES = 40;
 
-    /** @param arrival which one of all fields it was */
+    /** @param arrival the field's position in insertion order */
     record Field(Bytes value, long arrival) {}
 
-    /** With a field that is new, or in the place of what it was. */
+    /** Returns this hash with the field added or replaced. */
     Hash plus(Bytes name, Bytes value, Call call) {
         Field before = fields.get(name);
         long longest = call.setting(ReplicatedConfig.HASH_MAX_LISTPACK_VALUE);
@@ -39,7 +39,7 @@ record Hash(Tree<Bytes, Field> fields, boolean isLarge, long arrivals, long byte
                 bytes + more + value.length());
     }
 
-    /** The same if there is no such field. */
+    /** Returns this hash without the field; the same instance if it is absent. */
     Hash minus(Bytes name) {
         Field field = fields.get(name);
         return field == null
@@ -51,7 +51,7 @@ record Hash(Tree<Bytes, Field> fields, boolean isLarge, long arrivals, long byte
                         bytes - name.length() - field.value.length() - OVERHEAD_BYTES);
     }
 
-    /** All fields, as they are shown. */
+    /** Returns all fields in reply order. */
     List<Map.Entry<Bytes, Field>> listed() {
         List<Map.Entry<Bytes, Field>> all = new ArrayList<>(fields.size());
         fields.forEach(all::add);
@@ -76,8 +76,8 @@ record Hash(Tree<Bytes, Field> fields, boolean isLarge, long arrivals, long byte
         output.writeVarLong(arrivals, true);
         output.writeVarInt(fields.size(), true);
         for (Map.Entry<Bytes, Field> each : fields) {
-            Layout.write(output, each.getKey());
-            Layout.write(output, each.getValue().value);
+            BytesCodec.write(output, each.getKey());
+            BytesCodec.write(output, each.getValue().value);
             output.writeVarLong(each.getValue().arrival, true);
         }
     }
@@ -87,9 +87,9 @@ record Hash(Tree<Bytes, Field> fields, boolean isLarge, long arrivals, long byte
         long arrivals = input.readVarLong(true);
         long bytes = 0;
         List<Map.Entry<Bytes, Field>> fields = new ArrayList<>();
-        for (int left = Layout.readCount(input); left > 0; left--) {
-            Bytes name = Layout.read(input);
-            Bytes value = Layout.read(input);
+        for (int left = BytesCodec.readCount(input); left > 0; left--) {
+            Bytes name = BytesCodec.read(input);
+            Bytes value = BytesCodec.read(input);
             fields.add(Map.entry(name, new Field(value, input.readVarLong(true))));
             bytes += name.length() + value.length() + OVERHEAD_BYTES;
         }

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The commands of Redis' hashes. */
-@SuppressWarnings("ReferenceEquality") // What has changed is another object.
+/** The hash commands. */
+@SuppressWarnings("ReferenceEquality") // A changed value is a different instance.
 final class HashCommands {
     private HashCommands() {}
 
@@ -19,12 +19,12 @@ final class HashCommands {
             boolean isNew = value(call, call.arg(2)) == null;
             return Reply.of(isNew ? set(call) : 0);
         });
-        all.add("hget", 3, "readonly fast", call -> shown(value(call, call.arg(2))));
+        all.add("hget", 3, "readonly fast", call -> toReply(value(call, call.arg(2))));
         all.add("hmget", -3, "readonly fast", call -> {
             Hash hash = hash(call);
             return Reply.array(call.args().stream()
                     .skip(2)
-                    .map(name -> shown(value(hash, name)))
+                    .map(name -> toReply(value(hash, name)))
                     .toList());
         });
         all.add("hdel", -3, "write fast", HashCommands::delete);
@@ -47,7 +47,8 @@ final class HashCommands {
                 "hrandfield",
                 -2,
                 "readonly",
-                call -> Sample.reply(call, hash(call).fields(), "WITHVALUES", field -> Reply.of(field.value())));
+                call -> RandomElements.reply(
+                        call, hash(call).fields(), "WITHVALUES", field -> Reply.of(field.value())));
         all.add(
                 "hscan",
                 -3,
@@ -70,17 +71,17 @@ final class HashCommands {
         return field == null ? null : field.value();
     }
 
-    private static Reply shown(@Nullable Bytes value) {
+    private static Reply toReply(@Nullable Bytes value) {
         return value == null ? Reply.NULL : Reply.of(value);
     }
 
-    private static List<Reply> list(Call call, BiFunction<Bytes, Bytes, List<Reply>> shown) {
+    private static List<Reply> list(Call call, BiFunction<Bytes, Bytes, List<Reply>> toReply) {
         return hash(call).listed().stream()
-                .flatMap(each -> shown.apply(each.getKey(), each.getValue().value()).stream())
+                .flatMap(each -> toReply.apply(each.getKey(), each.getValue().value()).stream())
                 .toList();
     }
 
-    /** Gives how many of the fields are new. */
+    /** Sets the fields and returns how many are new. */
     private static int set(Call call) {
         if (call.count() % 2 != 0) {
             throw new RedisError("ERR wrong number of arguments for '"

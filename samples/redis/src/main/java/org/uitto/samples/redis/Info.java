@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.uitto.node.Contact;
 
-/** What {@code INFO} tells, under the names that dashboards look for. */
+/** Builds the reply to {@code INFO}, with the field names that dashboards expect. */
 final class Info {
-    /** The only section that comes only if it is asked for, or all are. */
+    /** The only section that is not included by default. */
     private static final String COMMANDS = "Commandstats";
 
     private final RedisServer server;
@@ -29,22 +29,22 @@ final class Info {
         sections.put("Persistence", this::persistence);
         sections.put("Stats", this::statistics);
         sections.put("Replication", this::replication);
-        sections.put("CPU", Info::processor);
+        sections.put("CPU", Info::cpu);
         sections.put(COMMANDS, server.statistics().calls::byCommand);
         sections.put("Errorstats", server.statistics().calls::byError);
         sections.put("Cluster", () -> "cluster_enabled:" + (server.cluster().isCluster() ? 1 : 0) + "\n");
         sections.put("Keyspace", this::keyspace);
     }
 
-    /** @param wanted the names of sections, or of groups of them */
-    Reply of(List<Bytes> wanted) {
-        boolean isAll = wanted.stream().anyMatch(name -> name.is("ALL") || name.is("EVERYTHING"));
-        boolean isUsual = wanted.isEmpty() || wanted.stream().anyMatch(name -> name.is("DEFAULT"));
+    /** @param requested the names of sections, or of groups of sections */
+    Reply of(List<Bytes> requested) {
+        boolean isAll = requested.stream().anyMatch(name -> name.is("ALL") || name.is("EVERYTHING"));
+        boolean isDefault = requested.isEmpty() || requested.stream().anyMatch(name -> name.is("DEFAULT"));
         List<String> texts = new ArrayList<>();
         sections.forEach((name, lines) -> {
             if (isAll
-                    || (isUsual && !name.equals(COMMANDS))
-                    || wanted.stream().anyMatch(each -> each.is(name.toUpperCase(Locale.ROOT)))) {
+                    || (isDefault && !name.equals(COMMANDS))
+                    || requested.stream().anyMatch(each -> each.is(name.toUpperCase(Locale.ROOT)))) {
                 texts.add(("# " + name + "\n" + lines.get()).replace("\n", "\r\n"));
             }
         });
@@ -83,13 +83,13 @@ final class Info {
                 """.formatted(
                         server.clients().size(),
                         settings.maxClients(),
-                        server.questions().blocked());
+                        server.requests().blocked());
     }
 
     private String memory() {
         Runtime runtime = Runtime.getRuntime();
         long used = server.store().bytes();
-        long most = server.store().maxBytes();
+        long max = server.store().maxBytes();
         return """
                 used_memory:%s
                 used_memory_human:%s
@@ -98,10 +98,11 @@ final class Info {
                 maxmemory_human:%s
                 maxmemory_policy:noeviction
                 lazyfree_pending_objects:0
-                """.formatted(used, inShort(used), runtime.totalMemory() - runtime.freeMemory(), most, inShort(most));
+                """.formatted(
+                used, humanReadable(used), runtime.totalMemory() - runtime.freeMemory(), max, humanReadable(max));
     }
 
-    private static String inShort(long bytes) {
+    private static String humanReadable(long bytes) {
         double number = bytes;
         int unit = 0;
         while (number >= 1024 && unit < 3) {
@@ -111,7 +112,7 @@ final class Info {
         return unit == 0 ? bytes + "B" : String.format(Locale.ROOT, "%.2f%s", number, "BKMG".charAt(unit));
     }
 
-    /** Whatever was acknowledged is on disk. */
+    /** Every acknowledged write is durable. */
     private String persistence() {
         return """
                 loading:0
@@ -172,8 +173,8 @@ final class Info {
                 .toString();
     }
 
-    /** The system's part is in the user's: Java doesn't tell them apart. */
-    private static String processor() {
+    /** System time is included in user time, because Java does not report them separately. */
+    private static String cpu() {
         Duration used = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
         return """
                 used_cpu_sys:0.000000

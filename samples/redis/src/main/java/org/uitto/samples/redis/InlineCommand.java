@@ -4,7 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A command as people type it with {@code telnet}: words in a line, some of them in quotation marks. */
+/** Parses an inline command, as typed in {@code telnet}: a line of words, some of them quoted. */
 final class InlineCommand {
     private final Bytes line;
     private int at;
@@ -29,21 +29,21 @@ final class InlineCommand {
         return at < line.length();
     }
 
-    private static boolean isSpace(int letter) {
-        return letter == ' ' || (letter >= '\t' && letter <= '\r') || letter == 0;
+    private static boolean isSpace(int character) {
+        return character == ' ' || (character >= '\t' && character <= '\r') || character == 0;
     }
 
     private Bytes word() throws ProtocolError {
         ByteArrayOutputStream word = new ByteArrayOutputStream();
         while (at < line.length() && !isSpace(line.at(at))) {
-            int letter = line.at(at++);
-            if (letter == '"' || letter == '\'') {
-                quoted(letter, word);
+            int character = line.at(at++);
+            if (character == '"' || character == '\'') {
+                quoted(character, word);
                 if (at < line.length() && !isSpace(line.at(at))) {
                     throw unbalanced();
                 }
             } else {
-                word.write(letter);
+                word.write(character);
             }
         }
         return Bytes.wrap(word.toByteArray());
@@ -55,21 +55,21 @@ final class InlineCommand {
 
     private void quoted(int mark, ByteArrayOutputStream word) throws ProtocolError {
         while (at < line.length()) {
-            int letter = line.at(at++);
-            if (letter == mark) {
+            int character = line.at(at++);
+            if (character == mark) {
                 return;
-            } else if (letter == '\\' && at < line.length() && (mark == '"' || line.at(at) == '\'')) {
+            } else if (character == '\\' && at < line.length() && (mark == '"' || line.at(at) == '\'')) {
                 word.write(mark == '"' ? escaped() : line.at(at++));
             } else {
-                word.write(letter);
+                word.write(character);
             }
         }
         throw unbalanced();
     }
 
     private int escaped() {
-        int letter = line.at(at++);
-        if (letter == 'x' && at + 1 < line.length()) {
+        int character = line.at(at++);
+        if (character == 'x' && at + 1 < line.length()) {
             int high = Character.digit(line.at(at), 16);
             int low = Character.digit(line.at(at + 1), 16);
             if (high >= 0 && low >= 0) {
@@ -77,7 +77,7 @@ final class InlineCommand {
                 return high * 16 + low;
             }
         }
-        int index = "nrtba".indexOf(letter);
-        return index < 0 ? letter : "\n\r\t\b\u0007".charAt(index);
+        int index = "nrtba".indexOf(character);
+        return index < 0 ? character : "\n\r\t\b\u0007".charAt(index);
     }
 }

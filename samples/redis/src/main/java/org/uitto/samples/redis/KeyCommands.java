@@ -7,7 +7,7 @@ import java.util.Random;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The commands for keys of whatever type. */
+/** The commands that apply to keys of any type. */
 final class KeyCommands {
     private KeyCommands() {}
 
@@ -145,7 +145,7 @@ final class KeyCommands {
                 return Reply.of(key);
             }
         }
-        return Reply.NULL; // All but a few have expired, and are about to be removed.
+        return Reply.NULL; // Nearly all keys have expired and are about to be removed.
     }
 
     private static Reply clear(Call call) {
@@ -156,7 +156,7 @@ final class KeyCommands {
         return Reply.OK;
     }
 
-    /** Whether Redis would have it once only: a number of up to four digits. */
+    /** Returns whether Redis would use a shared object for the value: an integer of up to four digits. */
     private static boolean isShared(Value value) {
         return value instanceof RedisString text
                 && text.encoding().equals("int")

@@ -13,23 +13,26 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.Immutable;
 
-/** All keys with their values: the state of the replicated actor. Immutable; a changed one shares nearly all with the one before. */
+/**
+ * The state of the replicated actor: all keys and their values. Immutable; each version shares most of its structure
+ * with the previous one.
+ */
 @Immutable
 final class Keyspace implements KryoSerializable {
-    /** A time that never comes. */
+    /** The expiry time of a key that does not expire. */
     static final long NEVER = Long.MAX_VALUE;
 
     private static final int OVERHEAD_BYTES = 48;
     private static final int DEADLINE_BYTES = 16;
 
-    /** What there is without any key. */
+    /** The size of an empty keyspace. */
     private static final int EMPTY_BYTES = 64;
 
     /**
-     * What is under a key.
+     * The entry of a key.
      *
-     * @param expiresAtMillis from when on it is as if it were not there; {@link #NEVER} if it stays
-     * @param version of all changes so far, the one that made this; at least 1
+     * @param expiresAtMillis the time from which the key counts as absent; {@link #NEVER} for no expiry
+     * @param version the number of the change that wrote this entry; at least 1
      */
     record Entry(Value value, long expiresAtMillis, long version) {}
 
@@ -39,78 +42,70 @@ final class Keyspace implements KryoSerializable {
     }
 
     /**
-     * What is there beside the keys.
+     * The state other than the keys.
      *
-     * @param timeMillis the replicated time of the last event: none of a later one is before it
-     * @param settings what clients have set, of the others {@link ReplicatedConfig#standard()} holds
+     * @param timeMillis the replicated time of the last event; it never decreases
+     * @param settings the values set by clients; the others have their {@link ReplicatedConfig#defaultValue()}
      */
-    private record Surroundings(long timeMillis, PubSubBacklog bulletin, Map<ReplicatedConfig, Long> settings) {}
+    private record Metadata(long timeMillis, PubSubBacklog backlog, Map<ReplicatedConfig, Long> settings) {}
 
     static final Keyspace EMPTY = new Keyspace(
-            Table.empty(),
-            Tree.empty(Deadline.ORDER),
-            0,
-            EMPTY_BYTES,
-            new Surroundings(0, PubSubBacklog.EMPTY, Map.of()));
+            Table.empty(), Tree.empty(Deadline.ORDER), 0, EMPTY_BYTES, new Metadata(0, PubSubBacklog.EMPTY, Map.of()));
 
     private final Table<Entry> entries;
     private final Tree<Deadline, Boolean> deadlines;
     private final long changes;
     private final long bytes;
-    private final Surroundings surroundings;
+    private final Metadata metadata;
 
     private Keyspace(
-            Table<Entry> entries,
-            Tree<Deadline, Boolean> deadlines,
-            long changes,
-            long bytes,
-            Surroundings surroundings) {
+            Table<Entry> entries, Tree<Deadline, Boolean> deadlines, long changes, long bytes, Metadata metadata) {
         this.entries = entries;
         this.deadlines = deadlines;
         this.changes = changes;
         this.bytes = bytes;
-        this.surroundings = surroundings;
+        this.metadata = metadata;
     }
 
-    /** All of them, also those that have expired and are yet to be removed. Ordered by {@link Bytes#BY_HASH}. */
+    /** Returns all entries, including expired ones that are not yet removed, ordered by {@link Bytes#BY_HASH}. */
     Table<Entry> entries() {
         return entries;
     }
 
-    /** What is under {@code key} at the time {@code nowMillis}. */
+    /** Returns the entry of {@code key}, or null if it is missing or expired at {@code nowMillis}. */
     @Nullable
     Entry entry(Bytes key, long nowMillis) {
         Entry entry = entries.get(key);
         return entry == null || entry.expiresAtMillis <= nowMillis ? null : entry;
     }
 
-    /** How many keys have been changed, one of them twice if it was changed twice. */
+    /** Returns the total number of key changes. */
     long changes() {
         return changes;
     }
 
     /**
-     * How much it holds: the bytes of clients, and for each key, item, field or member at least a quarter of the memory that the objects
-     * around it take, so that small ones are not too many.
+     * Returns the accounted size: the clients' bytes, plus at least 25 % of the object overhead of each key, item,
+     * field or member, which limits the number of small ones.
      */
     long bytes() {
         return bytes;
     }
 
-    /** How much it may hold: what clients have set as {@code maxmemory}, but no more than {@code most}. */
-    long maxBytes(long most) {
-        long wanted = surroundings.settings.getOrDefault(ReplicatedConfig.MAXMEMORY, 0L);
-        return wanted == 0 ? most : Math.min(wanted, most);
+    /** Returns the size limit: {@code maxmemory} if a client has set it, capped at {@code max}. */
+    long maxBytes(long max) {
+        long configured = metadata.settings.getOrDefault(ReplicatedConfig.MAXMEMORY, 0L);
+        return configured == 0 ? max : Math.min(configured, max);
     }
 
-    /** How many keys will expire. */
+    /** Returns the number of keys with an expiry. */
     int expiring() {
         return deadlines.size();
     }
 
     /** The replicated time of the last event. */
     long timeMillis() {
-        return surroundings.timeMillis;
+        return metadata.timeMillis;
     }
 
     /** When the next key expires, or {@link #NEVER}. */
@@ -118,11 +113,11 @@ final class Keyspace implements KryoSerializable {
         return deadlines.isEmpty() ? NEVER : deadlines.at(0).getKey().atMillis();
     }
 
-    /** The keys that have expired at the time {@code nowMillis}, the first of them, {@code most} at the most. */
-    List<Bytes> expired(long nowMillis, int most) {
+    /** Returns up to {@code max} keys that have expired at {@code nowMillis}, earliest first. */
+    List<Bytes> expired(long nowMillis, int max) {
         List<Bytes> expired = new ArrayList<>();
         for (Map.Entry<Deadline, Boolean> each : deadlines) {
-            if (each.getKey().atMillis() > nowMillis || expired.size() == most) {
+            if (each.getKey().atMillis() > nowMillis || expired.size() == max) {
                 break;
             }
             expired.add(each.getKey().key());
@@ -148,7 +143,7 @@ final class Keyspace implements KryoSerializable {
                 nextDeadlines,
                 changes + 1,
                 bytes + bytesOf(key, entry) - (before == null ? 0 : bytesOf(key, before)),
-                surroundings);
+                metadata);
     }
 
     Keyspace without(Bytes key) {
@@ -160,7 +155,7 @@ final class Keyspace implements KryoSerializable {
                         withoutDeadline(key, before),
                         changes + 1,
                         bytes - bytesOf(key, before),
-                        surroundings);
+                        metadata);
     }
 
     private Tree<Deadline, Boolean> withoutDeadline(Bytes key, @Nullable Entry entry) {
@@ -176,64 +171,64 @@ final class Keyspace implements KryoSerializable {
                 + (entry.expiresAtMillis == NEVER ? 0 : DEADLINE_BYTES);
     }
 
-    /** Without any key. */
+    /** Returns this keyspace without any keys. */
     Keyspace cleared() {
-        return new Keyspace(EMPTY.entries, EMPTY.deadlines, changes + 1, EMPTY_BYTES, surroundings);
+        return new Keyspace(EMPTY.entries, EMPTY.deadlines, changes + 1, EMPTY_BYTES, metadata);
     }
 
     Keyspace at(long timeMillis) {
-        return with(new Surroundings(timeMillis, surroundings.bulletin, surroundings.settings));
+        return with(new Metadata(timeMillis, metadata.backlog, metadata.settings));
     }
 
-    PubSubBacklog bulletin() {
-        return surroundings.bulletin;
+    PubSubBacklog backlog() {
+        return metadata.backlog;
     }
 
-    Keyspace with(PubSubBacklog bulletin) {
-        return with(new Surroundings(surroundings.timeMillis, bulletin, surroundings.settings));
+    Keyspace with(PubSubBacklog backlog) {
+        return with(new Metadata(metadata.timeMillis, backlog, metadata.settings));
     }
 
     Map<ReplicatedConfig, Long> settings() {
-        return surroundings.settings;
+        return metadata.settings;
     }
 
     Keyspace with(ReplicatedConfig setting, long value) {
         Map<ReplicatedConfig, Long> settings = new EnumMap<>(ReplicatedConfig.class);
-        settings.putAll(surroundings.settings);
+        settings.putAll(metadata.settings);
         settings.put(setting, value);
-        return with(new Surroundings(surroundings.timeMillis, surroundings.bulletin, settings));
+        return with(new Metadata(metadata.timeMillis, metadata.backlog, settings));
     }
 
-    private Keyspace with(Surroundings next) {
+    private Keyspace with(Metadata next) {
         return new Keyspace(entries, deadlines, changes, bytes, next);
     }
 
     void write(Output output) {
         output.writeVarLong(changes, true);
-        output.writeVarLong(surroundings.timeMillis, true);
-        surroundings.bulletin.write(output);
-        ReplicatedConfig.write(output, surroundings.settings);
+        output.writeVarLong(metadata.timeMillis, true);
+        metadata.backlog.write(output);
+        ReplicatedConfig.write(output, metadata.settings);
         output.writeVarInt(entries.size(), true);
         for (Map.Entry<Bytes, Entry> each : entries) {
             Entry entry = each.getValue();
-            Layout.write(output, each.getKey());
+            BytesCodec.write(output, each.getKey());
             output.writeVarLong(entry.expiresAtMillis == NEVER ? 0 : entry.expiresAtMillis, true);
             output.writeVarLong(entry.version, true);
             output.writeByte(entry.value.kind().id());
             entry.value.kind().write(output, entry.value);
         }
-        Layout.end(output);
+        BytesCodec.end(output);
     }
 
     static Keyspace read(Input input) {
         long changes = input.readVarLong(true);
-        Surroundings surroundings =
-                new Surroundings(input.readVarLong(true), PubSubBacklog.read(input), ReplicatedConfig.read(input));
+        Metadata metadata =
+                new Metadata(input.readVarLong(true), PubSubBacklog.read(input), ReplicatedConfig.read(input));
         Table<Entry> entries = Table.empty();
         TreeMap<Deadline, Boolean> deadlines = new TreeMap<>(Deadline.ORDER);
         long bytes = EMPTY_BYTES;
-        for (int left = Layout.readCount(input); left > 0; left--) {
-            Bytes key = Layout.read(input);
+        for (int left = BytesCodec.readCount(input); left > 0; left--) {
+            Bytes key = BytesCodec.read(input);
             long expiresAt = input.readVarLong(true);
             long version = input.readVarLong(true);
             Entry entry =
@@ -244,20 +239,16 @@ final class Keyspace implements KryoSerializable {
                 deadlines.put(new Deadline(expiresAt, key), true);
             }
         }
-        Layout.readEnd(input);
+        BytesCodec.readEnd(input);
         return new Keyspace(
-                entries,
-                Tree.ofSorted(Deadline.ORDER, List.copyOf(deadlines.entrySet())),
-                changes,
-                bytes,
-                surroundings);
+                entries, Tree.ofSorted(Deadline.ORDER, List.copyOf(deadlines.entrySet())), changes, bytes, metadata);
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
         if (!(other instanceof Keyspace keyspace)
                 || changes != keyspace.changes
-                || !surroundings.equals(keyspace.surroundings)
+                || !metadata.equals(keyspace.metadata)
                 || entries.size() != keyspace.entries.size()) {
             return false;
         }
@@ -271,6 +262,6 @@ final class Keyspace implements KryoSerializable {
 
     @Override
     public int hashCode() {
-        return Objects.hash(changes, surroundings, entries.size());
+        return Objects.hash(changes, metadata, entries.size());
     }
 }

@@ -2,16 +2,16 @@ package org.uitto.samples.redis;
 
 import java.util.Optional;
 
-/** Who leads one group, as far as this node has heard. Belongs to the {@link RedisServer}. */
+/** This node's knowledge of the leader of one group. Confined to the {@link RedisServer}'s thread. */
 final class Leadership {
-    private static final long MISSING_NANOS = 15_000_000_000L;
+    private static final long SUSPECT_NANOS = 15_000_000_000L;
 
     private final String own;
     private String latest;
     private boolean isKnown;
     private long term;
-    private String missing = "";
-    private long missingSinceNanos;
+    private String suspect = "";
+    private long suspectSinceNanos;
 
     /** @param own this node */
     Leadership(String own) {
@@ -19,21 +19,21 @@ final class Leadership {
         this.latest = own;
     }
 
-    /** Notes who leads in {@code newTerm}, as far as that is known. */
-    void lead(long newTerm, Optional<String> leader) {
+    /** Records the leader of {@code newTerm}, if known. */
+    void onLeader(long newTerm, Optional<String> leader) {
         if (newTerm >= term) {
             term = newTerm;
             isKnown = leader.isPresent();
             if (leader.isPresent() && !latest.equals(leader.get())) {
-                missing = latest;
-                missingSinceNanos = System.nanoTime();
+                suspect = latest;
+                suspectSinceNanos = System.nanoTime();
                 latest = leader.get();
             }
         }
     }
 
-    /** This node's leadership of {@code lostTerm} is over. */
-    void lost(long lostTerm) {
+    /** Records that this node has lost its leadership of {@code lostTerm}. */
+    void onLeadershipLost(long lostTerm) {
         if (lostTerm >= term && isOwn()) {
             isKnown = false;
         }
@@ -47,11 +47,11 @@ final class Leadership {
         return isKnown && latest.equals(own);
     }
 
-    boolean isAnothers() {
+    boolean isRemote() {
         return isKnown && !latest.equals(own);
     }
 
-    /** Who leads, or has led last. */
+    /** Returns the current or most recent leader. */
     String latest() {
         return latest;
     }
@@ -61,10 +61,10 @@ final class Leadership {
     }
 
     /**
-     * Whether another node has just ceased to lead, and so may be lost. Clients are not told of it for a while: some, such as Lettuce,
-     * would wait for it with what they have to say, as long as it is in the list.
+     * Returns whether {@code node} is another node that has just lost the leadership, and so may be down. It is hidden
+     * from clients for a while, because some, such as Lettuce, keep queueing commands for any listed node.
      */
-    boolean misses(String node) {
-        return node.equals(missing) && !node.equals(own) && System.nanoTime() - missingSinceNanos < MISSING_NANOS;
+    boolean suspects(String node) {
+        return node.equals(suspect) && !node.equals(own) && System.nanoTime() - suspectSinceNanos < SUSPECT_NANOS;
     }
 }

@@ -3,7 +3,7 @@ package org.uitto.samples.redis;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The commands that put items into Redis' lists, and find, show and remove them. */
+/** The list commands that push, find, read and remove items. */
 final class ListCommands {
     private ListCommands() {}
 
@@ -19,12 +19,12 @@ final class ListCommands {
         }
         all.add("llen", 2, "readonly fast", call -> Reply.of(items(call).size()));
         all.add("lrange", 4, "readonly", call -> {
-            RankRange span = span(call);
-            return Reply.bulks(items(call).in(span, false));
+            RankRange range = range(call);
+            return Reply.bulks(items(call).range(range, false));
         });
         all.add("ltrim", 4, "write", call -> {
-            RankRange span = span(call);
-            put(call, call.arg(1), items(call), items(call).only(span.size() == 0 ? new RankRange(0, 0) : span));
+            RankRange range = range(call);
+            put(call, call.arg(1), items(call), items(call).trim(range.size() == 0 ? new RankRange(0, 0) : range));
             return Reply.OK;
         });
         all.add("lindex", 3, "readonly", call -> {
@@ -35,7 +35,7 @@ final class ListCommands {
         all.add("linsert", 5, "write denyoom", ListCommands::insert);
         all.add("lrem", 4, "write", ListCommands::remove);
         all.add("lpos", -3, "readonly", ListCommands::find);
-        ListPops.addTo(all);
+        ListPopCommands.addTo(all);
     }
 
     private static RedisList items(Call call) {
@@ -43,7 +43,7 @@ final class ListCommands {
         return items == null ? RedisList.NONE : items;
     }
 
-    /** Stores what has become of a list: nothing, if it has no items. */
+    /** Stores the modified list, or removes the key if the list is empty. */
     static void put(Call call, Bytes key, RedisList before, RedisList after) {
         if (after.size() == 0) {
             call.remove(key);
@@ -61,13 +61,13 @@ final class ListCommands {
         return Reply.of(items.size());
     }
 
-    private static RankRange span(Call call) {
-        long start = call.integer(2); // That they are numbers comes first.
+    private static RankRange range(Call call) {
+        long start = call.integer(2); // Parse errors take precedence over type errors.
         long end = call.integer(3);
         return RankRange.ofRanks(start, end, items(call).size());
     }
 
-    /** The place that the second argument names; -1 if there is none. */
+    /** Returns the index given by the second argument; -1 if it is out of range. */
     private static int index(Call call) {
         int size = items(call).size();
         if (size == 0) {
@@ -103,39 +103,42 @@ final class ListCommands {
         return Reply.of(items.size() + 1);
     }
 
-    /** The places of {@code item}, the first ones, or the last ones first. */
-    private static List<Integer> places(RedisList items, Bytes item, boolean isBackwards, long most, long seen) {
-        List<Integer> places = new ArrayList<>();
-        int place = 0;
-        for (Bytes each : isBackwards ? items.in(new RankRange(0, items.size()), true) : items.all()) {
-            if (places.size() >= most || place >= seen) {
+    /** Returns the indexes of {@code item}, searching from the head or from the tail. */
+    private static List<Integer> positions(
+            RedisList items, Bytes item, boolean isBackwards, long max, long maxScanned) {
+        List<Integer> positions = new ArrayList<>();
+        int position = 0;
+        for (Bytes each : isBackwards ? items.range(new RankRange(0, items.size()), true) : items.all()) {
+            if (positions.size() >= max || position >= maxScanned) {
                 break;
             } else if (each.equals(item)) {
-                places.add(isBackwards ? items.size() - 1 - place : place);
+                positions.add(isBackwards ? items.size() - 1 - position : position);
             }
-            place++;
+            position++;
         }
-        return places;
+        return positions;
     }
 
     private static Reply remove(Call call) {
         long count = call.integer(2);
         RedisList before = items(call);
-        boolean isAll = count == 0 || count == Long.MIN_VALUE; // The latter has no opposite.
-        List<Integer> places =
-                places(before, call.arg(3), count < 0, isAll ? Long.MAX_VALUE : Math.abs(count), Long.MAX_VALUE);
+        boolean isAll = count == 0 || count == Long.MIN_VALUE; // MIN_VALUE cannot be negated.
+        List<Integer> positions =
+                positions(before, call.arg(3), count < 0, isAll ? Long.MAX_VALUE : Math.abs(count), Long.MAX_VALUE);
         RedisList after = before;
-        for (int i = 0; i < places.size(); i++) { // The last place first, so that the others stay what they are.
-            after = after.minus(places.get(count < 0 ? i : places.size() - 1 - i));
+        for (int i = 0;
+                i < positions.size();
+                i++) { // Remove from the highest index down, so that the other indexes stay valid.
+            after = after.minus(positions.get(count < 0 ? i : positions.size() - 1 - i));
         }
         put(call, call.arg(1), before, after);
-        return Reply.of(places.size());
+        return Reply.of(positions.size());
     }
 
     private static Reply find(Call call) {
         long rank = 1;
         long count = -1;
-        long seen = 0;
+        long maxScanned = 0;
         for (int i = 3; i < call.count(); i += 2) {
             if (i + 1 == call.count()) {
                 throw RedisError.syntax();
@@ -151,21 +154,23 @@ final class ListCommands {
             } else if (call.is(i, "COUNT")) {
                 count = notNegative(call, i);
             } else if (call.is(i, "MAXLEN")) {
-                seen = notNegative(call, i);
+                maxScanned = notNegative(call, i);
             } else {
                 throw RedisError.syntax();
             }
         }
         long skipped = Math.abs(rank) - 1;
-        long most = count == 0 ? Long.MAX_VALUE : skipped + Math.abs(count);
-        List<Integer> places = places(
+        long max = count == 0 ? Long.MAX_VALUE : skipped + Math.abs(count);
+        List<Integer> positions = positions(
                 items(call),
                 call.arg(2),
                 rank < 0,
-                most < 0 ? Long.MAX_VALUE : most,
-                seen == 0 ? Long.MAX_VALUE : seen);
-        List<Reply> found =
-                places.stream().skip(skipped).map(place -> Reply.of(place)).toList();
+                max < 0 ? Long.MAX_VALUE : max,
+                maxScanned == 0 ? Long.MAX_VALUE : maxScanned);
+        List<Reply> found = positions.stream()
+                .skip(skipped)
+                .map(position -> Reply.of(position))
+                .toList();
         return count >= 0 ? Reply.array(found) : found.isEmpty() ? Reply.NULL : found.get(0);
     }
 

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that a node answers by itself: about the connection, the node and the cluster, not about keys. */
+/** The commands that a node handles locally: those about the connection, the node and the cluster. */
 final class LocalCommands {
-    /** What such a command does. */
+    /** The implementation of a local command. */
     @FunctionalInterface
     interface Body {
-        /** Gives the reply; null if it comes later. */
+        /** Returns the reply; null if it is sent later. */
         @Nullable
         Reply run(Client client, List<Bytes> arguments);
     }
@@ -18,7 +18,7 @@ final class LocalCommands {
     private final CommandTable all;
     private final Map<String, Body> bodies = new HashMap<>();
 
-    /** @param all get these too */
+    /** @param all the command table to which local commands are also added */
     LocalCommands(CommandTable all) {
         this.all = all;
     }
@@ -29,11 +29,11 @@ final class LocalCommands {
 
     /** @param hasKeys whether all its arguments are keys */
     void add(String name, int arity, String flags, boolean hasKeys, Body body) {
-        all.add(name, arity, flags, hasKeys ? 1 : 0, hasKeys ? -1 : 0, hasKeys ? 1 : 0, LocalCommands::runElsewhere);
+        all.add(name, arity, flags, hasKeys ? 1 : 0, hasKeys ? -1 : 0, hasKeys ? 1 : 0, LocalCommands::failOnKeyspace);
         bodies.put(name, body);
     }
 
-    private static Reply runElsewhere(Call call) {
+    private static Reply failOnKeyspace(Call call) {
         throw new IllegalStateException(call.arg(0) + " does not run on keys");
     }
 
@@ -45,7 +45,7 @@ final class LocalCommands {
     }
 
     void addSubcommand(String container, String name, int arity, Body body) {
-        all.addSubcommand(container, name, arity, LocalCommands::runElsewhere);
+        all.addSubcommand(container, name, arity, LocalCommands::failOnKeyspace);
         bodies.put(container + "|" + name, body);
     }
 

@@ -4,9 +4,9 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 
-/** How Redis reads and writes numbers; the same on every node and every Java. */
+/** Parses and formats numbers as Redis does, identically on every node and Java version. */
 final class Numbers {
-    /** The range of the numbers that Redis adds up with {@code INCRBYFLOAT}: ten to the power of this. */
+    /** The largest decimal exponent that Redis accepts in {@code INCRBYFLOAT}. */
     private static final int MAX_EXPONENT = 4932;
 
     private static final int DECIMALS = 17;
@@ -15,7 +15,7 @@ final class Numbers {
 
     private Numbers() {}
 
-    /** Whether it is exactly what Redis would write for an integer of 64 bits. */
+    /** Returns whether {@code text} is the canonical form of a 64-bit integer. */
     static boolean isInteger(Bytes text) {
         int length = text.length();
         if (length == 0 || length > MAX_DIGITS) {
@@ -42,7 +42,7 @@ final class Numbers {
         }
     }
 
-    /** @throws RedisError if it is none */
+    /** @throws RedisError if {@code text} is not an integer */
     static long integer(Bytes text) {
         if (!isInteger(text)) {
             throw RedisError.notInteger();
@@ -50,15 +50,16 @@ final class Numbers {
         boolean isNegative = text.at(0) == '-';
         long value = 0;
         for (int i = isNegative ? 1 : 0; i < text.length(); i++) {
-            value = value * 10 - (text.at(i) - '0'); // Below zero there is room for one more.
+            value = value * 10
+                    - (text.at(i) - '0'); // Accumulate negatively, because the negative range is larger by one.
         }
         return isNegative ? value : -value;
     }
 
     /**
-     * A number that may have decimals, or be infinite.
+     * Parses a floating-point number, which may be infinite.
      *
-     * @throws RedisError if it is none
+     * @throws RedisError if {@code text} is not a number
      */
     static double real(Bytes text) {
         String word = text.toString();
@@ -75,7 +76,7 @@ final class Numbers {
         }
     }
 
-    /** Whether it has digits, a sign, a point and an exponent only, all in their places. */
+    /** Returns whether {@code text} is a well-formed decimal, with only digits, a sign, a point and an exponent. */
     private static boolean isDecimal(Bytes text) {
         if (text.length() > 400) {
             return false;
@@ -93,7 +94,7 @@ final class Numbers {
         }
     }
 
-    /** With 17 digits, of which zeros at the end are left out, as C does it for {@code %.17g}. */
+    /** Formats like C's {@code %.17g}: 17 significant digits without trailing zeros. */
     static String text(double value) {
         if (Double.isInfinite(value) || Double.isNaN(value)) {
             return Double.isNaN(value) ? "nan" : value > 0 ? "inf" : "-inf";
@@ -111,9 +112,9 @@ final class Numbers {
     }
 
     /**
-     * What {@code INCRBYFLOAT} makes of two numbers: exactly, to 17 decimals.
+     * Adds two numbers for {@code INCRBYFLOAT}: exactly, then rounded to 17 decimals.
      *
-     * @throws RedisError if one of them is none, or the sum is infinite
+     * @throws RedisError if one is not a number, or the sum is infinite
      */
     static Bytes sum(Bytes one, Bytes other) {
         if ((Double.isInfinite(real(one)) && !isDecimal(one))

@@ -3,42 +3,45 @@ package org.uitto.samples.redis;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** What a client has asked: its reply is sent when those of all before it have been. Belongs to the {@link RedisServer}. */
+/**
+ * A client request whose reply has not been sent. Replies are sent in request order. Confined to the
+ * {@link RedisServer}'s thread.
+ */
 final class PendingRequest {
     final Client client;
 
-    /** What the store is asked; null if the node answers by itself. */
+    /** The request to the store; null for a local command. */
     final @Nullable Request request;
 
-    /** Which group of the store is. */
+    /** The store group that handles the request. */
     final int group;
 
-    /** Whether the client is not to get the reply. */
+    /** Whether the reply is suppressed. */
     boolean isSilent;
 
-    /** What is done only when all that the client has asked before is answered. */
+    /** An action that runs once all earlier requests of the client have completed. */
     @Nullable
-    Runnable atItsTurn;
+    Runnable whenFirst;
 
     @Nullable
     Bytes reply;
 
-    /** When it gives up, by {@link System#nanoTime}, and who wakes it then. */
-    long untilNanos;
+    /** The deadline of a blocked request, by {@link System#nanoTime}, and its timer. */
+    long deadlineNanos;
 
     @Nullable
     Future<?> timer;
 
-    /** The name of its command, if it is one by itself. */
+    /** The command name; empty unless this is a single command. */
     String command = "";
 
-    /** How much its command holds. */
+    /** The size of the command. */
     long bytes;
 
-    /** Whether somebody else has ended its wait, and wants that to be an error. */
+    /** Whether {@code CLIENT UNBLOCK ... ERROR} has ended its wait. */
     boolean isUnblocked;
 
-    /** One that the node answers by itself. */
+    /** Creates a request that the node handles locally. */
     PendingRequest(Client client) {
         this(client, null, 0);
     }

@@ -12,34 +12,41 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.redis.RequestBatcher.BatchOutcome;
 
 /**
- * What clients have asked the store, until each has its reply: at once, when something comes that it waits for, or from another leader.
+ * Tracks the requests to the store until each has a reply, which comes immediately, after blocking, or from another
+ * leader.
  *
- * <p>Belongs to the {@link RedisServer}.
+ * <p>Confined to the {@link RedisServer}'s thread.
  */
 final class PendingRequests {
     private static final Reply UNBLOCKED = new Reply.Error("UNBLOCKED client unblocked via CLIENT UNBLOCK");
     private static final Reply DISPLACED = new Reply.Error(
             "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)");
 
-    /** For {@code XREAD}: the last entry that there is when it is asked. */
+    /** The {@code XREAD} id for the last entry at the time of the request. */
     private static final Bytes LATEST = Bytes.of("$");
 
     private static final long DAY_NANOS = TimeUnit.DAYS.toNanos(1);
 
-    /** As good as for ever, and few enough nanoseconds. */
+    /** Effectively forever, without overflowing in nanoseconds. */
     private static final long CENTURY_MILLIS = TimeUnit.DAYS.toMillis(36_500);
 
     private final RedisServer server;
 
-    /** Those whose reply comes later, by their numbers, and replies that came before that was known. */
+    /**
+     * The requests whose reply comes later, by number, and the replies that arrived before their request was registered
+     * here.
+     */
     private final Map<Long, PendingRequest> awaited = new HashMap<>();
 
-    private final Map<Long, Bytes> early = new HashMap<>();
+    private final Map<Long, Bytes> earlyReplies = new HashMap<>();
 
-    /** Those for whom nothing will come, though that they wait is yet to be heard: whether anybody knows what has become of them. */
+    /**
+     * The blocked requests that a loss of leadership dropped before they were registered here; true if the request is
+     * known to have had no effect.
+     */
     private final Map<Long, Boolean> lostEarly = new HashMap<>();
 
-    /** Those who have waited on this node, and must wait elsewhere when it is known where. */
+    /** The requests that were blocked on this node, and must be redirected once the new leader is known. */
     private final Set<PendingRequest> displaced = new LinkedHashSet<>();
 
     private long nextNumber = 1;
@@ -48,8 +55,8 @@ final class PendingRequests {
         this.server = server;
     }
 
-    /** Asks a group of the store. The reply goes to the client when its turn has come. */
-    PendingRequest ask(
+    /** Sends a request to a group of the store. The client gets the reply in request order. */
+    PendingRequest send(
             Client client,
             int group,
             Request.Kind kind,
@@ -57,149 +64,148 @@ final class PendingRequests {
             List<Request.Watched> watched,
             boolean isReading) {
         Request request = new Request(nextNumber++, client.isResp3, kind, requested, watched);
-        PendingRequest question = new PendingRequest(client, request, group);
-        client.pending.add(question);
+        PendingRequest pending = new PendingRequest(client, request, group);
+        client.pending.add(pending);
         if (group != 0) {
-            client.lastOutsideFirstGroup = question;
+            client.lastOutsideFirstGroup = pending;
         }
-        dispatchOf(group).add(question, request, isReading);
-        return question;
+        batcherOf(group).add(pending, request, isReading);
+        return pending;
     }
 
-    /** Has the first group run a command once all is done that the client has asked before, of whichever group. */
-    PendingRequest askInTurn(Client client, List<Bytes> arguments) {
+    /** Runs a command on the first group once all earlier requests of the client, in any group, have completed. */
+    PendingRequest sendInOrder(Client client, List<Bytes> arguments) {
         if (client.lastOutsideFirstGroup == null) {
-            return ask(client, 0, Request.Kind.COMMAND, List.of(arguments), List.of(), false);
+            return send(client, 0, Request.Kind.COMMAND, List.of(arguments), List.of(), false);
         }
         Request request = Request.command(nextNumber++, client.isResp3, arguments);
-        PendingRequest question = new PendingRequest(client, request, 0);
-        question.atItsTurn = () -> dispatchOf(0).add(question, request, false);
-        client.pending.add(question);
-        client.lastOutsideFirstGroup = question;
-        return question;
+        PendingRequest pending = new PendingRequest(client, request, 0);
+        pending.whenFirst = () -> batcherOf(0).add(pending, request, false);
+        client.pending.add(pending);
+        client.lastOutsideFirstGroup = pending;
+        return pending;
     }
 
-    private RequestBatcher dispatchOf(int group) {
+    private RequestBatcher batcherOf(int group) {
         return server.store().dispatch(group);
     }
 
-    void onAnswered(int group, BatchOutcome answered) {
-        List<PendingRequest> questions = answered.batch().requests;
+    void onBatchOutcome(int group, BatchOutcome outcome) {
+        List<PendingRequest> requests = outcome.batch().requests;
         Set<Client> changed = new LinkedHashSet<>();
-        if (answered.answers() == null) {
-            onUnanswered(group, answered);
+        if (outcome.answers() == null) {
+            onBatchFailed(group, outcome);
         } else {
-            for (int i = 0; i < questions.size(); i++) {
-                PendingRequest question = questions.get(i);
+            for (int i = 0; i < requests.size(); i++) {
+                PendingRequest pending = requests.get(i);
                 try {
-                    onAnswer(question, answered.answers().answers().get(i));
+                    onResult(pending, outcome.answers().answers().get(i));
                 } catch (RuntimeException e) {
-                    server.failed(question.client, e);
+                    server.onClientFailure(pending.client, e);
                 }
-                changed.add(question.client);
+                changed.add(pending.client);
             }
         }
-        dispatchOf(group).onCompleted(answered.batch());
-        changed.forEach(server::goOn);
+        batcherOf(group).onCompleted(outcome.batch());
+        changed.forEach(server::resume);
     }
 
-    private void onAnswer(PendingRequest question, RequestResult answer) {
-        Request request = question.request;
+    private void onResult(PendingRequest pending, RequestResult result) {
+        Request request = pending.request;
         if (request == null) {
             return;
-        } else if (!answer.reply().isEmpty()) {
+        } else if (!result.reply().isEmpty()) {
             if (request.kind() == Request.Kind.GIVE_UP) {
-                onGivenUp(request.number(), answer.reply());
+                onCancelled(request.number(), result.reply());
             } else {
-                complete(question, answer.reply());
+                complete(pending, result.reply());
             }
         } else if (request.kind() != Request.Kind.GIVE_UP) {
-            Bytes reply = early.remove(request.number());
+            Bytes reply = earlyReplies.remove(request.number());
             if (reply != null) {
-                complete(question, reply);
+                complete(pending, reply);
                 return;
             }
             Boolean isKnown = lostEarly.remove(request.number());
             if (isKnown != null && !isKnown) {
-                server.close(question.client);
-            } else if (isKnown != null || answer.waitMillis() == RequestResult.LEADER_ONLY) {
-                limit(question, answer.waitMillis());
-                displace(question, isKnown != null);
-                release();
+                server.close(pending.client);
+            } else if (isKnown != null || result.waitMillis() == RequestResult.LEADER_ONLY) {
+                setDeadline(pending, result.waitMillis());
+                displace(pending, isKnown != null);
+                redirectDisplaced();
             } else {
-                await(question, request, answer.waitMillis());
+                await(pending, request, result.waitMillis());
             }
-        } else if (answer.waitMillis() == RequestResult.LEADER_ONLY && awaited.remove(request.number()) != null) {
-            server.close(question.client); // The leader knows nothing of it: another has answered, or lost it.
+        } else if (result.waitMillis() == RequestResult.LEADER_ONLY && awaited.remove(request.number()) != null) {
+            server.close(pending.client); // The leader does not know the request: a previous leader served or lost it.
         }
     }
 
-    private void onGivenUp(long number, Bytes reply) {
-        PendingRequest question = awaited.remove(number);
-        if (question != null) {
-            complete(question, question.isUnblocked ? ReplyWriter.write(UNBLOCKED, question.client.isResp3) : reply);
+    private void onCancelled(long number, Bytes reply) {
+        PendingRequest pending = awaited.remove(number);
+        if (pending != null) {
+            complete(pending, pending.isUnblocked ? ReplyWriter.write(UNBLOCKED, pending.client.isResp3) : reply);
         }
     }
 
-    private void await(PendingRequest question, Request request, long waitMillis) {
-        awaited.put(request.number(), question);
-        if (question.client.isClosed) {
-            giveUp(question);
+    private void await(PendingRequest pending, Request request, long waitMillis) {
+        awaited.put(request.number(), pending);
+        if (pending.client.isClosed) {
+            cancel(pending);
         } else if (waitMillis != Keyspace.NEVER) {
-            limit(question, waitMillis);
-            onTimer(question);
+            setDeadline(pending, waitMillis);
+            onTimer(pending);
         }
     }
 
-    private static void limit(PendingRequest question, long waitMillis) {
+    private static void setDeadline(PendingRequest pending, long waitMillis) {
         boolean isLimited = waitMillis != Keyspace.NEVER && waitMillis != RequestResult.LEADER_ONLY;
-        if (isLimited && question.untilNanos == 0) { // Else it has waited before, for another leader.
-            question.untilNanos =
+        if (isLimited && pending.deadlineNanos == 0) { // Keep the deadline from an earlier wait under another leader.
+            pending.deadlineNanos =
                     System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(waitMillis, CENTURY_MILLIS));
         }
     }
 
-    /** Its time is over, or it is time to look again: no timer runs for longer than a day. */
-    private void onTimer(PendingRequest question) {
-        long leftNanos = question.untilNanos - System.nanoTime();
+    /** Cancels the wait if the deadline has passed, or else sets the timer, for at most a day at a time. */
+    private void onTimer(PendingRequest pending) {
+        long leftNanos = pending.deadlineNanos - System.nanoTime();
         if (leftNanos <= 0) {
-            giveUp(question);
-        } else if (question.reply == null) {
-            if (question.timer != null) {
-                question.timer.cancel(false);
+            cancel(pending);
+        } else if (pending.reply == null) {
+            if (pending.timer != null) {
+                pending.timer.cancel(false);
             }
-            question.timer = server.after(Duration.ofNanos(Math.min(leftNanos, DAY_NANOS)), () -> onTimer(question));
+            pending.timer = server.schedule(Duration.ofNanos(Math.min(leftNanos, DAY_NANOS)), () -> onTimer(pending));
         }
     }
 
-    /** Ends the wait for {@code question}, unless it has its reply already. */
-    void giveUp(PendingRequest question) {
-        if (displaced.remove(question)) { // No node leads that could be told.
+    /** Cancels the wait of {@code pending}, unless it already has a reply. */
+    void cancel(PendingRequest pending) {
+        if (displaced.remove(pending)) { // There is no leader to notify.
             onServed(
-                    question,
-                    ReplyWriter.write(question.isUnblocked ? UNBLOCKED : Reply.NULL_ARRAY, question.client.isResp3));
-        } else if (question.request != null && awaited.containsKey(question.request.number())) {
-            Request request = Request.giveUp(question.request.number(), question.request.isResp3());
-            dispatchOf(question.group)
-                    .add(new PendingRequest(question.client, request, question.group), request, false);
+                    pending,
+                    ReplyWriter.write(pending.isUnblocked ? UNBLOCKED : Reply.NULL_ARRAY, pending.client.isResp3));
+        } else if (pending.request != null && awaited.containsKey(pending.request.number())) {
+            Request request = Request.cancel(pending.request.number(), pending.request.isResp3());
+            batcherOf(pending.group).add(new PendingRequest(pending.client, request, pending.group), request, false);
         }
     }
 
-    private void complete(PendingRequest question, Bytes reply) {
-        Client client = question.client;
-        if (question.request != null && question.request.kind() == Request.Kind.WATCH) {
-            question.reply =
-                    ReplyWriter.write(TransactionCommands.watched(client, question.request, reply), client.isResp3);
+    private void complete(PendingRequest pending, Bytes reply) {
+        Client client = pending.client;
+        if (pending.request != null && pending.request.kind() == Request.Kind.WATCH) {
+            pending.reply =
+                    ReplyWriter.write(TransactionCommands.watched(client, pending.request, reply), client.isResp3);
         } else {
-            question.reply = reply;
-            if (!question.command.isEmpty()) {
-                server.statistics().calls.executed(question.command, reply);
+            pending.reply = reply;
+            if (!pending.command.isEmpty()) {
+                server.statistics().calls.executed(pending.command, reply);
             }
         }
-        if (question.timer != null) {
-            question.timer.cancel(false);
+        if (pending.timer != null) {
+            pending.timer.cancel(false);
         }
-        if (client.stalledOn == question) {
+        if (client.stalledOn == pending) {
             client.stalledOn = null;
         }
     }
@@ -210,61 +216,66 @@ final class PendingRequests {
     }
 
     private void onServed(long number, Bytes reply) {
-        PendingRequest question = awaited.remove(number);
-        if (question == null) {
-            early.put(number, reply);
+        PendingRequest pending = awaited.remove(number);
+        if (pending == null) {
+            earlyReplies.put(number, reply);
         } else {
-            onServed(question, reply);
+            onServed(pending, reply);
         }
     }
 
-    private void onServed(PendingRequest question, Bytes reply) {
-        complete(question, reply);
-        server.goOn(question.client);
+    private void onServed(PendingRequest pending, Bytes reply) {
+        complete(pending, reply);
+        server.resume(pending.client);
     }
 
-    private void onUnanswered(int group, BatchOutcome answered) {
-        List<PendingRequest> questions = answered.batch().requests;
-        Throwable failure = answered.failure() instanceof CompletionException wrapper && wrapper.getCause() != null
+    private void onBatchFailed(int group, BatchOutcome outcome) {
+        List<PendingRequest> requests = outcome.batch().requests;
+        Throwable failure = outcome.failure() instanceof CompletionException wrapper && wrapper.getCause() != null
                 ? wrapper.getCause()
-                : answered.failure();
-        if (failure instanceof ReplicationException.Rejected && questions.size() > 1) {
-            dispatchOf(group).retryIndividually(answered.batch());
+                : outcome.failure();
+        if (failure instanceof ReplicationException.Rejected && requests.size() > 1) {
+            batcherOf(group).retryIndividually(outcome.batch());
             return;
         }
-        for (PendingRequest question : questions) {
-            boolean isGivingUp = question.request != null && question.request.kind() == Request.Kind.GIVE_UP;
-            Bytes served = question.request == null || isGivingUp ? null : early.remove(question.request.number());
+        for (PendingRequest pending : requests) {
+            boolean isCancellation = pending.request != null && pending.request.kind() == Request.Kind.GIVE_UP;
+            Bytes served =
+                    pending.request == null || isCancellation ? null : earlyReplies.remove(pending.request.number());
             if (served != null) {
-                onServed(question, served);
-            } else if (question.request != null && isGivingUp) {
-                PendingRequest asked = awaited.get(question.request.number());
-                if (asked != null) {
-                    asked.timer = server.after(Duration.ofSeconds(1), () -> onTimer(asked)); // Once more.
+                onServed(pending, served);
+            } else if (pending.request != null && isCancellation) {
+                PendingRequest original = awaited.get(pending.request.number());
+                if (original != null) {
+                    original.timer =
+                            server.schedule(Duration.ofSeconds(1), () -> onTimer(original)); // Retry the cancellation.
                 }
             } else if (failure instanceof ReplicationException reason && reason.isWithoutEffect()) {
-                complete(question, ReplyWriter.write(inWords(reason), question.client.isResp3));
-                server.goOn(question.client);
+                complete(pending, ReplyWriter.write(toReply(reason), pending.client.isResp3));
+                server.resume(pending.client);
             } else {
                 server.close(
-                        question.client); // It may have happened, or may yet: that is what a lost connection means.
-                forsake(question);
+                        pending.client); // The outcome is unknown, which Redis clients infer from a lost connection.
+                abandon(pending);
             }
         }
     }
 
-    /** Nobody is there any more for what comes of it: it must not take what others wait for, nor its reply stay here. */
-    private void forsake(PendingRequest question) {
-        if (question.request != null) {
-            Request request = Request.giveUp(question.request.number(), question.request.isResp3());
-            PendingRequest rest = new PendingRequest(question.client, request, question.group);
-            rest.untilNanos = System.nanoTime();
+    /**
+     * Cancels the request of a closed client, so that it neither consumes data that others wait for nor leaks its
+     * reply.
+     */
+    private void abandon(PendingRequest pending) {
+        if (pending.request != null) {
+            Request request = Request.cancel(pending.request.number(), pending.request.isResp3());
+            PendingRequest rest = new PendingRequest(pending.client, request, pending.group);
+            rest.deadlineNanos = System.nanoTime();
             awaited.put(request.number(), rest);
-            giveUp(rest);
+            cancel(rest);
         }
     }
 
-    private static Reply inWords(ReplicationException failure) {
+    private static Reply toReply(ReplicationException failure) {
         String code = failure instanceof ReplicationException.NotLeader
                 ? "CLUSTERDOWN The cluster is down: "
                 : failure instanceof ReplicationException.Overloaded ? "TRYAGAIN " : "ERR ";
@@ -272,67 +283,68 @@ final class PendingRequests {
     }
 
     /** See {@link ReplicatedRedis.Listener#leadershipLost}. */
-    void onLost(int group, long term, List<Long> waiting, List<Long> unknown) {
-        server.cluster().of(group).lost(term);
+    void onLeadershipLost(int group, long term, List<Long> waiting, List<Long> unknown) {
+        server.cluster().of(group).onLeadershipLost(term);
         for (long number : waiting) {
-            PendingRequest question = awaited.remove(number);
-            if (question == null) {
+            PendingRequest pending = awaited.remove(number);
+            if (pending == null) {
                 lostEarly.put(number, true);
             } else {
-                displace(question, true);
+                displace(pending, true);
             }
         }
         for (long number : unknown) {
-            PendingRequest question = awaited.remove(number);
-            if (question == null) {
+            PendingRequest pending = awaited.remove(number);
+            if (pending == null) {
                 lostEarly.put(number, false);
             } else {
-                server.close(question.client);
+                server.close(pending.client);
             }
         }
-        release();
+        redirectDisplaced();
     }
 
     /**
-     * It must wait elsewhere, unless its time is over, or it wants what comes after a moment that has passed.
+     * Marks a blocked request for redirection to the new leader, unless it has timed out or is an {@code XREAD} from
+     * {@code $}, whose position is lost.
      *
-     * @param hasWaited whether it has here
+     * @param hasWaited whether it was blocked on this node
      */
-    private void displace(PendingRequest question, boolean hasWaited) {
-        if (question.client.isClosed || question.request == null) {
+    private void displace(PendingRequest pending, boolean hasWaited) {
+        if (pending.client.isClosed || pending.request == null) {
             return;
         }
-        List<Bytes> arguments = question.request.commands().get(0);
+        List<Bytes> arguments = pending.request.commands().get(0);
         if (hasWaited && arguments.get(0).is("XREAD") && arguments.contains(LATEST)) {
-            onServed(question, ReplyWriter.write(DISPLACED, question.client.isResp3));
+            onServed(pending, ReplyWriter.write(DISPLACED, pending.client.isResp3));
             return;
         }
-        displaced.add(question);
-        if (question.untilNanos != 0) {
-            onTimer(question);
+        displaced.add(pending);
+        if (pending.deadlineNanos != 0) {
+            onTimer(pending);
         }
     }
 
-    /** Sends those on who waited here, if it is known where to. */
-    void release() {
-        for (PendingRequest question : List.copyOf(displaced)) {
-            Leadership leadership = server.cluster().of(question.group);
-            Request request = question.request;
-            if (!leadership.isKnown() || !displaced.remove(question) || question.client.isClosed || request == null) {
+    /** Retries or redirects the displaced requests whose leader is now known. */
+    void redirectDisplaced() {
+        for (PendingRequest pending : List.copyOf(displaced)) {
+            Leadership leadership = server.cluster().of(pending.group);
+            Request request = pending.request;
+            if (!leadership.isKnown() || !displaced.remove(pending) || pending.client.isClosed || request == null) {
                 continue;
             }
             if (leadership.isOwn()) {
-                dispatchOf(question.group).add(question, request, false);
+                batcherOf(pending.group).add(pending, request, false);
             } else {
                 List<Bytes> arguments = request.commands().get(0);
                 int slot = server.store().slots().of(server.commands().of(arguments), arguments);
                 Reply moved = server.cluster().moved(slot).orElse(DISPLACED);
-                onServed(question, ReplyWriter.write(moved, question.client.isResp3));
+                onServed(pending, ReplyWriter.write(moved, pending.client.isResp3));
             }
         }
     }
 
-    /** How many clients wait for something to come. */
+    /** Returns the number of blocked clients. */
     long blocked() {
         return server.clients().stream().filter(this::isBlocked).count();
     }

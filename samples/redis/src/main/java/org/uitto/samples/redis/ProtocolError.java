@@ -1,6 +1,6 @@
 package org.uitto.samples.redis;
 
-/** What a client has sent is not Redis' protocol: it is told so, and its connection is closed. */
+/** A violation of the Redis protocol. The client gets an error reply, and its connection is closed. */
 final class ProtocolError extends Exception {
     private static final long serialVersionUID = 1;
 

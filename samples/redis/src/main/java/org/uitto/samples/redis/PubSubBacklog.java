@@ -6,14 +6,14 @@ import java.util.List;
 import org.pcollections.TreePVector;
 
 /**
- * The last messages that were published. They are replicated with everything else, so that subscribers of all nodes get them, in one
- * order; a node that is further behind than these misses some, as Redis' subscribers may.
+ * The most recently published messages. They are part of the replicated state, so subscribers on all nodes get them in
+ * the same order. A node that lags beyond the backlog misses messages, as Redis subscribers can.
  *
- * @param count how many there have ever been
- * @param bytes in those that are here
+ * @param count the number of messages ever published
+ * @param bytes the size of the retained messages
  */
 record PubSubBacklog(long count, TreePVector<Message> latest, long bytes) {
-    /** What was said in a channel. */
+    /** A message published to a channel. */
     record Message(Bytes channel, Bytes content) {
         int bytes() {
             return channel.length() + content.length();
@@ -22,20 +22,20 @@ record PubSubBacklog(long count, TreePVector<Message> latest, long bytes) {
 
     static final PubSubBacklog EMPTY = new PubSubBacklog(0, TreePVector.empty(), 0);
 
-    private static final int MOST = 10_000;
-    private static final long MOST_BYTES = 16 * 1024 * 1024;
+    private static final int MAX_MESSAGES = 10_000;
+    private static final long MAX_BYTES = 16 * 1024 * 1024;
 
     PubSubBacklog plus(Message message) {
         TreePVector<Message> next = latest;
         long nextBytes = bytes + message.bytes();
-        while (!next.isEmpty() && (next.size() >= MOST || nextBytes > MOST_BYTES)) {
+        while (!next.isEmpty() && (next.size() >= MAX_MESSAGES || nextBytes > MAX_BYTES)) {
             nextBytes -= next.get(0).bytes();
             next = next.minus(0);
         }
         return new PubSubBacklog(count + 1, next.plus(message), nextBytes);
     }
 
-    /** Those that are new to somebody who has seen {@code seen}. */
+    /** Returns the retained messages after the first {@code seen}. */
     List<Message> after(long seen) {
         long missed = Math.max(0, Math.min(latest.size(), count - seen));
         return latest.subList(latest.size() - (int) missed, latest.size());
@@ -45,18 +45,18 @@ record PubSubBacklog(long count, TreePVector<Message> latest, long bytes) {
         output.writeVarLong(count, true);
         output.writeVarInt(latest.size(), true);
         for (Message message : latest) {
-            Layout.write(output, message.channel);
-            Layout.write(output, message.content);
+            BytesCodec.write(output, message.channel);
+            BytesCodec.write(output, message.content);
         }
     }
 
     static PubSubBacklog read(Input input) {
         long count = input.readVarLong(true);
-        int size = Layout.readCount(input);
-        PubSubBacklog bulletin = new PubSubBacklog(count - size, TreePVector.empty(), 0);
+        int size = BytesCodec.readCount(input);
+        PubSubBacklog backlog = new PubSubBacklog(count - size, TreePVector.empty(), 0);
         for (int i = 0; i < size; i++) {
-            bulletin = bulletin.plus(new Message(Layout.read(input), Layout.read(input)));
+            backlog = backlog.plus(new Message(BytesCodec.read(input), BytesCodec.read(input)));
         }
-        return bulletin;
+        return backlog;
     }
 }

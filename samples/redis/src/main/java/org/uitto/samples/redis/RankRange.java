@@ -7,23 +7,23 @@ import java.util.Map;
 import org.uitto.samples.redis.RedisSortedSet.Scored;
 
 /**
- * Members of a sorted set that follow each other: from the position {@code start}, inclusive, to {@code end}, exclusive. Whatever a client
- * names them by comes down to this.
+ * A range of positions in a sorted set, from {@code start} inclusive to {@code end} exclusive. Rank, score and
+ * lexicographic ranges are all resolved to this.
  */
 record RankRange(int start, int end) {
-    /** By what a client names the bounds. */
+    /** The kind of bounds. */
     enum By {
         RANK,
         SCORE,
         TEXT
     }
 
-    /** The bounds as a client has written them, for any set. */
+    /** Parsed bounds, which can be resolved against any set. */
     interface Bounds {
         RankRange in(RedisSortedSet scores);
     }
 
-    /** @throws RedisError if there are no such bounds */
+    /** @throws RedisError if the bounds are invalid */
     static Bounds of(By by, Bytes first, Bytes last) {
         if (by == By.SCORE) {
             Score min = Score.of(first);
@@ -40,11 +40,11 @@ record RankRange(int start, int end) {
         return scores -> ofRanks(from, to, scores.size());
     }
 
-    /** Both inclusive; below zero, counted from the end. */
+    /** Resolves inclusive ranks; negative ones count from the end. */
     static RankRange ofRanks(long first, long last, int size) {
         long start = Math.max(0, first < 0 ? first + size : first);
         long end =
-                last >= size ? size : (last < 0 ? last + size : last) + 1; // The last there is may be the last number.
+                last >= size ? size : (last < 0 ? last + size : last) + 1; // Avoids overflow if last is Long.MAX_VALUE.
         return new RankRange((int) Math.min(start, size), (int) Math.max(end, 0));
     }
 
@@ -58,12 +58,12 @@ record RankRange(int start, int end) {
             }
         }
 
-        /** Where the first member with this score is, or the first one behind them. */
-        int position(RedisSortedSet scores, boolean isBehind) {
-            if (isBehind && value == Double.POSITIVE_INFINITY) {
+        /** Returns the position of the first member with this score, or the position after the last one. */
+        int position(RedisSortedSet scores, boolean isAfter) {
+            if (isAfter && value == Double.POSITIVE_INFINITY) {
                 return scores.size();
             }
-            return scores.inOrder().rank(new Scored(isBehind ? Math.nextUp(value) + 0.0 : value, Bytes.EMPTY));
+            return scores.inOrder().rank(new Scored(isAfter ? Math.nextUp(value) + 0.0 : value, Bytes.EMPTY));
         }
     }
 
@@ -73,19 +73,19 @@ record RankRange(int start, int end) {
         }
     }
 
-    /** @param behind the bracket with which the member itself comes before the position */
-    private static int position(RedisSortedSet scores, Bytes text, char behind) {
+    /** @param after the bracket for which the position is after the member itself */
+    private static int position(RedisSortedSet scores, Bytes text, char after) {
         if (scores.size() == 0 || text.is("-") || text.is("+")) {
             return text.is("+") ? scores.size() : 0;
         }
         Bytes member = text.slice(1, text.length());
         int low = 0;
         int high = scores.size();
-        while (low < high) { // Members of several scores may be in the order of their bytes too, else no order is
-            // promised.
+        while (low < high) { // The order is defined only if the members are sorted by their bytes,
+            // as when all scores are equal.
             int middle = (low + high) >>> 1;
             int order = scores.inOrder().at(middle).getKey().member().compareTo(member);
-            if (order < 0 || (order == 0 && text.at(0) == behind)) {
+            if (order < 0 || (order == 0 && text.at(0) == after)) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -98,15 +98,15 @@ record RankRange(int start, int end) {
         return Math.max(0, end - start);
     }
 
-    /** The same counted from the other end. */
+    /** Returns the same range counted from the other end. */
     RankRange reversed(int size) {
         return new RankRange(size - end, size - start);
     }
 
-    /** The members, the last ones first if {@code isBackwards}; {@code most} of them behind the first {@code skipped}. */
-    List<Scored> of(RedisSortedSet scores, boolean isBackwards, long skipped, long most) {
+    /** Returns up to {@code max} members after the first {@code skipped}, in reverse order if {@code isBackwards}. */
+    List<Scored> of(RedisSortedSet scores, boolean isBackwards, long skipped, long max) {
         List<Scored> found = new ArrayList<>();
-        long left = Math.min(most < 0 ? Long.MAX_VALUE : most, size() - skipped);
+        long left = Math.min(max < 0 ? Long.MAX_VALUE : max, size() - skipped);
         if (skipped < 0 || left <= 0) {
             return found;
         }

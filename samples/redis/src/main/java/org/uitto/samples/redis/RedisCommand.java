@@ -8,12 +8,11 @@ import org.uitto.tools.server.ServiceCommand;
 import org.uitto.tools.server.ServingNode;
 import picocli.CommandLine.Command;
 
-/** {@code redis}: runs a node that serves Redis' clients until it is told to end. */
+/** {@code redis}: runs a Redis-compatible server until it is stopped. */
 @Command(
         name = "redis",
-        description =
-                "Runs a node that Redis' clients talk to, until it is ended (SIGTERM or Ctrl-C): one by itself, or with"
-                        + " --config one of a cluster. Says in one line when it is ready.")
+        description = "Runs a Redis-compatible server until it is stopped (SIGTERM or Ctrl-C): a single node, or with"
+                + " --config a node of a cluster. Prints one line when it is ready.")
 public final class RedisCommand extends ServiceCommand {
     /** Called by the command line. */
     public RedisCommand() {

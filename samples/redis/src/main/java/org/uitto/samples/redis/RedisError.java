@@ -1,19 +1,19 @@
 package org.uitto.samples.redis;
 
-/** A command is refused, in Redis' own words, and has changed nothing. */
+/** A rejected command, with Redis' error text. The command has changed nothing. */
 final class RedisError extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** @param text begins with a code, such as {@code ERR} */
+    /** @param text starts with an error code, such as {@code ERR} */
     RedisError(String text) {
-        super(text, null, false, false); // Goes to a client, not to a log.
+        super(text, null, false, false); // No stack trace: it is sent to a client, not logged.
     }
 
     static RedisError syntax() {
         return new RedisError("ERR syntax error");
     }
 
-    /** For options that a subcommand doesn't have. */
+    /** Returns the error for an option that a subcommand does not support. */
     static RedisError subcommandSyntax(Call call) {
         return new RedisError("ERR unknown subcommand or wrong number of arguments for '" + call.arg(1) + "'. Try "
                 + call.arg(0).toString().toUpperCase(java.util.Locale.ROOT) + " HELP.");

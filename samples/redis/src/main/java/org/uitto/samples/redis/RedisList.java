@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.pcollections.TreePVector;
 
-/** What Redis calls a list. */
+/** A Redis list. */
 record RedisList(TreePVector<Bytes> all, long bytes) implements Value {
     static final RedisType<RedisList> KIND =
             new RedisType<>(5, "list", RedisList.class, (output, items) -> items.write(output), RedisList::read);
@@ -22,7 +22,7 @@ record RedisList(TreePVector<Bytes> all, long bytes) implements Value {
         return new RedisList(all.plus(index, item), bytes + bytesOf(item));
     }
 
-    /** At one end. */
+    /** Returns this list with {@code item} pushed to one end. */
     RedisList plus(boolean isAtEnd, Bytes item) {
         return plus(isAtEnd ? size() : 0, item);
     }
@@ -31,25 +31,25 @@ record RedisList(TreePVector<Bytes> all, long bytes) implements Value {
         return new RedisList(all.minus(index), bytes - bytesOf(all.get(index)));
     }
 
-    /** The items of a part, the last one first if {@code isBackwards}. */
-    List<Bytes> in(RankRange span, boolean isBackwards) {
-        List<Bytes> found = new ArrayList<>(span.size());
-        for (int i = 0; i < span.size(); i++) {
-            found.add(all.get(isBackwards ? span.end() - 1 - i : span.start() + i));
+    /** Returns the items in a range, in reverse order if {@code isBackwards}. */
+    List<Bytes> range(RankRange ranks, boolean isBackwards) {
+        List<Bytes> found = new ArrayList<>(ranks.size());
+        for (int i = 0; i < ranks.size(); i++) {
+            found.add(all.get(isBackwards ? ranks.end() - 1 - i : ranks.start() + i));
         }
         return found;
     }
 
-    /** Without those before and behind. */
-    RedisList only(RankRange span) {
-        if (span.size() < size() / 2) { // To put these together is less than to take the others out.
-            return of(in(span, false));
+    /** Returns this list trimmed to a range. */
+    RedisList trim(RankRange ranks) {
+        if (ranks.size() < size() / 2) { // Building a new list is cheaper than removing the other items.
+            return of(range(ranks, false));
         }
         RedisList rest = this;
-        while (rest.size() > Math.min(span.end(), size())) {
+        while (rest.size() > Math.min(ranks.end(), size())) {
             rest = rest.minus(rest.size() - 1);
         }
-        for (int i = 0; i < span.start() && rest.size() > 0; i++) {
+        for (int i = 0; i < ranks.start() && rest.size() > 0; i++) {
             rest = rest.minus(0);
         }
         return rest;
@@ -66,11 +66,11 @@ record RedisList(TreePVector<Bytes> all, long bytes) implements Value {
     }
 
     private void write(Output output) {
-        Layout.writeAll(output, all);
+        BytesCodec.writeAll(output, all);
     }
 
     private static RedisList read(Input input) {
-        return of(Layout.readAll(input));
+        return of(BytesCodec.readAll(input));
     }
 
     static RedisList of(List<Bytes> all) {

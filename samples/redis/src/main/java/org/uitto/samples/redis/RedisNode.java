@@ -23,19 +23,19 @@ import org.uitto.tools.server.ReplicaWatch;
 import org.uitto.tools.server.ServingNode;
 
 /**
- * The life of a node's {@link RedisServer}: tells it who leads, lets it serve once the store has said that its keys are in as many groups
- * as this node takes them to be, and ends it with the system.
+ * Manages the lifecycle of a node's {@link RedisServer}: forwards leader changes, opens it for requests once the store
+ * has confirmed the configured number of groups, and stops it with the actor system.
  */
 final class RedisNode extends AbstractBehavior<Object> {
-    private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(200);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
-    private record Count() {}
+    private record QueryGroupCount() {}
 
-    private record Counted(long groups) {}
+    private record GroupCount(long groups) {}
 
-    private record Unanswered(@Nullable Throwable cause) {}
+    private record QueryFailed(@Nullable Throwable cause) {}
 
-    private record Refused(SettingsRefused reason) {}
+    private record StartFailed(SettingsRefused reason) {}
 
     private final RedisServer server;
     private final CompletableFuture<Object> serving;
@@ -57,12 +57,12 @@ final class RedisNode extends AbstractBehavior<Object> {
         Raft.get(system).dependOn(node);
         Adapter.toClassic(system)
                 .eventStream()
-                .subscribe(Adapter.toClassic(node), RoleChanged.class); // Before there is any.
+                .subscribe(Adapter.toClassic(node), RoleChanged.class); // Subscribe before the first role change.
         CompletableFuture<?> unused = server.start()
                 .whenComplete((listens, failure) -> node.tell(
                         failure == null
-                                ? new Count()
-                                : new Refused(ServingNode.cannotListen("a Redis", address, failure))));
+                                ? new QueryGroupCount()
+                                : new StartFailed(ServingNode.cannotListen("a Redis", address, failure))));
         return ReplicaWatch.of(
                 system,
                 IntStream.range(0, settings.slots().groups())
@@ -76,10 +76,10 @@ final class RedisNode extends AbstractBehavior<Object> {
     public Receive<Object> createReceive() {
         return newReceiveBuilder()
                 .onMessage(RoleChanged.class, changed -> onServer(() -> server.onRoleChanged(changed)))
-                .onMessage(Count.class, count -> count())
-                .onMessage(Counted.class, this::onCounted)
-                .onMessage(Unanswered.class, this::onUnanswered)
-                .onMessage(Refused.class, refused -> refuse(refused.reason))
+                .onMessage(QueryGroupCount.class, count -> count())
+                .onMessage(GroupCount.class, this::onGroupCount)
+                .onMessage(QueryFailed.class, this::onQueryFailed)
+                .onMessage(StartFailed.class, refused -> failStartup(refused.reason))
                 .onSignal(PostStop.class, stopped -> {
                     server.stop();
                     return this;
@@ -88,7 +88,7 @@ final class RedisNode extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onServer(Runnable task) {
-        server.later(task);
+        server.execute(task);
         return this;
     }
 
@@ -96,33 +96,36 @@ final class RedisNode extends AbstractBehavior<Object> {
         getContext()
                 .pipeToSelf(
                         server.store().countGroups(),
-                        (groups, failure) -> groups == null ? new Unanswered(failure) : new Counted(groups));
+                        (groups, failure) -> groups == null ? new QueryFailed(failure) : new GroupCount(groups));
         return this;
     }
 
-    private Behavior<Object> onUnanswered(Unanswered unanswered) {
-        getContext().getLog().debug("Nobody has said in how many groups the keys are", unanswered.cause);
-        getContext().scheduleOnce(ASK_AGAIN_AFTER, getContext().getSelf(), new Count());
-        return onServer(() -> server.store()
-                .refuse(new ReplicationException.NotLeader(
-                        "no leader has answered this node since its start. Does a majority of the nodes run?")));
+    private Behavior<Object> onQueryFailed(QueryFailed failed) {
+        getContext().getLog().debug("No reply to the query for the number of Redis groups; retrying", failed.cause);
+        getContext().scheduleOnce(RETRY_DELAY, getContext().getSelf(), new QueryGroupCount());
+        return onServer(
+                () -> server.store()
+                        .refuse(
+                                new ReplicationException.NotLeader(
+                                        "no leader has replied to this node since it started. Check that a majority of the nodes is running.")));
     }
 
-    private Behavior<Object> onCounted(Counted counted) {
+    private Behavior<Object> onGroupCount(GroupCount counted) {
         int own = server.store().slots().groups();
         if (counted.groups != own) {
-            return refuse(new SettingsRefused("uitto-redis.groups is " + own + " on this node, but the keys are in "
-                    + counted.groups + (counted.groups == 1 ? " group" : " groups") + ", as when the store was new."
-                    + " Nothing is lost: set it to " + counted.groups
-                    + " on every node. For another number, start a new cluster"
-                    + " and copy the keys there, see docs/services/redis.md."));
+            return failStartup(new SettingsRefused("uitto-redis.groups is " + own
+                    + " on this node, but the keys are in "
+                    + counted.groups + (counted.groups == 1 ? " group" : " groups")
+                    + ", the number that the store was created with." + " Nothing is lost: set it to " + counted.groups
+                    + " on every node. To change the number, start a new cluster"
+                    + " and copy the keys to it, see docs/services/redis.md."));
         }
-        server.later(server.store()::open);
+        server.execute(server.store()::open);
         serving.complete(counted);
         return this;
     }
 
-    private Behavior<Object> refuse(SettingsRefused reason) {
+    private Behavior<Object> failStartup(SettingsRefused reason) {
         getContext().getLog().error(reason.getMessage());
         serving.completeExceptionally(reason);
         return Behaviors.stopped();

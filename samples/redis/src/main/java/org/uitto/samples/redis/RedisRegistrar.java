@@ -9,26 +9,31 @@ import java.util.function.Function;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 
-/** Gives the state, its events and what is in messages their ids and layouts; named in {@code redis-kryo.conf}. */
+/**
+ * Registers the Kryo ids and serializers of the state, the event and the message contents. Named in
+ * {@code application.conf}.
+ */
 public final class RedisRegistrar implements KryoRegistrar {
     private static final int KEYSPACE = 1200;
-    private static final int HAPPENED = 1201;
+    private static final int COMMANDS_EXECUTED = 1201;
     private static final int REQUEST = 1202;
-    private static final int ANSWER = 1203;
+    private static final int REQUEST_RESULT = 1203;
 
     /** Called when the actor system starts. */
     public RedisRegistrar() {}
 
     @Override
     public void register(KryoRegistrations registrations) {
-        registrations.register(Keyspace.class, KEYSPACE, layout((output, keys) -> keys.write(output), Keyspace::read));
         registrations.register(
-                CommandsExecuted.class, HAPPENED, layout(CommandsExecuted::write, CommandsExecuted::read));
-        registrations.register(Request.class, REQUEST, layout(Request::write, Request::read));
-        registrations.register(RequestResult.class, ANSWER, layout(RequestResult::write, RequestResult::read));
+                Keyspace.class, KEYSPACE, serializer((output, keys) -> keys.write(output), Keyspace::read));
+        registrations.register(
+                CommandsExecuted.class, COMMANDS_EXECUTED, serializer(CommandsExecuted::write, CommandsExecuted::read));
+        registrations.register(Request.class, REQUEST, serializer(Request::write, Request::read));
+        registrations.register(
+                RequestResult.class, REQUEST_RESULT, serializer(RequestResult::write, RequestResult::read));
     }
 
-    private static <T> ImmutableSerializer<T> layout(BiConsumer<Output, T> writer, Function<Input, T> reader) {
+    private static <T> ImmutableSerializer<T> serializer(BiConsumer<Output, T> writer, Function<Input, T> reader) {
         return new ImmutableSerializer<>() {
             @Override
             public void write(Kryo kryo, Output output, T value) {

@@ -22,11 +22,11 @@ import org.uitto.RoleChanged;
 import org.uitto.log.NodeId;
 
 /**
- * Serves all clients of one node, on the one thread that reads their connections, as Redis does: so what one does to another, with {@code
- * CLIENT KILL} or a published message, is simple, and what they want of the store goes there together. Other threads come in by {@link
- * #later}.
+ * Serves all clients of one node on a single thread, as Redis does. This keeps interactions between clients, such as
+ * {@code CLIENT KILL} and pub/sub, simple, and lets their requests be batched. Other threads submit work with
+ * {@link #execute}.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // A connection that is closed tells when it is.
+@SuppressWarnings("FutureReturnValueIgnored") // A closed connection is reported by a callback.
 final class RedisServer implements ConnectionAcceptor.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(RedisServer.class);
 
@@ -37,7 +37,7 @@ final class RedisServer implements ConnectionAcceptor.Listener {
     private final Router router;
     private final ConnectionAcceptor connections;
     private final ServerClock clock = new ServerClock();
-    private final PendingRequests questions = new PendingRequests(this);
+    private final PendingRequests requests = new PendingRequests(this);
     private final CommandTable commands = CommandTable.ofKeyspace();
     private final ChannelCommands channels = new ChannelCommands();
     private final Map<Channel, Client> clients = new LinkedHashMap<>();
@@ -58,34 +58,37 @@ final class RedisServer implements ConnectionAcceptor.Listener {
         ServerCommands.addTo(local, this, clock, settings);
     }
 
-    /** Starts this node's replicas; done when it listens. Requests wait until the store is {@linkplain Store#open open}. */
+    /**
+     * Starts this node's replicas, and completes when the server is listening. Requests wait until the store is
+     * {@linkplain Store#open open}.
+     */
     CompletableFuture<?> start() {
         store.start(clock);
         return connections.listen(address, this);
     }
 
-    /** Ends all connections, and listens no more. */
+    /** Closes all connections and stops listening. */
     void stop() {
         connections.close();
     }
 
-    /** Has the server's thread do something, behind all that has come by now. */
-    void later(Runnable task) {
+    /** Runs a task on the server's thread, after the input that has already arrived. */
+    void execute(Runnable task) {
         try {
             connections.thread().execute(task);
         } catch (RejectedExecutionException e) {
-            // It has stopped: no client is left to care.
+            // The server has stopped, so no client is affected.
         }
     }
 
-    /** The same after a time. */
-    Future<?> after(Duration delay, Runnable task) {
-        return connections.thread().schedule(() -> later(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+    /** Runs a task on the server's thread after a delay. */
+    Future<?> schedule(Duration delay, Runnable task) {
+        return connections.thread().schedule(() -> execute(task), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** A fault in what is done for one client is not to end what is done for all: it costs that client its connection. */
-    void failed(Client client, RuntimeException failure) {
-        LOG.error("The client at {} could not be served", client.address, failure);
+    /** Handles an unexpected failure by closing only the affected client's connection. */
+    void onClientFailure(Client client, RuntimeException failure) {
+        LOG.error("Failed to serve the client at {}; closing its connection", client.address, failure);
         close(client);
     }
 
@@ -112,7 +115,7 @@ final class RedisServer implements ConnectionAcceptor.Listener {
         }
     }
 
-    /** Takes all commands that a client has sent, until one of them must be answered first. */
+    /** Processes a client's buffered commands until one must complete before the next. */
     private void read(Client client) {
         try {
             while (client.stalledOn == null && !client.isClosing && client.queuedBytes() <= settings.maxOutputBytes()) {
@@ -122,49 +125,49 @@ final class RedisServer implements ConnectionAcceptor.Listener {
                 }
                 client.lastMillis = System.currentTimeMillis();
                 statistics.count(client.lastMillis);
-                router.take(client, arguments);
+                router.route(client, arguments);
             }
             if (client.reader.pendingBytes() > settings.maxRequestBytes() * 4L) {
-                close(client); // It goes on and on while it waits.
+                close(client); // The client keeps sending while it is blocked.
             }
         } catch (ProtocolError e) {
             client.reply(new Reply.Error(String.valueOf(e.getMessage())));
             client.isClosing = true;
         } catch (RuntimeException e) {
-            failed(client, e);
+            onClientFailure(client, e);
         }
         client.flush();
-        closeIfDeaf(client);
+        closeIfOutputFull(client);
     }
 
-    private void closeIfDeaf(Client client) {
+    private void closeIfOutputFull(Client client) {
         if (client.queuedBytes() > settings.maxOutputBytes()) {
             close(client);
         }
     }
 
-    /** Sends what a client can be told, and reads on if it has waited for that. */
-    void goOn(Client client) {
+    /** Flushes a client's replies, and resumes reading if it was stalled. */
+    void resume(Client client) {
         if (client.stalledOn == null && client.reader.pendingBytes() > 0) {
             read(client);
         } else {
             client.flush();
         }
-        closeIfDeaf(client);
+        closeIfOutputFull(client);
     }
 
-    /** Hands what was published to those who listen. */
+    /** Delivers published messages to their subscribers. */
     void deliver(List<PubSubBacklog.Message> messages) {
         Set<Client> receivers = new LinkedHashSet<>();
         messages.forEach(message -> receivers.addAll(channels.deliver(message)));
-        receivers.forEach(this::goOn);
+        receivers.forEach(this::resume);
     }
 
     void onRoleChanged(RoleChanged changed) {
         for (int group = 0; group < store.slots().groups(); group++) {
             if (changed.group().value().equals(Slots.nameOf(group))) {
-                cluster.of(group).lead(changed.term(), changed.leader().map(NodeId::value));
-                questions.release();
+                cluster.of(group).onLeader(changed.term(), changed.leader().map(NodeId::value));
+                requests.redirectDisplaced();
             }
         }
     }
@@ -172,7 +175,7 @@ final class RedisServer implements ConnectionAcceptor.Listener {
     @Override
     public void inputClosed(Channel connection) {
         Client client = clients.get(connection);
-        if (client != null && questions.isBlocked(client)) {
+        if (client != null && requests.isBlocked(client)) {
             close(client);
         } else if (client != null) {
             client.isClosing = true;
@@ -182,21 +185,21 @@ final class RedisServer implements ConnectionAcceptor.Listener {
 
     @Override
     public void closed(Channel connection) {
-        forget(clients.get(connection));
+        removeClient(clients.get(connection));
     }
 
     void close(Client client) {
         client.connection.close();
-        forget(client);
+        removeClient(client);
     }
 
-    private void forget(@Nullable Client client) {
+    private void removeClient(@Nullable Client client) {
         if (client != null && clients.remove(client.connection) != null) {
             client.isClosing = true;
             client.isClosed = true;
             channels.unsubscribeAll(client);
             if (client.stalledOn != null) {
-                questions.giveUp(client.stalledOn);
+                requests.cancel(client.stalledOn);
             }
         }
     }
@@ -213,8 +216,8 @@ final class RedisServer implements ConnectionAcceptor.Listener {
         return channels;
     }
 
-    PendingRequests questions() {
-        return questions;
+    PendingRequests requests() {
+        return requests;
     }
 
     Router router() {

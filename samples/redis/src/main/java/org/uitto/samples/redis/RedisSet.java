@@ -9,22 +9,22 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What Redis calls a set. One of few numbers only is shown in their order.
+ * A Redis set. A small set of integers is listed in numeric order.
  *
- * @param isLarge whether it ever had many members, or one that is no number
+ * @param isLarge whether it has ever exceeded the intset limit or held a non-integer
  */
 record RedisSet(Tree<Bytes, Boolean> all, boolean isLarge, long bytes) implements Value {
     static final RedisType<RedisSet> KIND =
             new RedisType<>(3, "set", RedisSet.class, (output, members) -> members.write(output), RedisSet::read);
-    private static final int MOST_NUMBERS = 512;
+    private static final int MAX_INTSET_ENTRIES = 512;
     private static final int OVERHEAD_BYTES = 24;
 
     static final RedisSet NONE = new RedisSet(Tree.empty(Bytes.BY_HASH), false, 0);
 
-    /** All of these: quicker than one by one. */
+    /** Builds a set in bulk, which is faster than adding members one by one. */
     static RedisSet of(Set<Bytes> members) {
         long bytes = 0;
-        boolean isLarge = members.size() > MOST_NUMBERS;
+        boolean isLarge = members.size() > MAX_INTSET_ENTRIES;
         List<Map.Entry<Bytes, Boolean>> all = new ArrayList<>(members.size());
         for (Bytes each : members) {
             all.add(Map.entry(each, true));
@@ -41,7 +41,7 @@ record RedisSet(Tree<Bytes, Boolean> all, boolean isLarge, long bytes) implement
         }
         return new RedisSet(
                 all.plus(member, true),
-                isLarge || all.size() >= MOST_NUMBERS || !Numbers.isInteger(member),
+                isLarge || all.size() >= MAX_INTSET_ENTRIES || !Numbers.isInteger(member),
                 bytes + member.length() + OVERHEAD_BYTES);
     }
 
@@ -59,7 +59,7 @@ record RedisSet(Tree<Bytes, Boolean> all, boolean isLarge, long bytes) implement
         return all.size();
     }
 
-    /** All of them, as they are shown. */
+    /** Returns all members in reply order. */
     List<Bytes> listed() {
         List<Bytes> listed = new ArrayList<>(all.size());
         all.forEach(each -> listed.add(each.getKey()));
@@ -82,15 +82,15 @@ record RedisSet(Tree<Bytes, Boolean> all, boolean isLarge, long bytes) implement
     private void write(Output output) {
         output.writeBoolean(isLarge);
         output.writeVarInt(all.size(), true);
-        all.forEach(each -> Layout.write(output, each.getKey()));
+        all.forEach(each -> BytesCodec.write(output, each.getKey()));
     }
 
     private static RedisSet read(Input input) {
         boolean isLarge = input.readBoolean();
         long bytes = 0;
         List<Map.Entry<Bytes, Boolean>> all = new ArrayList<>();
-        for (int left = Layout.readCount(input); left > 0; left--) {
-            Bytes member = Layout.read(input);
+        for (int left = BytesCodec.readCount(input); left > 0; left--) {
+            Bytes member = BytesCodec.read(input);
             all.add(Map.entry(member, true));
             bytes += member.length() + OVERHEAD_BYTES;
         }

@@ -18,13 +18,13 @@ import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.server.ServiceSettings;
 
 /**
- * The block {@code uitto-redis} of a node's settings, explained in {@code reference.conf}.
+ * The {@code uitto-redis} settings, documented in {@code application.conf}.
  *
- * @param addresses where each node serves clients, as far as that is said
- * @param slots over how many groups the keys are spread
+ * @param addresses the configured client address of each node
+ * @param slots the mapping of hash slots to groups
  * @param cluster {@code on}, {@code off}, or {@code auto}
- * @param password what clients must say; "" for nothing
- * @param tls makes what clients must speak, if anything
+ * @param password the client password; empty for no authentication
+ * @param tls creates the TLS engines for clients, if TLS is enabled
  */
 record RedisSettings(
         Map<String, Contact> addresses,
@@ -38,24 +38,26 @@ record RedisSettings(
         Optional<Supplier<SSLEngine>> tls) {
     private static final String ROOT = "uitto-redis";
     private static final long MIB = 1024 * 1024;
-    private static final int MOST_GROUPS = 64;
+    private static final int MAX_GROUPS = 64;
 
-    /** How much memory there must be for a byte that {@link Keyspace#bytes} counts: at worst it takes four, and eight while a state is read anew. */
+    /**
+     * The heap needed per byte that {@link Keyspace#bytes} counts: up to 4 normally, and 8 while the state is reloaded.
+     */
     private static final int HEAP_PER_BYTE = 10;
 
-    /** An event may have 8 MiB, see {@code redis-node.conf}, and a reply comes with it. */
-    private static final long MOST_REQUEST_BYTES = 8 * MIB - 256 * 1024;
+    /** An event is limited to 8 MiB, see {@code redis-node.conf}, and carries a reply too. */
+    private static final long MAX_REQUEST_BYTES = 8 * MIB - 256 * 1024;
 
-    /** @throws SettingsRefused if one of them is out of its range, or of another form */
+    /** @throws SettingsRefused if a setting is out of range or has the wrong type */
     static RedisSettings of(Config settings) {
         ServiceSettings all = new ServiceSettings(settings, ROOT);
         return all.read(() -> new RedisSettings(
                 all.addresses(),
-                new Slots((int) all.number("groups", 1, MOST_GROUPS)),
+                new Slots((int) all.number("groups", 1, MAX_GROUPS)),
                 cluster(all),
                 settings.getString(all.path("password")),
                 (int) all.number("max-clients", 1, 1_000_000),
-                (int) all.bytes("max-request-bytes", 1024, MOST_REQUEST_BYTES),
+                (int) all.bytes("max-request-bytes", 1024, MAX_REQUEST_BYTES),
                 all.bytes("max-output-bytes", 1024, 2000 * MIB),
                 Math.min(
                         all.bytes("store-bytes", 1, 1800 * MIB),
@@ -70,7 +72,7 @@ record RedisSettings(
                     all.place(all.path("cluster")) + "\"" + cluster + "\" is neither on, off nor auto.");
         } else if (cluster.matches("off|false") && all.settings().getLong(all.path("groups")) > 1) {
             throw new SettingsRefused(all.place(all.path("cluster")) + "it can't be off while " + all.path("groups")
-                    + " is more than 1: only clients of a cluster find the leaders of several groups.");
+                    + " is more than 1: only Redis Cluster clients can find the leaders of several groups.");
         }
         return cluster;
     }
@@ -90,12 +92,12 @@ record RedisSettings(
         return Optional.of(() -> context.newEngine(ByteBufAllocator.DEFAULT));
     }
 
-    /** The same for a node that listens elsewhere than its settings say. */
+    /** Removes this node's client address, for a node that listens on a different one. */
     static Config withoutOwnAddress(Config settings) {
         return new ServiceSettings(settings, ROOT).withoutOwnAddress();
     }
 
-    /** The nodes as clients see them. */
+    /** Returns the cluster topology that clients see. */
     ClusterView view(Config settings, String own, InetSocketAddress listening) {
         Map<String, Contact> known = new TreeMap<>(addresses);
         known.putIfAbsent(own, new Contact(listening.getHostString(), listening.getPort()));

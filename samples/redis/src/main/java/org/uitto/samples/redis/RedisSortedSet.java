@@ -9,9 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Redis calls a sorted set: members in the order of their scores, and those of one score in that of their bytes.
+ * A Redis sorted set, ordered by score and then by member bytes.
  *
- * @param isLarge whether it ever had many members, or a long one
+ * @param isLarge whether it has ever exceeded the listpack limits
  */
 record RedisSortedSet(Tree<Bytes, Double> byMember, Tree<Scored, Boolean> inOrder, boolean isLarge, long bytes)
         implements Value {
@@ -22,7 +22,7 @@ record RedisSortedSet(Tree<Bytes, Double> byMember, Tree<Scored, Boolean> inOrde
 
     private static final int OVERHEAD_BYTES = 40;
 
-    /** A member with its score, which is a number. */
+    /** A member and its score, which is never NaN. */
     record Scored(double score, Bytes member) implements Comparable<Scored> {
         @Override
         public int compareTo(Scored other) {
@@ -40,13 +40,13 @@ record RedisSortedSet(Tree<Bytes, Double> byMember, Tree<Scored, Boolean> inOrde
         return byMember.get(member);
     }
 
-    /** Where a member is, the one with the lowest score first; -1 if it is not there. */
+    /** Returns the rank of a member in ascending order; -1 if it is absent. */
     int rank(Bytes member) {
         Double score = score(member);
         return score == null ? -1 : inOrder.rank(new Scored(score, member));
     }
 
-    /** All of these, each with its score: quicker than one by one. */
+    /** Builds a sorted set in bulk, which is faster than adding members one by one. */
     static RedisSortedSet of(Map<Bytes, Double> all, Call call) {
         List<Scored> members = new ArrayList<>(all.size());
         long longest = 0;
@@ -78,9 +78,9 @@ record RedisSortedSet(Tree<Bytes, Double> byMember, Tree<Scored, Boolean> inOrde
                 bytes);
     }
 
-    /** With a member that is new, or has another score. */
+    /** Returns this set with the member added or its score updated. */
     RedisSortedSet plus(Bytes member, double newScore, Call call) {
-        double score = newScore + 0.0; // There is one zero only.
+        double score = newScore + 0.0; // Normalizes -0.0 to 0.0.
         Double before = score(member);
         if (before != null && before == score) {
             return this;
@@ -95,7 +95,7 @@ record RedisSortedSet(Tree<Bytes, Double> byMember, Tree<Scored, Boolean> inOrde
                 before == null ? bytes + member.length() + OVERHEAD_BYTES : bytes);
     }
 
-    /** The same if it is not there. */
+    /** Returns this set without the member; the same instance if it is absent. */
     RedisSortedSet minus(Bytes member) {
         Double score = score(member);
         return score == null
@@ -122,15 +122,15 @@ record RedisSortedSet(Tree<Bytes, Double> byMember, Tree<Scored, Boolean> inOrde
         output.writeVarInt(size(), true);
         for (Map.Entry<Scored, Boolean> each : inOrder) {
             output.writeDouble(each.getKey().score);
-            Layout.write(output, each.getKey().member);
+            BytesCodec.write(output, each.getKey().member);
         }
     }
 
     private static RedisSortedSet read(Input input) {
         boolean isLarge = input.readBoolean();
         List<Scored> members = new ArrayList<>();
-        for (int left = Layout.readCount(input); left > 0; left--) {
-            members.add(new Scored(input.readDouble(), Layout.read(input)));
+        for (int left = BytesCodec.readCount(input); left > 0; left--) {
+            members.add(new Scored(input.readDouble(), BytesCodec.read(input)));
         }
         return of(members, isLarge);
     }

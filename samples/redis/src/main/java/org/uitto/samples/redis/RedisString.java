@@ -6,10 +6,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Redis calls a string.
+ * A Redis string.
  *
- * @param parts what it holds, for those who look at a part of it
- * @param isPatched whether it was changed in a part: then Redis holds it as it is, also if it is a number
+ * @param parts the contents, with random access
+ * @param isPatched whether it was modified in place; Redis then uses the raw encoding even for a number
  */
 record RedisString(StringValue parts, boolean isPatched) implements Value {
     static final RedisType<RedisString> KIND =
@@ -17,7 +17,7 @@ record RedisString(StringValue parts, boolean isPatched) implements Value {
 
     private static final int EMBEDDED_BYTES = 44;
 
-    /** Long ones that were patched are in pieces, since that happens again. */
+    /** Stores a long patched string in chunks, because it is likely to be patched again. */
     RedisString {
         parts = isPatched && parts.length() > ChunkedString.CHUNK_BYTES ? ChunkedString.of(parts) : parts;
     }
@@ -26,7 +26,7 @@ record RedisString(StringValue parts, boolean isPatched) implements Value {
         this(content, false);
     }
 
-    /** One that has {@code part} from {@code offset} on, and else what {@code before} has. */
+    /** Returns {@code before} overwritten with {@code part} at {@code offset}. */
     static RedisString patched(StringValue before, int offset, Bytes part) {
         int length = Math.max(before.length(), offset + part.length());
         if (length > ChunkedString.CHUNK_BYTES) {
@@ -41,12 +41,12 @@ record RedisString(StringValue parts, boolean isPatched) implements Value {
         return parts.whole();
     }
 
-    /** What is there, or nothing. */
+    /** Returns the contents; empty for a missing key. */
     static Bytes contentOf(@Nullable RedisString text) {
         return text == null ? Bytes.EMPTY : text.content();
     }
 
-    /** The same for those who look at a part of it. */
+    /** Like {@link #contentOf}, without joining the chunks. */
     static StringValue partsOf(@Nullable RedisString text) {
         return text == null ? Bytes.EMPTY : text.parts;
     }
@@ -76,6 +76,6 @@ record RedisString(StringValue parts, boolean isPatched) implements Value {
 
     private static RedisString read(Input input) {
         boolean isPatched = input.readBoolean();
-        return new RedisString(Layout.read(input), isPatched);
+        return new RedisString(BytesCodec.read(input), isPatched);
     }
 }

@@ -8,26 +8,27 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * One kind of values, and how a snapshot holds them; {@link Layout} has what these need.
+ * A Redis value type and its snapshot serializer, built on {@link BytesCodec}.
  *
- * @param id the same for ever
- * @param name what {@code TYPE} says
+ * @param id stored in snapshots; must never change
+ * @param name the reply to {@code TYPE}
  */
 record RedisType<V extends Value>(
         int id, String name, Class<V> type, BiConsumer<Output, V> writer, Function<Input, V> reader) {
-    /** All there are. */
+    /** Returns all types. */
     static List<RedisType<?>> all() {
         return List.of(RedisString.KIND, Hash.KIND, RedisSet.KIND, RedisSortedSet.KIND, RedisList.KIND, Stream.KIND);
     }
 
-    /** The one of a snapshot's {@code id}. */
+    /** Returns the type with the stored {@code id}. */
     static RedisType<?> of(int id) {
         for (RedisType<?> kind : all()) {
             if (kind.id == id) {
                 return kind;
             }
         }
-        throw new KryoException("There are no values of kind " + id + ". Are they of a newer version?");
+        throw new KryoException(
+                "Unknown Redis value type " + id + ". The data may have been written by a newer version.");
     }
 
     void write(Output output, Value value) {

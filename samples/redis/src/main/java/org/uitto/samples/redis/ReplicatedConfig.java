@@ -8,15 +8,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much may be stored, and how large a value may be before Redis holds it in another form. What commands do depends on it, so it's part of the {@link Keyspace}:
- * {@code CONFIG SET} changes it on all replicas at once.
+ * The memory limit and the encoding thresholds. Command results depend on them, so they are part of the
+ * {@link Keyspace}, and {@code CONFIG SET} changes them on all replicas.
  */
 enum ReplicatedConfig {
-    /** Over how many groups the keys are spread; 0: that is not written down. Not for clients. */
+    /** The number of groups over which the keys are spread; 0 if not yet recorded. Hidden from clients. */
     GROUPS(0),
     HASH_MAX_LISTPACK_ENTRIES(512),
     HASH_MAX_LISTPACK_VALUE(64),
-    /** How much may be stored, if that is less than the nodes' own settings say; 0: as much as they do. */
+    /** The memory limit, if lower than the nodes' own setting; 0 to use that setting. */
     MAXMEMORY(0),
     STREAM_NODE_MAX_BYTES(4096),
     STREAM_NODE_MAX_ENTRIES(100),
@@ -43,34 +43,34 @@ enum ReplicatedConfig {
 
     private static final int MAX_DIGITS = 18;
 
-    private final long standard;
+    private final long defaultValue;
 
-    ReplicatedConfig(long standard) {
-        this.standard = standard;
+    ReplicatedConfig(long defaultValue) {
+        this.defaultValue = defaultValue;
     }
 
-    /** What holds unless a client has said otherwise. */
-    long standard() {
-        return standard;
+    /** Returns the value that applies until a client sets one. */
+    long defaultValue() {
+        return defaultValue;
     }
 
-    /** The one that clients know by this name, or by its older one, in which a listpack is a ziplist; null if there is none. */
+    /** Returns the setting with this name, accepting the older "ziplist" for "listpack"; null if there is none. */
     static @Nullable ReplicatedConfig named(Bytes name) {
         ReplicatedConfig setting = stored(name);
         return setting == GROUPS ? null : setting;
     }
 
     private static @Nullable ReplicatedConfig stored(Bytes name) {
-        String wanted = name.toString().toLowerCase(Locale.ROOT).replace("ziplist", "listpack");
+        String normalized = name.toString().toLowerCase(Locale.ROOT).replace("ziplist", "listpack");
         for (ReplicatedConfig each : values()) {
-            if (each.toString().equals(wanted)) {
+            if (each.toString().equals(normalized)) {
                 return each;
             }
         }
         return null;
     }
 
-    /** Changes some, as {@code CONFIG SET} with their names and values does. */
+    /** Executes {@code CONFIG SET} for replicated settings. */
     static Reply set(Call call) {
         if (!call.is(1, "SET") || call.count() % 2 != 0) {
             throw RedisError.syntax();
@@ -87,7 +87,7 @@ enum ReplicatedConfig {
         return Reply.OK;
     }
 
-    /** A number that may have a unit, such as {@code 100mb}; -1 if it is none. */
+    /** Parses a number with an optional unit, such as {@code 100mb}; -1 if it is invalid. */
     private static long number(String text) {
         int digits = 0;
         while (digits < text.length() && text.charAt(digits) >= '0' && text.charAt(digits) <= '9') {
@@ -104,15 +104,15 @@ enum ReplicatedConfig {
     static void write(Output output, Map<ReplicatedConfig, Long> settings) {
         output.writeVarInt(settings.size(), true);
         settings.forEach((setting, value) -> {
-            Layout.write(output, Bytes.of(setting.toString()));
+            BytesCodec.write(output, Bytes.of(setting.toString()));
             output.writeVarLong(value, true);
         });
     }
 
     static Map<ReplicatedConfig, Long> read(Input input) {
         Map<ReplicatedConfig, Long> settings = new EnumMap<>(ReplicatedConfig.class);
-        for (int left = Layout.readCount(input); left > 0; left--) {
-            ReplicatedConfig setting = stored(Layout.read(input));
+        for (int left = BytesCodec.readCount(input); left > 0; left--) {
+            ReplicatedConfig setting = stored(BytesCodec.read(input));
             long value = input.readVarLong(true);
             if (setting != null) {
                 settings.put(setting, value);

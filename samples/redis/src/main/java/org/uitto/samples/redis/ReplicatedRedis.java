@@ -26,77 +26,77 @@ import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
 
 /**
- * Keys and commands of Redis, as a replicated actor. It is told the requests of many clients at once. Those who wait for something to
- * come, as with {@code BLPOP}, are known to the leader only; what one of them gets is an event like any other.
+ * The Redis keyspace and commands as a replicated actor. Each command of the actor is a batch of requests from many
+ * clients. Blocked clients, as with {@code BLPOP}, are known only to the leader; serving one is an ordinary event.
  */
-@SuppressWarnings("ReferenceEquality") // What has changed is another object.
+@SuppressWarnings("ReferenceEquality") // A changed value is a different instance.
 final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, CommandsExecuted, Keyspace>
         implements LineageAware {
-    /** The name of the actor on every node; of the first, if there are several. */
+    /** The name of the actor on every node; with several groups, the name of the first. */
     static final String NAME = "redis";
 
-    /** How exactly keys are removed that have expired; nobody sees them in the meantime. */
+    /** The resolution of removing expired keys. They are invisible in the meantime. */
     private static final long EXPIRY_STEP_MILLIS = 100;
 
-    /** Answers that are larger do not go with an event into the log. */
-    private static final int SMALL_BYTES = 1024;
+    /** Larger replies are not written to the log with an event. */
+    private static final int MAX_LOGGED_REPLY_BYTES = 1024;
 
-    /** What the store is told. */
+    /** The commands of this actor. */
     sealed interface Task extends KryoSerializable {}
 
     /**
-     * Does what clients want, one after another.
+     * Executes a batch of client requests in order.
      *
-     * @param node the one that they talk to
+     * @param node the node that the clients are connected to
      */
     record Execute(String node, List<Request> requests, ActorRef<Answers> replyTo) implements Task {}
 
-    /** Keys have expired. Comes by itself. */
+    /** Removes expired keys. Sent by a timer. */
     record RemoveExpired() implements Task {}
 
-    /** One for each request. */
+    /** The results of a batch, one per request. */
     record Answers(List<RequestResult> answers) implements KryoSerializable {}
 
-    /** Hears on each node what its replica does. Called by the replica: must be quick. */
+    /** Receives the local replica's notifications. Called by the replica, so it must not block. */
     interface Listener {
-        /** The state is that of the log when the replica was started: what it says is old. */
+        /** Reports the state after recovery from the log; the messages in it are old. */
         void recovered(Keyspace state);
 
-        /** The committed state has moved. */
-        void moved(Keyspace state);
+        /** Reports a new committed state. */
+        void committed(Keyspace state);
 
-        /** Requests of clients of this node have their replies, ready to be sent. */
+        /** Delivers encoded replies for requests of this node's clients, by request number. */
         void served(Map<Long, Bytes> replies);
 
         /**
-         * This node leads no more.
+         * Reports that this node is no longer the leader.
          *
-         * @param term the one that it has led in
-         * @param waiting the requests that have waited, in order: nothing has come of them
-         * @param unknown those of which nobody can tell
+         * @param term the term that it led
+         * @param waiting the blocked requests, in order, which had no effect
+         * @param unknown the requests whose outcome is unknown
          */
         void leadershipLost(long term, List<Long> waiting, List<Long> unknown);
     }
 
-    /** Who waits, and what he speaks. */
-    private record Asker(long number, boolean isResp3) {}
+    /** A blocked request and its protocol version. */
+    private record BlockedRequest(long number, boolean isResp3) {}
 
-    /** So many of those who have waited last are remembered. */
-    private static final int MOST_SERVED = 10_000;
+    /** The number of recently unblocked requests that are remembered for deduplication. */
+    private static final int MAX_REMEMBERED = 10_000;
 
     private final CommandTable commands = CommandTable.ofKeyspace();
-    private final Waiters<Asker> waiters = new Waiters<>();
+    private final Waiters<BlockedRequest> waiters = new Waiters<>();
 
-    /** Those whose replies come with an event that is yet to be committed. */
-    private final Set<Long> owed = new HashSet<>();
+    /** The requests whose replies wait for an event to be committed. */
+    private final Set<Long> uncommitted = new HashSet<>();
 
-    /** Those who have waited and do no more, in order. */
-    private final Set<Long> done = new LinkedHashSet<>();
+    /** The recently unblocked requests, oldest first. */
+    private final Set<Long> unblocked = new LinkedHashSet<>();
 
-    /** What the latest event was to change, and whom it was to serve. */
-    private @Nullable Keyspace changed;
+    /** The state that the latest event was based on, and the requests that it would serve. */
+    private @Nullable Keyspace lastEventBase;
 
-    private Set<Long> promised = Set.of();
+    private Set<Long> servedByLastEvent = Set.of();
     private boolean isRecovered;
 
     /** Mixed into the key versions that WATCH compares, which repeat after a restore or a recovery. 0 before the first of these. */
@@ -108,9 +108,9 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
     private final Listener listener;
 
     /**
-     * @param node this one
-     * @param isFull whether nothing more may be stored in a state
-     * @param clock gives the time in milliseconds since 1970, but none before its argument
+     * @param node this node
+     * @param isFull whether a state has reached the memory limit
+     * @param clock returns the time in epoch milliseconds, but never less than its argument
      */
     ReplicatedRedis(String node, Predicate<Keyspace> isFull, LongUnaryOperator clock, Listener listener) {
         this.node = node;
@@ -133,7 +133,7 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
     protected EventHandler<Keyspace, CommandsExecuted> eventHandler() {
         return newEventHandlerBuilder()
                 .forAnyState()
-                .onEvent(CommandsExecuted.class, (state, happened) -> happened.applyTo(state, commands))
+                .onEvent(CommandsExecuted.class, (state, event) -> event.applyTo(state, commands))
                 .build();
     }
 
@@ -146,20 +146,21 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
                 })
                 .onSignal(ReplicaSignal.Applied.class, (state, applied) -> {
                     if (isRecovered) {
-                        listener.moved(state);
+                        listener.committed(state);
                     }
                 })
-                .onSignal(ReplicaSignal.LeadershipLost.class, (state, lost) -> endWaiting(lost.term()))
+                .onSignal(ReplicaSignal.LeadershipLost.class, (state, lost) -> dropBlocked(lost.term()))
                 .build();
     }
 
-    private void endWaiting(long term) {
-        List<Asker> waiting = waiters.all();
+    private void dropBlocked(long term) {
+        List<BlockedRequest> waiting = waiters.all();
         waiting.forEach(waiters::remove);
         waiters.settle(true);
-        changed = null;
-        listener.leadershipLost(term, waiting.stream().map(Asker::number).toList(), List.copyOf(owed));
-        owed.clear();
+        lastEventBase = null;
+        listener.leadershipLost(
+                term, waiting.stream().map(BlockedRequest::number).toList(), List.copyOf(uncommitted));
+        uncommitted.clear();
     }
 
     @Override
@@ -169,9 +170,9 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
             return Timers.none();
         }
         long at = (next / EXPIRY_STEP_MILLIS + 1) * EXPIRY_STEP_MILLIS;
-        // If not all could be removed at once, the rest needs another time: the same would mean what has been done.
-        long turn = next <= state.timeMillis() ? state.expiring() % EXPIRY_STEP_MILLIS : 0;
-        return Timers.<Task>none().at("expiry", Instant.ofEpochMilli(at + turn), new RemoveExpired());
+        // If the last run left expired keys, the timer needs a new instant, or it would count as already fired.
+        long offset = next <= state.timeMillis() ? state.expiring() % EXPIRY_STEP_MILLIS : 0;
+        return Timers.<Task>none().at("expiry", Instant.ofEpochMilli(at + offset), new RemoveExpired());
     }
 
     @Override
@@ -184,84 +185,85 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
     }
 
     private Effect<CommandsExecuted, Keyspace> execute(Keyspace state, Execute execute) {
-        if (execute.requests.isEmpty()) { // Somebody asks whether there is a leader.
+        if (execute.requests.isEmpty()) { // A probe for a leader.
             return Effect().reply(execute.replyTo, new Answers(List.of()));
         }
         long seed = ThreadLocalRandom.current().nextLong();
-        Handling handling = new Handling(begin(state, seed), execute.node.equals(node));
+        BatchExecution batch = new BatchExecution(begin(state, seed), execute.node.equals(node));
         List<RequestResult> answers = new ArrayList<>(execute.requests.size());
         for (Request request : execute.requests) {
-            answers.add(handling.answer(request));
+            answers.add(batch.handle(request));
         }
-        if (handling.turn.changes().isEmpty()) {
+        if (batch.context.changes().isEmpty()) {
             return Effect().reply(execute.replyTo, new Answers(answers));
         }
         for (int i = 0; i < answers.size(); i++) {
-            answers.set(i, handling.forLog(execute.requests.get(i), answers.get(i)));
+            answers.set(i, batch.forLog(execute.requests.get(i), answers.get(i)));
         }
-        return handling.persist(state, seed).thenReply(execute.replyTo, after -> new Answers(answers));
+        return batch.persist(state, seed).thenReply(execute.replyTo, after -> new Answers(answers));
     }
 
     private Effect<CommandsExecuted, Keyspace> removeExpired(Keyspace state) {
         long seed = 0;
-        Handling handling = new Handling(begin(state, seed), true);
-        handling.turn.run(StoreCommands.EXPIRE);
-        handling.serve();
-        return handling.turn.changes().isEmpty() ? Effect().none() : handling.persist(state, seed);
+        BatchExecution batch = new BatchExecution(begin(state, seed), true);
+        batch.context.run(StoreCommands.EXPIRE);
+        batch.serve();
+        return batch.context.changes().isEmpty() ? Effect().none() : batch.persist(state, seed);
     }
 
     private ExecutionContext begin(Keyspace state, long seed) {
-        boolean isRefused = state == changed; // The latest event was too large: nobody has got anything.
-        waiters.settle(!isRefused);
-        if (isRefused) {
-            owed.removeAll(promised);
-            done.removeAll(promised);
+        boolean wasRejected =
+                state == lastEventBase; // The latest event was rejected as too large, so it served no request.
+        waiters.settle(!wasRejected);
+        if (wasRejected) {
+            uncommitted.removeAll(servedByLastEvent);
+            unblocked.removeAll(servedByLastEvent);
         }
-        changed = null;
+        lastEventBase = null;
         return new ExecutionContext(commands, state, clock.applyAsLong(state.timeMillis()), seed);
     }
 
-    /** One command of this actor that is being handled. */
-    private final class Handling {
-        private final ExecutionContext turn;
+    /** The execution of one batch. */
+    private final class BatchExecution {
+        private final ExecutionContext context;
         private final boolean isLocal;
         private final Map<Long, Bytes> served = new LinkedHashMap<>();
 
-        Handling(ExecutionContext turn, boolean isLocal) {
-            this.turn = turn;
+        BatchExecution(ExecutionContext context, boolean isLocal) {
+            this.context = context;
             this.isLocal = isLocal;
         }
 
-        RequestResult answer(Request request) {
+        RequestResult handle(Request request) {
             if (isLocal
                     && request.kind() == Request.Kind.COMMAND
-                    && (owed.contains(request.number()) || done.contains(request.number()))) {
+                    && (uncommitted.contains(request.number()) || unblocked.contains(request.number()))) {
                 return RequestResult
                         .OUT_OF_BAND; // It comes again, since its first answer was late; what it has waited for was
-                                      // sent.
+                // sent.
             }
             Reply reply = switch (request.kind()) {
                 case COMMAND -> run(request.commands().get(0));
                 case TRANSACTION -> transact(request);
                 case WATCH -> versions(request.commands().get(0));
-                case GIVE_UP -> giveUp(request);
+                case GIVE_UP -> cancel(request);
             };
             serve();
-            if (reply instanceof Reply.Waiting question) {
-                return await(request, question);
+            if (reply instanceof Reply.Waiting waiting) {
+                return await(request, waiting);
             }
             Bytes encoded = ReplyWriter.write(reply, request.isResp3());
             boolean isUnknown = encoded.isEmpty()
-                    && !(isLocal && (owed.contains(request.number()) || served.containsKey(request.number())));
+                    && !(isLocal && (uncommitted.contains(request.number()) || served.containsKey(request.number())));
             return new RequestResult(encoded, isUnknown ? RequestResult.LEADER_ONLY : Keyspace.NEVER);
         }
 
-        /** The same answer, unless it is too large for the log: then it goes to its client by another way. */
-        RequestResult forLog(Request request, RequestResult answer) {
-            if (!isLocal || answer.reply().length() <= SMALL_BYTES) {
-                return answer;
+        /** Returns the result to store in the log. A large reply is delivered out of band instead. */
+        RequestResult forLog(Request request, RequestResult result) {
+            if (!isLocal || result.reply().length() <= MAX_LOGGED_REPLY_BYTES) {
+                return result;
             }
-            served.put(request.number(), answer.reply());
+            served.put(request.number(), result.reply());
             return RequestResult.OUT_OF_BAND;
         }
 
@@ -270,18 +272,18 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
             if (command != null && command.has(Command.Flag.DENYOOM) && isFull()) {
                 return RedisError.outOfMemory().reply();
             }
-            return turn.run(arguments);
+            return context.run(arguments);
         }
 
         private boolean isFull() {
-            return isFull.test(turn.state());
+            return isFull.test(context.state());
         }
 
         private Reply transact(Request request) {
-            boolean isPutting = request.commands().stream()
+            boolean needsMemory = request.commands().stream()
                     .map(arguments -> commands.find(arguments.get(0)))
                     .anyMatch(command -> command != null && command.has(Command.Flag.DENYOOM));
-            if (isPutting && isFull()) {
+            if (needsMemory && isFull()) {
                 return new Reply.Error("EXECABORT Transaction discarded because of: "
                         + RedisError.outOfMemory().getMessage());
             }
@@ -290,11 +292,11 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
                     return Reply.NULL_ARRAY;
                 }
             }
-            return Reply.array(request.commands().stream().map(turn::run).toList());
+            return Reply.array(request.commands().stream().map(context::run).toList());
         }
 
         private long versionOf(Bytes key) {
-            Keyspace.Entry entry = turn.entry(key);
+            Keyspace.Entry entry = context.entry(key);
             return entry == null ? 0 : entry.version() ^ versionSalt;
         }
 
@@ -304,53 +306,54 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
             return new Reply.Encoded(Bytes.wrap(versions.array()));
         }
 
-        private Reply giveUp(Request request) {
-            // Only clients of this node wait here; those of others may have the same numbers.
-            Reply.Waiting question = isLocal ? waiters.remove(new Asker(request.number(), request.isResp3())) : null;
-            if (question != null) {
+        private Reply cancel(Request request) {
+            // Only this node's clients block here; other nodes may use the same request numbers.
+            Reply.Waiting waiting =
+                    isLocal ? waiters.remove(new BlockedRequest(request.number(), request.isResp3())) : null;
+            if (waiting != null) {
                 remember(request.number());
-                return question.otherwise();
+                return waiting.otherwise();
             }
             return new Reply.Encoded(Bytes.EMPTY);
         }
 
-        private RequestResult await(Request request, Reply.Waiting question) {
+        private RequestResult await(Request request, Reply.Waiting waiting) {
             if (!isLocal) {
                 return new RequestResult(Bytes.EMPTY, RequestResult.LEADER_ONLY);
             }
-            waiters.add(new Asker(request.number(), request.isResp3()), question);
+            waiters.add(new BlockedRequest(request.number(), request.isResp3()), waiting);
             return new RequestResult(
                     Bytes.EMPTY,
-                    question.untilMillis() == Keyspace.NEVER
+                    waiting.untilMillis() == Keyspace.NEVER
                             ? Keyspace.NEVER
-                            : Math.max(1, question.untilMillis() - turn.nowMillis()));
+                            : Math.max(1, waiting.untilMillis() - context.nowMillis()));
         }
 
-        /** Serves those who wait for what has just changed. */
+        /** Serves the blocked requests whose keys have just changed. */
         void serve() {
-            waiters.serve(turn, (asker, reply) -> {
-                served.put(asker.number, ReplyWriter.write(reply, asker.isResp3));
-                remember(asker.number);
+            waiters.serve(context, (blocked, reply) -> {
+                served.put(blocked.number, ReplyWriter.write(reply, blocked.isResp3));
+                remember(blocked.number);
             });
         }
 
         private void remember(long number) {
-            done.add(number);
-            if (done.size() > MOST_SERVED) {
-                done.remove(done.iterator().next());
+            unblocked.add(number);
+            if (unblocked.size() > MAX_REMEMBERED) {
+                unblocked.remove(unblocked.iterator().next());
             }
         }
 
         Effect<CommandsExecuted, Keyspace> persist(Keyspace before, long seed) {
-            changed = before;
-            promised = served.keySet();
-            Effect<CommandsExecuted, Keyspace> effect = Effect().persist(CommandsExecuted.of(turn, seed, before));
+            lastEventBase = before;
+            servedByLastEvent = served.keySet();
+            Effect<CommandsExecuted, Keyspace> effect = Effect().persist(CommandsExecuted.of(context, seed, before));
             if (served.isEmpty()) {
                 return effect;
             }
-            owed.addAll(served.keySet());
+            uncommitted.addAll(served.keySet());
             return effect.thenRun(() -> {
-                owed.removeAll(served.keySet());
+                uncommitted.removeAll(served.keySet());
                 listener.served(served);
             });
         }

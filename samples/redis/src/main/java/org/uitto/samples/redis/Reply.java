@@ -2,13 +2,13 @@ package org.uitto.samples.redis;
 
 import java.util.List;
 
-/** What a command answers, as RESP3 has it. {@link ReplyWriter} has the form for clients that speak RESP2. */
-@SuppressWarnings("JavaLangClash") // They are called so in the protocol.
+/** A command's reply, in the RESP3 data model. {@link ReplyWriter} also encodes it for RESP2 clients. */
+@SuppressWarnings("JavaLangClash") // These are the protocol's names.
 sealed interface Reply {
     Reply OK = new Simple("OK");
     Reply NULL = new Null(false);
 
-    /** Nothing where there would have been an array: RESP2 tells the two apart. */
+    /** A null array, which RESP2 distinguishes from a null bulk string. */
     Reply NULL_ARRAY = new Null(true);
 
     Reply EMPTY_ARRAY = new Array(List.of());
@@ -18,9 +18,9 @@ sealed interface Reply {
     record Simple(String text) implements Reply {}
 
     /**
-     * A refusal.
+     * An error reply.
      *
-     * @param text begins with a code, such as {@code ERR}
+     * @param text starts with an error code, such as {@code ERR}
      */
     record Error(String text) implements Reply {}
 
@@ -33,7 +33,7 @@ sealed interface Reply {
     record Array(List<Reply> elements) implements Reply {}
 
     /**
-     * Keys with their values.
+     * A map.
      *
      * @param elements each key, followed by its value
      */
@@ -42,29 +42,29 @@ sealed interface Reply {
     record Set(List<Reply> elements) implements Reply {}
 
     /**
-     * Each two elements belong together. RESP3 has an array of pairs and RESP2 all in a row; or, if it {@code isMap}, RESP3 has a map and
-     * RESP2 an array of pairs.
+     * A list of pairs. RESP3 has an array of pairs and RESP2 a flat array; if {@code isMap}, RESP3 has a map and RESP2
+     * an array of pairs.
      */
     record Pairs(List<Reply> elements, boolean isMap) implements Reply {}
 
     record Real(double value) implements Reply {}
 
-    /** Text for people. */
+    /** Human-readable text. */
     record Verbatim(String text) implements Reply {}
 
-    /** What nobody has asked for: a message of a channel, for one. */
+    /** An out-of-band message, such as a pub/sub message. */
     record Push(List<Reply> elements) implements Reply {}
 
-    /** What has been written already, for the protocol that its client speaks. */
+    /** A reply that is already encoded for its client's protocol version. */
     record Encoded(Bytes bytes) implements Reply {}
 
     /**
-     * There is nothing yet: whoever asked waits for one of {@code keys} to change, and is served in the order in which they came. Never
-     * sent to anybody.
+     * The command blocks until one of {@code keys} changes; blocked clients are served in arrival order. Never sent to
+     * a client.
      *
-     * @param untilMillis the replicated time at which it is over; {@link Keyspace#NEVER} for no end
-     * @param otherwise the answer then, and at once in a transaction
-     * @param again what to run when one of the keys has changed: the command itself, with such as {@code $} replaced by what it meant
+     * @param untilMillis the deadline in replicated time; {@link Keyspace#NEVER} for none
+     * @param otherwise the reply on timeout, and the immediate reply inside a transaction
+     * @param again the command to retry when a key changes, with arguments such as {@code $} resolved
      */
     record Waiting(List<Bytes> keys, long untilMillis, Reply otherwise, List<Bytes> again) implements Reply {}
 

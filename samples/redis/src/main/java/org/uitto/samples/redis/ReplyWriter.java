@@ -73,7 +73,7 @@ final class ReplyWriter {
                 bulk(text);
             }
         } else if (reply instanceof Reply.Waiting waiting) {
-            write(waiting.otherwise()); // In a transaction nobody waits.
+            write(waiting.otherwise()); // Commands do not block inside a transaction.
         }
     }
 

@@ -6,28 +6,28 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one client wants of the store.
+ * One client's request to the store.
  *
- * @param number tells it from others of the same node
- * @param isResp3 what it speaks: it gets its answer ready to be sent
- * @param commands one, or all of a transaction; for {@link RedisType#WATCH} one whose arguments are keys
- * @param watched for a transaction: which keys must not have changed
+ * @param number unique among the requests of a node
+ * @param isResp3 the client's protocol version, in which the reply is encoded
+ * @param commands one command, or all of a transaction; for {@link Kind#WATCH}, a single list of keys
+ * @param watched for a transaction, the keys that must not have changed
  */
 record Request(long number, boolean isResp3, Kind kind, List<List<Bytes>> commands, List<Watched> watched) {
-    /** What is to be done. */
+    /** The type of a request. */
     enum Kind {
         COMMAND,
         TRANSACTION,
-        /** Tells the versions of keys. */
+        /** Returns the versions of keys. */
         WATCH,
-        /** Ends the wait of the request with the same number, which gets what it was to get then. */
+        /** Cancels the blocked request with the same number, which gets its timeout reply. */
         GIVE_UP
     }
 
     /**
      * A key that a transaction depends on.
      *
-     * @param version that it had; 0 if it was not there
+     * @param version its version when it was watched; 0 if it did not exist
      */
     record Watched(Bytes key, long version) {}
 
@@ -35,37 +35,37 @@ record Request(long number, boolean isResp3, Kind kind, List<List<Bytes>> comman
         return new Request(number, isResp3, Kind.COMMAND, List.of(arguments), List.of());
     }
 
-    static Request giveUp(long number, boolean isResp3) {
+    static Request cancel(long number, boolean isResp3) {
         return new Request(number, isResp3, Kind.GIVE_UP, List.of(), List.of());
     }
 
     static void write(Output output, Request request) {
         output.writeVarLong(request.number, true);
         output.writeBoolean(request.isResp3);
-        Layout.write(output, Bytes.of(request.kind.name()));
+        BytesCodec.write(output, Bytes.of(request.kind.name()));
         output.writeVarInt(request.commands.size(), true);
-        request.commands.forEach(command -> Layout.writeAll(output, command));
+        request.commands.forEach(command -> BytesCodec.writeAll(output, command));
         output.writeVarInt(request.watched.size(), true);
         for (Watched each : request.watched) {
-            Layout.write(output, each.key);
+            BytesCodec.write(output, each.key);
             output.writeVarLong(each.version, true);
         }
-        Layout.end(output);
+        BytesCodec.end(output);
     }
 
     static Request read(Input input) {
         long number = input.readVarLong(true);
         boolean isResp3 = input.readBoolean();
-        Kind kind = Kind.valueOf(Layout.read(input).toString());
+        Kind kind = Kind.valueOf(BytesCodec.read(input).toString());
         List<List<Bytes>> commands = new ArrayList<>();
-        for (int left = Layout.readCount(input); left > 0; left--) {
-            commands.add(Layout.readAll(input));
+        for (int left = BytesCodec.readCount(input); left > 0; left--) {
+            commands.add(BytesCodec.readAll(input));
         }
         List<Watched> watched = new ArrayList<>();
-        for (int left = Layout.readCount(input); left > 0; left--) {
-            watched.add(new Watched(Layout.read(input), input.readVarLong(true)));
+        for (int left = BytesCodec.readCount(input); left > 0; left--) {
+            watched.add(new Watched(BytesCodec.read(input), input.readVarLong(true)));
         }
-        Layout.readEnd(input);
+        BytesCodec.readEnd(input);
         return new Request(number, isResp3, kind, commands, watched);
     }
 }

@@ -17,14 +17,14 @@ record RequestResult(Bytes reply, long waitMillis) {
     static final RequestResult OUT_OF_BAND = new RequestResult(Bytes.EMPTY, Keyspace.NEVER);
 
     static void write(Output output, RequestResult result) {
-        Layout.write(output, result.reply);
+        BytesCodec.write(output, result.reply);
         output.writeVarLong(result.waitMillis, true);
-        Layout.end(output);
+        BytesCodec.end(output);
     }
 
     static RequestResult read(Input input) {
-        RequestResult result = new RequestResult(Layout.read(input), input.readVarLong(true));
-        Layout.readEnd(input);
+        RequestResult result = new RequestResult(BytesCodec.read(input), input.readVarLong(true));
+        BytesCodec.readEnd(input);
         return result;
     }
 }

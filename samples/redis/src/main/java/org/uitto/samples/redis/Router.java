@@ -4,35 +4,36 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Decides what becomes of a command: it is refused, queued, answered here or by another node, or brought to the store. */
+/**
+ * Routes each command: rejects it, queues it in a transaction, runs it locally, redirects it, or sends it to the store.
+ */
 final class Router {
-    private static final Reply NO_PASSWORD = new Reply.Error("NOAUTH Authentication required.");
+    private static final Reply NO_AUTH_ERROR = new Reply.Error("NOAUTH Authentication required.");
     private static final Reply QUEUED = new Reply.Simple("QUEUED");
 
     private final CommandTable commands;
     private final LocalCommands local;
     private final ClusterView cluster;
     private final ChannelCommands channels;
-    private final PendingRequests questions;
+    private final PendingRequests requests;
     private final CallCounts calls;
     private final Store store;
-    private final ScatterGather gathering;
+    private final ScatterGather scatterGather;
 
     Router(RedisServer server, LocalCommands local) {
         this.commands = server.commands();
         this.local = local;
         this.cluster = server.cluster();
         this.channels = server.channels();
-        this.questions = server.questions();
+        this.requests = server.requests();
         this.calls = server.statistics().calls;
         this.store = server.store();
-        this.gathering = new ScatterGather(store.slots(), cluster, questions);
+        this.scatterGather = new ScatterGather(store.slots(), cluster, requests);
     }
 
-    void take(Client client, List<Bytes> arguments) {
+    void route(Client client, List<Bytes> arguments) {
         if (arguments.get(0).is("POST") || arguments.get(0).is("HOST:")) {
-            client.isClosing =
-                    true; // A browser, whose page may want to be taken for somebody who speaks this protocol.
+            client.isClosing = true; // An HTTP request, possibly a cross-protocol attack from a web page.
             return;
         }
         Command running = null;
@@ -44,7 +45,7 @@ final class Router {
             }
             client.lastCommand = command.name();
             if (client.needsAuth && !command.has(Command.Flag.NO_AUTH)) {
-                client.reply(NO_PASSWORD);
+                client.reply(NO_AUTH_ERROR);
                 return;
             }
             ConnectionCommands.checkIsAllowed(client, command);
@@ -52,10 +53,10 @@ final class Router {
                 throw new RedisError("ERR Command not allowed inside a transaction");
             }
             int slot = cluster.isCluster() ? store.slots().of(command, arguments) : Slots.NONE;
-            boolean isAnywhere = client.isReadOnly && command.has(Command.Flag.READONLY);
-            Optional<Reply> moved = isAnywhere ? Optional.empty() : cluster.moved(slot);
+            boolean allowsReplica = client.isReadOnly && command.has(Command.Flag.READONLY);
+            Optional<Reply> moved = allowsReplica ? Optional.empty() : cluster.moved(slot);
             if (moved.isPresent()) {
-                refuseTransaction(client);
+                abortTransaction(client);
                 client.reply(moved.get());
             } else if (client.transaction != null && !ConnectionCommands.isNeverQueued(command)) {
                 queue(client.transaction, command, arguments, slot);
@@ -67,18 +68,18 @@ final class Router {
         } catch (RedisError refusal) {
             client.reply(refusal.reply());
             if (running == null) {
-                refuseTransaction(client);
+                abortTransaction(client);
                 calls.rejected(commands.find(arguments.get(0)), refusal);
             } else {
                 calls.executed(running.name(), ReplyWriter.write(refusal.reply(), false));
             }
-        } catch (RuntimeException failure) { // One client's trouble is not that of all.
-            refuseTransaction(client);
+        } catch (RuntimeException failure) { // A failure must affect only this client.
+            abortTransaction(client);
             client.reply(new Reply.Error("ERR internal error: " + failure));
         }
     }
 
-    private static void refuseTransaction(Client client) {
+    private static void abortTransaction(Client client) {
         if (client.transaction != null) {
             client.transaction.abort();
         }
@@ -87,8 +88,8 @@ final class Router {
     private void queue(Client.Transaction transaction, Command command, List<Bytes> arguments, int slot) {
         if (command.has(Command.Flag.DENYOOM) && store.bytes() > store.maxBytes()) {
             throw RedisError.outOfMemory();
-        } else if (gathering.isFor(command)) {
-            throw new RedisError("ERR Command not allowed inside a transaction: it is about several groups");
+        } else if (scatterGather.isFor(command)) {
+            throw new RedisError("ERR Command not allowed inside a transaction: it spans several groups");
         }
         transaction.slot = store.slots().together(transaction.slot, slot);
         transaction.add(arguments);
@@ -105,42 +106,46 @@ final class Router {
             } else if (reply != null) {
                 client.reply(reply);
             }
-        } else if (stored != null && gathering.isFor(command)) {
-            gathering.ask(client, command, stored);
+        } else if (stored != null && scatterGather.isFor(command)) {
+            scatterGather.ask(client, command, stored);
             calls.executed(command.name(), Bytes.EMPTY);
         } else if (stored != null && command.name().equals(StoreCommands.PUBLISH)) {
-            questions.askInTurn(client, stored).command = command.name(); // Who hears it finds what it tells of.
+            requests.sendInOrder(client, stored).command =
+                    command.name(); // In order, so that subscribers can see the client's earlier writes.
         } else if (stored != null) {
             boolean isBlocking = command.has(Command.Flag.BLOCKING)
                     && (!command.name().startsWith("xread")
                             || arguments.stream().anyMatch(word -> word.is("BLOCK")));
             boolean isReading = command.has(Command.Flag.READONLY) && !isBlocking;
-            PendingRequest question =
-                    questions.ask(client, group, Request.Kind.COMMAND, List.of(stored), List.of(), isReading);
-            question.command = command.name();
+            PendingRequest pending =
+                    requests.send(client, group, Request.Kind.COMMAND, List.of(stored), List.of(), isReading);
+            pending.command = command.name();
             if (isBlocking) {
-                client.stalledOn = question;
+                client.stalledOn = pending;
             }
         }
     }
 
-    /** What the store is to run for a command; null if this node answers it by itself. */
+    /** Returns the command that the store must run; null for a local command. */
     private @Nullable List<Bytes> forStore(Client client, Command command, List<Bytes> arguments) {
         if (command.name().equals(StoreCommands.PUBLISH)) {
             return StoreCommands.publish(arguments, channels.receivers(arguments.get(1)));
         } else if (command.name().equals(StoreCommands.CONFIG_SET)) {
-            List<Bytes> agreed = StoreCommands.config(arguments, true);
-            List<Bytes> rest = agreed == null ? null : StoreCommands.config(arguments, false);
+            List<Bytes> replicated = StoreCommands.config(arguments, true);
+            List<Bytes> rest = replicated == null ? null : StoreCommands.config(arguments, false);
             LocalCommands.Body body = local.find(command);
             if (rest != null && body != null) {
-                body.run(client, rest); // If it is refused, so is all of it.
+                body.run(client, rest); // If the local part is rejected, the whole command is.
             }
-            return agreed;
+            return replicated;
         }
         return local.find(command) == null ? arguments : null;
     }
 
-    /** What the store is to run for a command in a transaction: for one that this node answers by itself, the answer. */
+    /**
+     * Returns the command that the store must run inside a transaction; for a local command, one that returns its
+     * precomputed reply.
+     */
     List<Bytes> inTransaction(Client client, List<Bytes> arguments) {
         Command command = commands.of(arguments);
         List<Bytes> stored = forStore(client, command, arguments);

@@ -9,8 +9,9 @@ import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 
 /**
- * {@code SCAN} and the like: a part of what is in the order of {@link Bytes#BY_HASH}. The cursor is the hash at which the next part begins,
- * so whatever is there all the time is seen exactly once, however much changes meanwhile.
+ * Implements {@code SCAN} and its variants over elements ordered by {@link Bytes#BY_HASH}. The cursor is the hash at
+ * which the next page starts, so an element that exists throughout a scan is returned exactly once, whatever else
+ * changes.
  */
 final class Scan {
     private static final int DEFAULT_COUNT = 10;
@@ -21,9 +22,9 @@ final class Scan {
     private Optional<Bytes> type = Optional.empty();
 
     /**
-     * Reads what the client wants.
+     * Parses the options.
      *
-     * @param cursorAt which argument is the cursor
+     * @param cursorAt the index of the cursor argument
      */
     Scan(Call call, int cursorAt) {
         cursor = cursor(call.arg(cursorAt));
@@ -53,43 +54,43 @@ final class Scan {
         }
     }
 
-    /** The type that is asked for, if any. */
+    /** Returns the {@code TYPE} filter, if any. */
     Optional<Bytes> type() {
         return type;
     }
 
-    /** @param shown what the client sees of an element; nothing if it is left out */
-    <V> Reply of(Tree<Bytes, V> tree, BiFunction<Bytes, V, List<Reply>> shown) {
-        return of(tree.size(), tree::from, shown);
+    /** @param toReply converts an element to its reply parts; empty to omit it */
+    <V> Reply of(Tree<Bytes, V> tree, BiFunction<Bytes, V, List<Reply>> toReply) {
+        return of(tree.size(), tree::from, toReply);
     }
 
-    /** @param from gives the elements from a position on */
-    <V> Reply of(int size, IntFunction<Iterator<Map.Entry<Bytes, V>>> from, BiFunction<Bytes, V, List<Reply>> shown) {
-        List<Reply> part = new ArrayList<>();
-        Iterator<Map.Entry<Bytes, V>> rest = from.apply(beginning(size, from));
+    /** @param from returns an iterator that starts at a position */
+    <V> Reply of(int size, IntFunction<Iterator<Map.Entry<Bytes, V>>> from, BiFunction<Bytes, V, List<Reply>> toReply) {
+        List<Reply> page = new ArrayList<>();
+        Iterator<Map.Entry<Bytes, V>> rest = from.apply(startPosition(size, from));
         long left = count;
         long next = 0;
         while (rest.hasNext()) {
             Map.Entry<Bytes, V> each = rest.next();
             long hash = Integer.toUnsignedLong(each.getKey().hash());
             if (left <= 0 && hash >= next) {
-                return reply(hash, part);
+                return reply(hash, page);
             }
             if (match.isEmpty() || match.get().matches(each.getKey())) {
-                part.addAll(shown.apply(each.getKey(), each.getValue()));
+                page.addAll(toReply.apply(each.getKey(), each.getValue()));
             }
             left--;
-            next = hash + 1; // Those of one hash belong together.
+            next = hash + 1; // Elements with the same hash must be on the same page.
         }
-        return reply(0, part);
+        return reply(0, page);
     }
 
-    private static Reply reply(long next, List<Reply> part) {
-        return Reply.array(Reply.of(Bytes.of(next)), Reply.array(part));
+    private static Reply reply(long next, List<Reply> page) {
+        return Reply.array(Reply.of(Bytes.of(next)), Reply.array(page));
     }
 
-    /** The position of the first one whose hash is the cursor or more. */
-    private <V> int beginning(int size, IntFunction<Iterator<Map.Entry<Bytes, V>>> from) {
+    /** Returns the position of the first element whose hash is at least the cursor. */
+    private <V> int startPosition(int size, IntFunction<Iterator<Map.Entry<Bytes, V>>> from) {
         int low = 0;
         int high = cursor == 0 ? 0 : size;
         while (low < high) {

@@ -58,17 +58,17 @@ final class ScatterGather {
         List<PendingRequest> parts = new ArrayList<>();
         for (int group : groups) {
             PendingRequest part =
-                    questions.ask(client, group, Request.Kind.COMMAND, List.of(arguments), List.of(), isReading);
+                    questions.send(client, group, Request.Kind.COMMAND, List.of(arguments), List.of(), isReading);
             part.isSilent = true;
             parts.add(part);
         }
         PendingRequest question = new PendingRequest(client);
-        question.atItsTurn = () -> {
+        question.whenFirst = () -> {
             List<Bytes> replies = parts.stream()
                     .map(part -> Objects.requireNonNull(part.reply))
                     .toList();
             question.reply = replies.stream()
-                    .filter(Replies::isError)
+                    .filter(EncodedReplies::isError)
                     .findFirst()
                     .orElseGet(() -> ReplyWriter.write(whole.apply(replies), client.isResp3));
         };
@@ -76,20 +76,20 @@ final class ScatterGather {
     }
 
     private static Reply sum(List<Bytes> numbers) {
-        return Reply.of(numbers.stream().mapToLong(Replies::number).sum());
+        return Reply.of(numbers.stream().mapToLong(EncodedReplies::number).sum());
     }
 
     private static Reply join(List<Bytes> arrays) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        long count = arrays.stream().mapToLong(Replies::number).sum();
+        long count = arrays.stream().mapToLong(EncodedReplies::number).sum();
         all.writeBytes(Bytes.of("*" + count + "\r\n").shared());
-        arrays.forEach(array -> all.writeBytes(Replies.rest(array).shared()));
+        arrays.forEach(array -> all.writeBytes(EncodedReplies.rest(array).shared()));
         return new Reply.Encoded(Bytes.wrap(all.toByteArray()));
     }
 
     private static Reply any(List<Bytes> keys) {
         List<Bytes> found =
-                keys.stream().filter(key -> !Replies.rest(key).isEmpty()).toList();
+                keys.stream().filter(key -> !EncodedReplies.rest(key).isEmpty()).toList();
         return found.isEmpty()
                 ? Reply.NULL
                 : new Reply.Encoded(found.get(ThreadLocalRandom.current().nextInt(found.size())));
@@ -105,11 +105,11 @@ final class ScatterGather {
         List<Bytes> within = new ArrayList<>(arguments);
         within.set(1, Bytes.of(Integer.toUnsignedLong((int) cursor)));
         gather(client, List.of((int) group), within, true, replies -> {
-            Bytes cursorAndKeys = Replies.rest(Replies.rest(replies.get(0)));
-            long next = Scan.cursor(Replies.line(cursorAndKeys));
+            Bytes cursorAndKeys = EncodedReplies.rest(EncodedReplies.rest(replies.get(0)));
+            long next = Scan.cursor(EncodedReplies.line(cursorAndKeys));
             return Reply.array(
                     Reply.of(Bytes.of(next == 0 ? cursorBehind(group) : group << CURSOR_BITS | next)),
-                    new Reply.Encoded(Replies.rest(cursorAndKeys)));
+                    new Reply.Encoded(EncodedReplies.rest(cursorAndKeys)));
         });
     }
 

@@ -43,7 +43,7 @@ final class ScoreCommands {
                 "zrandmember",
                 -2,
                 "readonly",
-                call -> Sample.reply(call, scores(call, call.arg(1)).byMember(), "WITHSCORES", Reply::of));
+                call -> RandomElements.reply(call, scores(call, call.arg(1)).byMember(), "WITHSCORES", Reply::of));
         all.add(
                 "zscan",
                 -3,

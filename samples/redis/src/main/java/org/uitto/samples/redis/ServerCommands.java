@@ -17,12 +17,12 @@ final class ServerCommands {
 
     private final RedisServer server;
     private final ServerClock clock;
-    private final Parameters parameters;
+    private final ConfigParameters parameters;
 
     private ServerCommands(RedisServer server, ServerClock clock, RedisSettings settings) {
         this.server = server;
         this.clock = clock;
-        this.parameters = new Parameters(settings, server.cluster().isCluster());
+        this.parameters = new ConfigParameters(settings, server.cluster().isCluster());
     }
 
     static void addTo(LocalCommands all, RedisServer server, ServerClock clock, RedisSettings settings) {

@@ -52,7 +52,7 @@ final class SetCommands {
                 "srandmember",
                 -2,
                 "readonly",
-                call -> Sample.reply(call, members(call, call.arg(1)).all(), "", isThere -> Reply.ONE));
+                call -> RandomElements.reply(call, members(call, call.arg(1)).all(), "", isThere -> Reply.ONE));
         all.add(
                 "sscan",
                 -3,
@@ -157,7 +157,7 @@ final class SetCommands {
         }
         long count = call.count() == 3 ? ScorePops.notNegative(call.arg(2)) : 1;
         RedisSet before = members(call, call.arg(1));
-        List<Bytes> popped = Sample.of(before.all(), count, call.random()).stream()
+        List<Bytes> popped = RandomElements.of(before.all(), count, call.random()).stream()
                 .map(Map.Entry::getKey)
                 .toList();
         change(call, before, without(before, popped));

@@ -54,9 +54,9 @@ final class Store {
     CompletionStage<Long> countGroups() {
         return ask(0, "", List.of(Request.command(0, false, StoreCommands.groups(groups.size()))))
                 .thenApply(all -> all.answers().get(0).reply())
-                .thenApply(reply -> Replies.isError(reply)
+                .thenApply(reply -> EncodedReplies.isError(reply)
                         ? 1
-                        : Replies.number(reply)); // A leader that knows of no groups has one.
+                        : EncodedReplies.number(reply)); // A leader that knows of no groups has one.
     }
 
     /** Done if each group has a leader that answers. */
@@ -143,9 +143,9 @@ final class Store {
         Group(int number) {
             this.number = number;
             this.dispatch = new RequestBatcher(
-                    server::later,
-                    answered -> server.questions().onAnswered(number, answered),
-                    () -> server.cluster().of(number).isAnothers());
+                    server::execute,
+                    answered -> server.requests().onBatchOutcome(number, answered),
+                    () -> server.cluster().of(number).isRemote());
         }
 
         @Override
@@ -154,22 +154,22 @@ final class Store {
         }
 
         @Override
-        public void moved(Keyspace state) {
-            long seen = latest.bulletin().count();
+        public void committed(Keyspace state) {
+            long seen = latest.backlog().count();
             latest = state;
-            if (state.bulletin().count() != seen) {
-                server.later(() -> server.deliver(state.bulletin().after(seen)));
+            if (state.backlog().count() != seen) {
+                server.execute(() -> server.deliver(state.backlog().after(seen)));
             }
         }
 
         @Override
         public void served(Map<Long, Bytes> replies) {
-            server.later(() -> server.questions().onServed(replies));
+            server.execute(() -> server.requests().onServed(replies));
         }
 
         @Override
         public void leadershipLost(long term, List<Long> waiting, List<Long> unknown) {
-            server.later(() -> server.questions().onLost(number, term, waiting, unknown));
+            server.execute(() -> server.requests().onLeadershipLost(number, term, waiting, unknown));
         }
     }
 }

@@ -219,7 +219,7 @@ record Stream(
         }
         output.writeVarInt(groups.size(), true);
         for (Map.Entry<Bytes, StreamGroup> each : groups) {
-            Layout.write(output, each.getKey());
+            BytesCodec.write(output, each.getKey());
             each.getValue().write(output);
         }
     }
@@ -231,7 +231,7 @@ record Stream(
         List<Map.Entry<StreamId, StreamNode>> nodes = new ArrayList<>();
         long length = 0;
         long bytes = 0;
-        for (int left = Layout.readCount(input); left > 0; left--) {
+        for (int left = BytesCodec.readCount(input); left > 0; left--) {
             StreamId key = StreamId.read(input);
             StreamNode node = StreamNode.read(input);
             nodes.add(Map.entry(key, node));
@@ -241,8 +241,8 @@ record Stream(
         checkOrder(nodes, last);
         Stream stream = new Stream(
                 Tree.ofSorted(Comparator.naturalOrder(), nodes), length, last, lastDeleted, added, bytes, EMPTY.groups);
-        for (int left = Layout.readCount(input); left > 0; left--) {
-            stream = stream.with(Layout.read(input), StreamGroup.read(input));
+        for (int left = BytesCodec.readCount(input); left > 0; left--) {
+            stream = stream.with(BytesCodec.read(input), StreamGroup.read(input));
         }
         return stream;
     }

@@ -22,8 +22,8 @@ final class StreamCommands {
         all.add("xdel", -3, "write fast", StreamCommands::delete);
         all.add("xsetid", -3, "write denyoom fast", StreamCommands::setLast);
         StreamReads.addTo(all);
-        GroupCommands.addTo(all);
-        PendingCommands.addTo(all);
+        ConsumerGroupCommands.addTo(all);
+        PendingEntryCommands.addTo(all);
         StreamInfo.addTo(all);
     }
 

@@ -96,7 +96,7 @@ record StreamGroup(StreamId last, long entriesRead, Tree<StreamId, Delivery> pen
         output.writeVarLong(entriesRead, false);
         output.writeVarInt(consumers.size(), true);
         for (Map.Entry<Bytes, Consumer> each : consumers) {
-            Layout.write(output, each.getKey());
+            BytesCodec.write(output, each.getKey());
             output.writeVarLong(each.getValue().seenAtMillis, true);
             output.writeVarInt(each.getValue().pending.size(), true);
             for (Map.Entry<StreamId, Boolean> held : each.getValue().pending) {
@@ -110,10 +110,10 @@ record StreamGroup(StreamId last, long entriesRead, Tree<StreamId, Delivery> pen
 
     static StreamGroup read(Input input) {
         StreamGroup group = from(StreamId.read(input), input.readVarLong(false));
-        for (int left = Layout.readCount(input); left > 0; left--) {
-            Bytes consumer = Layout.read(input);
+        for (int left = BytesCodec.readCount(input); left > 0; left--) {
+            Bytes consumer = BytesCodec.read(input);
             group = group.seen(consumer, input.readVarLong(true));
-            for (int held = Layout.readCount(input); held > 0; held--) {
+            for (int held = BytesCodec.readCount(input); held > 0; held--) {
                 StreamId id = StreamId.read(input);
                 group = group.given(id, new Delivery(consumer, input.readVarLong(true), input.readVarLong(true)));
             }

@@ -50,7 +50,7 @@ final class StreamInfo {
     private static Reply consumers(Call call) {
         StreamGroup group = existing(call).groups().get(call.arg(3));
         if (group == null) {
-            throw GroupCommands.noGroup(call);
+            throw ConsumerGroupCommands.noGroup(call);
         }
         List<Reply> shown = new ArrayList<>();
         for (Map.Entry<Bytes, Consumer> each : group.consumers()) {

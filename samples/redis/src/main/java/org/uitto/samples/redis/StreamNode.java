@@ -92,7 +92,7 @@ record StreamNode(List<Entry> entries, StreamId last, int deleted, long bytes) {
         output.writeVarInt(entries.size(), true);
         for (Entry entry : entries) {
             entry.id.write(output);
-            Layout.writeAll(output, entry.fields);
+            BytesCodec.writeAll(output, entry.fields);
         }
     }
 
@@ -100,7 +100,7 @@ record StreamNode(List<Entry> entries, StreamId last, int deleted, long bytes) {
         StreamId last = StreamId.read(input);
         int deleted = input.readVarInt(true);
         long bytes = input.readVarLong(true);
-        int count = Layout.readCount(input);
+        int count = BytesCodec.readCount(input);
         StreamNode node = of(readEntry(input));
         for (int i = 1; i < count; i++) {
             node = node.plus(readEntry(input));
@@ -109,6 +109,6 @@ record StreamNode(List<Entry> entries, StreamId last, int deleted, long bytes) {
     }
 
     private static Entry readEntry(Input input) {
-        return new Entry(StreamId.read(input), Layout.readAll(input));
+        return new Entry(StreamId.read(input), BytesCodec.readAll(input));
     }
 }

@@ -72,7 +72,7 @@ final class TransactionCommands {
             server.statistics().calls.executed(command.name(), Bytes.EMPTY);
         }
         int group = server.store().slots().groupOf(transaction.slot);
-        server.questions().ask(client, group, Request.Kind.TRANSACTION, commands, watched, isReading);
+        server.requests().send(client, group, Request.Kind.TRANSACTION, commands, watched, isReading);
         return null;
     }
 
@@ -84,13 +84,13 @@ final class TransactionCommands {
         Slots slots = server.store().slots();
         int group = slots.groupOf(slots.together(client.watchedSlot(), Slots.of(keys.get(0))));
         // Its answer is for EXEC, which must not be read before.
-        client.stalledOn = server.questions().ask(client, group, Request.Kind.WATCH, List.of(keys), List.of(), true);
+        client.stalledOn = server.requests().send(client, group, Request.Kind.WATCH, List.of(keys), List.of(), true);
         return null;
     }
 
     /** Notes which versions the keys had, and gives what the client is told. */
     static Reply watched(Client client, Request request, Bytes versions) {
-        if (Replies.isError(versions)) {
+        if (EncodedReplies.isError(versions)) {
             return new Reply.Encoded(versions); // The store has refused to tell.
         }
         List<Request.Watched> all = new ArrayList<>(client.watched);

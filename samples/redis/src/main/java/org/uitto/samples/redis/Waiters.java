@@ -87,7 +87,7 @@ final class Waiters<W> {
             for (W who : new ArrayList<>(byKey.getOrDefault(key, Set.of()))) {
                 Reply.Waiting question = waiting.get(who);
                 boolean isVain = turn.entry(key) == null && question != null && !readsStream(question);
-                Reply reply = question == null || isVain ? null : turn.runAgain(question.again());
+                Reply reply = question == null || isVain ? null : turn.retry(question.again());
                 if (reply != null && !(reply instanceof Reply.Waiting)) {
                     remove(who);
                     served.accept(who, reply);

@@ -34,7 +34,7 @@ class ClusterViewTest {
     private static ClusterView ledBy(String own, String... leaders) {
         ClusterView view = view(own, leaders.length);
         for (int group = 0; group < leaders.length; group++) {
-            view.of(group).lead(1, Optional.of(leaders[group]));
+            view.of(group).onLeader(1, Optional.of(leaders[group]));
         }
         return view;
     }
@@ -62,7 +62,7 @@ class ClusterViewTest {
     void keepsWhoHasCeasedToLeadOneGroupAndLeadsAnother() {
         ClusterView several = ledBy("a", "b", "b");
 
-        several.of(0).lead(2, Optional.of("c"));
+        several.of(0).onLeader(2, Optional.of("c"));
 
         assertTrue(several.lines().contains("127.0.0.1:2@2 master - 0 0 1 connected 8192-16383"), several::lines);
     }
@@ -71,30 +71,30 @@ class ClusterViewTest {
     void sendsClientsToTheLeader() {
         assertEquals(Optional.empty(), view.moved(SLOT));
 
-        view.of(0).lead(5, Optional.of("b"));
+        view.of(0).onLeader(5, Optional.of("b"));
         assertEquals(Optional.of(new Reply.Error("MOVED 12182 127.0.0.1:2")), view.moved(SLOT));
 
-        view.of(0).lead(6, Optional.of("a"));
+        view.of(0).onLeader(6, Optional.of("a"));
         assertEquals(Optional.empty(), view.moved(SLOT));
         assertTrue(view.isMaster());
     }
 
     @Test
     void leavesOutWhoHasCeasedToLeadForAWhile() {
-        view.of(0).lead(5, Optional.of("b"));
-        view.of(0).lead(6, Optional.of("c"));
+        view.of(0).onLeader(5, Optional.of("b"));
+        view.of(0).onLeader(6, Optional.of("c"));
 
         assertFalse(view.lines().contains("127.0.0.1:2@"), view::lines);
     }
 
     @Test
     void saysWhoFollowsWhom() {
-        view.of(0).lead(5, Optional.of("a"));
+        view.of(0).onLeader(5, Optional.of("a"));
         assertEquals(
                 "master 9 127.0.0.1 2 9 127.0.0.1 3 9",
                 CommandRunner.show(view.role(9)).replace('\n', ' '));
 
-        view.of(0).lead(6, Optional.of("c"));
+        view.of(0).onLeader(6, Optional.of("c"));
         assertEquals(
                 "slave 127.0.0.1 3 connected 9",
                 CommandRunner.show(view.role(9)).replace('\n', ' '));
@@ -102,9 +102,9 @@ class ClusterViewTest {
 
     @Test
     void hearsLateOfALeadershipThatWasLostBefore() {
-        view.of(0).lead(7, Optional.of("a"));
+        view.of(0).onLeader(7, Optional.of("a"));
 
-        view.of(0).lost(5);
+        view.of(0).onLeadershipLost(5);
 
         assertTrue(view.isMaster());
     }

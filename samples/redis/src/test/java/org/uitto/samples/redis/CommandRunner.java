@@ -89,7 +89,7 @@ final class CommandRunner {
             return;
         }
         ExecutionContext again = new ExecutionContext(commands, follower, timeMillis, seed - 1);
-        turn.changes().forEach(again::repeat);
+        turn.changes().forEach(again::replay);
         follower = again.state();
         state = turn.state();
         assertEquals(state, follower);

@@ -59,7 +59,7 @@ class QuestionsTest {
                         server.store()::answers)
                 .ready()
                 .join();
-        server.later(server.store()::open);
+        server.execute(server.store()::open);
     }
 
     @AfterEach
@@ -90,7 +90,7 @@ class QuestionsTest {
             CompletableFuture<Object> reading = ask(Protocol.Command.XREAD, "BLOCK", "0", "STREAMS", "news", "$");
             awaitBlocked(client, 2);
 
-            server.later(() -> server.questions().onLost(0, Long.MAX_VALUE, List.of(1L, 2L), List.of()));
+            server.execute(() -> server.requests().onLeadershipLost(0, Long.MAX_VALUE, List.of(1L, 2L), List.of()));
 
             CompletionException refused = assertThrows(CompletionException.class, reading::join);
             assertTrue(String.valueOf(refused.getMessage()).contains("UNBLOCKED force unblock"), refused::toString);
@@ -120,7 +120,7 @@ class QuestionsTest {
         batch.requests.add(new PendingRequest(client(), request, 0));
 
         Throwable late = new ReplicationException.UnknownOutcome("It took too long");
-        server.later(() -> server.questions().onAnswered(0, new RequestBatcher.BatchOutcome(batch, null, late)));
+        server.execute(() -> server.requests().onBatchOutcome(0, new RequestBatcher.BatchOutcome(batch, null, late)));
 
         try (Jedis client = new Jedis(uri, PATIENCE_MILLIS)) {
             client.rpush("jobs", "this");

@@ -25,7 +25,7 @@ class ReplicatedRedisTest {
         public void recovered(Keyspace state) {}
 
         @Override
-        public void moved(Keyspace state) {}
+        public void committed(Keyspace state) {}
 
         @Override
         public void served(Map<Long, Bytes> replies) {}
@@ -77,9 +77,9 @@ class ReplicatedRedisTest {
                 Arrays.stream("BLPOP jobs 0".split(" ")).map(Bytes::of).toList();
         ask("a", Request.command(1, false, command));
 
-        assertEquals(ELSEWHERE, ask("b", Request.giveUp(1, false)));
+        assertEquals(ELSEWHERE, ask("b", Request.cancel(1, false)));
 
-        assertEquals("*-1\r\n", ask("a", Request.giveUp(1, false)).reply().toString());
-        assertEquals(ELSEWHERE, ask("a", Request.giveUp(1, false)));
+        assertEquals("*-1\r\n", ask("a", Request.cancel(1, false)).reply().toString());
+        assertEquals(ELSEWHERE, ask("a", Request.cancel(1, false)));
     }
 }

@@ -7,17 +7,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What {@code CONFIG} tells: this node's settings by Redis' names, and parameters of Redis that have no meaning here. Only the latter
- * can be set: that changes nothing but what is told.
+ * The parameters of {@code CONFIG}: this node's settings under Redis' names, which are read-only, and Redis parameters
+ * that have no effect here, which can be set and read back.
  */
-final class Parameters {
+final class ConfigParameters {
     private static final String NOTIFICATIONS = "notify-keyspace-events";
 
     private final long storeBytes;
     private final Map<String, String> fixed = new TreeMap<>();
-    private final Map<String, String> meaningless = new TreeMap<>();
+    private final Map<String, String> ignored = new TreeMap<>();
 
-    Parameters(RedisSettings settings, boolean isCluster) {
+    ConfigParameters(RedisSettings settings, boolean isCluster) {
         storeBytes = settings.storeBytes();
         fixed.put("maxmemory", "");
         fixed.put("maxmemory-policy", "noeviction");
@@ -26,38 +26,40 @@ final class Parameters {
         fixed.put("databases", "1");
         fixed.put("daemonize", "no");
         fixed.put("cluster-enabled", isCluster ? "yes" : "no");
-        meaningless.put("appendonly", "yes");
-        meaningless.put("appendfsync", "always");
-        meaningless.put("aof-use-rdb-preamble", "yes");
-        meaningless.put("save", "");
-        meaningless.put("stop-writes-on-bgsave-error", "yes");
-        meaningless.put("repl-backlog-size", "1048576");
-        meaningless.put("tcp-keepalive", "300");
-        meaningless.put("timeout", "0");
-        meaningless.put("loglevel", "notice");
-        meaningless.put(NOTIFICATIONS, "");
-        meaningless.put("list-compress-depth", "0");
-        meaningless.put("list-max-listpack-size", "-2");
-        meaningless.put("list-max-ziplist-size", "-2");
-        meaningless.put("set-max-intset-entries", "512");
-        meaningless.put("stream-node-max-entries", "100");
-        meaningless.put("stream-node-max-bytes", "4096");
+        ignored.put("appendonly", "yes");
+        ignored.put("appendfsync", "always");
+        ignored.put("aof-use-rdb-preamble", "yes");
+        ignored.put("save", "");
+        ignored.put("stop-writes-on-bgsave-error", "yes");
+        ignored.put("repl-backlog-size", "1048576");
+        ignored.put("tcp-keepalive", "300");
+        ignored.put("timeout", "0");
+        ignored.put("loglevel", "notice");
+        ignored.put(NOTIFICATIONS, "");
+        ignored.put("list-compress-depth", "0");
+        ignored.put("list-max-listpack-size", "-2");
+        ignored.put("list-max-ziplist-size", "-2");
+        ignored.put("set-max-intset-entries", "512");
+        ignored.put("stream-node-max-entries", "100");
+        ignored.put("stream-node-max-bytes", "4096");
         for (String size : List.of("listpack", "ziplist")) {
-            meaningless.put("hash-max-" + size + "-entries", "512");
-            meaningless.put("hash-max-" + size + "-value", "64");
-            meaningless.put("zset-max-" + size + "-entries", "128");
-            meaningless.put("zset-max-" + size + "-value", "64");
+            ignored.put("hash-max-" + size + "-entries", "512");
+            ignored.put("hash-max-" + size + "-value", "64");
+            ignored.put("zset-max-" + size + "-entries", "128");
+            ignored.put("zset-max-" + size + "-value", "64");
         }
     }
 
-    /** @param state has what clients have set of those that all replicas agree on */
+    /** @param state holds the replicated parameters that clients have set */
     Reply get(List<Bytes> patterns, Keyspace state) {
         List<Reply> found = new ArrayList<>();
         Map<String, String> all = new TreeMap<>(fixed);
-        all.putAll(meaningless);
+        all.putAll(ignored);
         all.replaceAll((name, value) -> {
             ReplicatedConfig setting = ReplicatedConfig.named(Bytes.of(name));
-            return setting == null ? value : Long.toString(state.settings().getOrDefault(setting, setting.standard()));
+            return setting == null
+                    ? value
+                    : Long.toString(state.settings().getOrDefault(setting, setting.defaultValue()));
         });
         all.put("maxmemory", Long.toString(state.maxBytes(storeBytes)));
         for (Map.Entry<String, String> each : all.entrySet()) {
@@ -83,11 +85,11 @@ final class Parameters {
             String name = lower(pairs.get(i)).toString();
             String value = pairs.get(i + 1).toString();
             if (value.equals(fixed.get(name))) {
-                continue; // Whoever wants what is so anyway is content.
+                continue; // Setting a parameter to its current value succeeds.
             } else if (fixed.containsKey(name)) {
                 throw new RedisError("ERR CONFIG SET failed (possibly related to argument '" + name
                         + "') - can't set immutable config");
-            } else if (!meaningless.containsKey(name)) {
+            } else if (!ignored.containsKey(name)) {
                 throw new RedisError(
                         "ERR Unknown option or number of arguments for CONFIG SET - '" + pairs.get(i) + "'");
             }
@@ -97,7 +99,7 @@ final class Parameters {
             }
             changes.put(name, value);
         }
-        meaningless.putAll(changes);
+        ignored.putAll(changes);
         return Reply.OK;
     }
 }

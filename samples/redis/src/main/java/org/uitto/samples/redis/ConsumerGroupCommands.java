@@ -2,20 +2,20 @@ package org.uitto.samples.redis;
 
 import org.jspecify.annotations.Nullable;
 
-/** {@code XGROUP}: groups of consumers come and go. */
-final class GroupCommands {
-    private GroupCommands() {}
+/** The {@code XGROUP} subcommands, which manage consumer groups. */
+final class ConsumerGroupCommands {
+    private ConsumerGroupCommands() {}
 
     static void addTo(CommandTable all) {
         all.addContainer("xgroup", "write denyoom", 2);
-        all.addSubcommand("xgroup", "create", -5, GroupCommands::create);
-        all.addSubcommand("xgroup", "setid", -5, GroupCommands::move);
-        all.addSubcommand("xgroup", "destroy", 4, GroupCommands::destroy);
-        all.addSubcommand("xgroup", "createconsumer", 5, GroupCommands::createConsumer);
-        all.addSubcommand("xgroup", "delconsumer", 5, GroupCommands::deleteConsumer);
+        all.addSubcommand("xgroup", "create", -5, ConsumerGroupCommands::create);
+        all.addSubcommand("xgroup", "setid", -5, ConsumerGroupCommands::setId);
+        all.addSubcommand("xgroup", "destroy", 4, ConsumerGroupCommands::destroy);
+        all.addSubcommand("xgroup", "createconsumer", 5, ConsumerGroupCommands::createConsumer);
+        all.addSubcommand("xgroup", "delconsumer", 5, ConsumerGroupCommands::deleteConsumer);
     }
 
-    /** What may follow the id. */
+    /** The options after the id. */
     private record Options(boolean isMakingStream, long entriesRead) {
         static Options of(Call call, boolean isCreating) {
             boolean isMakingStream = false;
@@ -57,7 +57,7 @@ final class GroupCommands {
         return group;
     }
 
-    /** What Redis says where the key is the third argument and the group the fourth. */
+    /** Returns Redis' error for commands whose third argument is the key and whose fourth is the group. */
     static RedisError noGroup(Call call) {
         return new RedisError(
                 "NOGROUP No such consumer group '" + call.arg(3) + "' for key name '" + call.arg(2) + "'");
@@ -75,7 +75,7 @@ final class GroupCommands {
         return Reply.OK;
     }
 
-    private static Reply move(Call call) {
+    private static Reply setId(Call call) {
         Options options = Options.of(call, false);
         Stream stream = stream(call);
         StreamGroup group = group(call, stream);

@@ -7,20 +7,23 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.StreamGroup.Delivery;
 import org.uitto.samples.redis.StreamNode.Entry;
 
-/** The commands for what consumers have been given: they acknowledge it, see who has it, and take it over. */
-@SuppressWarnings("ReferenceEquality") // What has changed is another object.
-final class PendingCommands {
+/**
+ * The commands on a consumer group's pending entries: {@code XACK}, {@code XPENDING}, {@code XCLAIM} and
+ * {@code XAUTOCLAIM}.
+ */
+@SuppressWarnings("ReferenceEquality") // A changed value is a different instance.
+final class PendingEntryCommands {
     private static final int TRIES_PER_CLAIM = 10;
     private static final long DEFAULT_CLAIMS = 100;
-    private static final long MOST_CLAIMS = Long.MAX_VALUE / 16;
+    private static final long MAX_CLAIMS = Long.MAX_VALUE / 16;
 
-    private PendingCommands() {}
+    private PendingEntryCommands() {}
 
     static void addTo(CommandTable all) {
-        all.add("xack", -4, "write fast", PendingCommands::acknowledge);
-        all.add("xpending", -3, "readonly", PendingCommands::show);
-        all.add("xclaim", -6, "write fast", PendingCommands::claim);
-        all.add("xautoclaim", -6, "write fast", PendingCommands::claimNext);
+        all.add("xack", -4, "write fast", PendingEntryCommands::acknowledge);
+        all.add("xpending", -3, "readonly", PendingEntryCommands::listPending);
+        all.add("xclaim", -6, "write fast", PendingEntryCommands::claim);
+        all.add("xautoclaim", -6, "write fast", PendingEntryCommands::autoClaim);
     }
 
     private static @Nullable StreamGroup find(Call call, @Nullable Stream stream) {
@@ -47,7 +50,7 @@ final class PendingCommands {
         return Reply.of(before.pending().size() - after.pending().size());
     }
 
-    private static Reply show(Call call) {
+    private static Reply listPending(Call call) {
         boolean isSummary = call.count() == 3;
         boolean hasIdle = call.is(3, "IDLE");
         int at = hasIdle ? 5 : 3;
@@ -55,7 +58,7 @@ final class PendingCommands {
             throw RedisError.syntax();
         }
         long minIdle = hasIdle ? call.integer(4) : 0;
-        long most = isSummary ? 0 : Math.max(0, call.integer(at + 2));
+        long max = isSummary ? 0 : Math.max(0, call.integer(at + 2));
         StreamId start = isSummary ? StreamId.MIN : StreamId.start(call.arg(at));
         StreamId end = isSummary ? StreamId.MAX : StreamId.end(call.arg(at + 1));
         StreamGroup group = find(call, call.get(call.arg(1), Stream.class));
@@ -65,21 +68,21 @@ final class PendingCommands {
             return summary(group);
         }
         Tree<StreamId, ?> ids = at + 3 < call.count() ? group.pendingOf(call.arg(at + 3)) : group.pending();
-        List<Reply> shown = new ArrayList<>();
-        for (var rest = ids.from(ids.rank(start)); rest.hasNext() && shown.size() < most; ) {
+        List<Reply> rows = new ArrayList<>();
+        for (var rest = ids.from(ids.rank(start)); rest.hasNext() && rows.size() < max; ) {
             StreamId id = rest.next().getKey();
             Delivery delivery = group.pending().get(id);
             if (end.isBefore(id)) {
                 break;
             } else if (delivery != null && call.nowMillis() - delivery.atMillis() >= minIdle) {
-                shown.add(Reply.array(
+                rows.add(Reply.array(
                         id.reply(),
                         Reply.of(delivery.consumer()),
                         Reply.of(Math.max(0, call.nowMillis() - delivery.atMillis())),
                         Reply.of(delivery.count())));
             }
         }
-        return Reply.array(shown);
+        return Reply.array(rows);
     }
 
     private static Reply summary(StreamGroup group) {
@@ -101,7 +104,7 @@ final class PendingCommands {
                 Reply.array(owners));
     }
 
-    /** Takes entries over for one consumer, one after another. */
+    /** Claims entries for one consumer, one by one. */
     private static final class Claim {
         private final Call call;
         private final Stream stream;
@@ -109,7 +112,7 @@ final class PendingCommands {
         private final long minIdle;
         private final boolean onlyIds;
         private final List<Reply> claimed = new ArrayList<>();
-        private final List<Reply> gone = new ArrayList<>();
+        private final List<Reply> deleted = new ArrayList<>();
         private StreamGroup group;
         private long atMillis;
         private long count = -1;
@@ -129,14 +132,14 @@ final class PendingCommands {
             this.atMillis = call.nowMillis();
         }
 
-        /** @param isForced also if nobody has it */
+        /** @param isForced whether to claim an entry that is not pending */
         void take(StreamId id, boolean isForced) {
             Delivery before = group.pending().get(id);
             Entry entry = stream.find(id);
             if (entry == null) {
                 if (before != null) {
                     group = group.acknowledged(id);
-                    gone.add(id.reply());
+                    deleted.add(id.reply());
                 }
             } else if (before == null ? isForced : call.nowMillis() - before.atMillis() >= minIdle) {
                 long deliveries = before == null ? 1 : before.count();
@@ -179,7 +182,7 @@ final class PendingCommands {
     }
 
     private static Reply claim(Call call) {
-        new Claim(call, 0, true); // That there is such a group comes first.
+        new Claim(call, 0, true); // A missing group is reported before argument errors.
         long minIdle = minIdle(call);
         int options = 5;
         while (options < call.count() && isId(call.arg(options))) {
@@ -221,15 +224,15 @@ final class PendingCommands {
         return Reply.array(claim.claimed);
     }
 
-    private static Reply claimNext(Call call) {
+    private static Reply autoClaim(Call call) {
         long minIdle = minIdle(call);
         StreamId start = StreamId.start(call.arg(5));
-        long most = DEFAULT_CLAIMS;
+        long max = DEFAULT_CLAIMS;
         boolean onlyIds = false;
         for (int i = 6; i < call.count(); i++) {
             if (call.is(i, "COUNT") && i + 1 < call.count()) {
-                most = call.integer(++i);
-                if (most < 1 || most > MOST_CLAIMS) {
+                max = call.integer(++i);
+                if (max < 1 || max > MAX_CLAIMS) {
                     throw new RedisError("ERR COUNT must be > 0");
                 }
             } else if (call.is(i, "JUSTID")) {
@@ -241,13 +244,13 @@ final class PendingCommands {
         Claim claim = new Claim(call, minIdle, onlyIds);
         Tree<StreamId, Delivery> pending = claim.group.pending();
         var rest = pending.from(pending.rank(start));
-        for (long tries = most * TRIES_PER_CLAIM;
-                tries > 0 && claim.claimed.size() + claim.gone.size() < most && rest.hasNext();
+        for (long tries = max * TRIES_PER_CLAIM;
+                tries > 0 && claim.claimed.size() + claim.deleted.size() < max && rest.hasNext();
                 tries--) {
             claim.take(rest.next().getKey(), false);
         }
         claim.end();
         StreamId next = rest.hasNext() ? rest.next().getKey() : StreamId.MIN;
-        return Reply.array(next.reply(), Reply.array(claim.claimed), Reply.array(claim.gone));
+        return Reply.array(next.reply(), Reply.array(claim.claimed), Reply.array(claim.deleted));
     }
 }

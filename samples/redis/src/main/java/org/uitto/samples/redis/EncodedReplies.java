@@ -1,24 +1,24 @@
 package org.uitto.samples.redis;
 
-/** Reads replies that are ready to be sent, as far as those of several groups must be put together. */
-final class Replies {
-    private Replies() {}
+/** Parses encoded replies, as far as is needed to merge those of several groups. */
+final class EncodedReplies {
+    private EncodedReplies() {}
 
     static boolean isError(Bytes reply) {
         return reply.at(0) == '-';
     }
 
-    /** The number in the first line: the reply itself, or how many elements or bytes follow. */
+    /** Returns the number in the first line: the reply itself, or the count of elements or bytes that follow. */
     static long number(Bytes reply) {
         return Numbers.integer(reply.slice(1, lineBytes(reply) - 2));
     }
 
-    /** What follows the first line. */
+    /** Returns the bytes after the first line. */
     static Bytes rest(Bytes reply) {
         return reply.slice(lineBytes(reply), reply.length());
     }
 
-    /** The first line, without its end. */
+    /** Returns the first line without its terminator. */
     static Bytes line(Bytes reply) {
         return reply.slice(0, lineBytes(reply) - 2);
     }

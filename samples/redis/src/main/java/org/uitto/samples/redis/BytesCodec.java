@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.uitto.kryo.KryoLimits;
 
-/** How bytes and lists of them are written in the log and in snapshots. */
-final class Layout {
-    private Layout() {}
+/** Encodes byte strings and lists of them for the log and for snapshots. */
+final class BytesCodec {
+    private BytesCodec() {}
 
     static void write(Output output, Bytes bytes) {
         output.writeVarInt(bytes.length(), true);
@@ -34,7 +34,9 @@ final class Layout {
         return all;
     }
 
-    /** Ends what is written here, so that later versions can add to it, each with a name: this one passes over that. */
+    /**
+     * Ends a value with an empty list of named extensions. Later versions can add some, and this version skips them.
+     */
     static void end(Output output) {
         output.writeVarInt(0, true);
     }
@@ -46,11 +48,12 @@ final class Layout {
         }
     }
 
-    /** How many bytes follow, or things of at least one byte each: no more than there are. */
+    /** Reads a byte or element count, which cannot exceed the number of remaining bytes. */
     static int readCount(Input input) {
         int count = input.readVarInt(true);
         if (count < 0 || count > KryoLimits.bytesLeft(input)) {
-            throw new KryoException("There can't be " + Integer.toUnsignedString(count) + " of them.");
+            throw new KryoException(
+                    "Invalid count " + Integer.toUnsignedString(count) + ": it exceeds the remaining input.");
         }
         return count;
     }

@@ -3,9 +3,9 @@ package org.uitto.samples.redis;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that take items out of lists, or from one to another, and may wait for some. */
-final class ListPops {
-    private ListPops() {}
+/** The list commands that pop or move items, including the blocking ones. */
+final class ListPopCommands {
+    private ListPopCommands() {}
 
     static void addTo(CommandTable all) {
         for (boolean isFromEnd : new boolean[] {false, true}) {
@@ -39,17 +39,17 @@ final class ListPops {
         all.add("brpoplpush", 4, "write denyoom noscript blocking", 1, 2, 1, call -> moveOrWait(call, true, false));
     }
 
-    /** Takes {@code most} items from one end; null if there is no list. */
-    private static @Nullable List<Bytes> pop(Call call, Bytes key, boolean isFromEnd, long most) {
+    /** Pops up to {@code max} items from one end; null if the list does not exist. */
+    private static @Nullable List<Bytes> pop(Call call, Bytes key, boolean isFromEnd, long max) {
         RedisList items = call.await(key, RedisList.class);
         if (items == null) {
             return null;
         }
         int size = items.size();
-        int count = (int) Math.min(most, size);
+        int count = (int) Math.min(max, size);
         RankRange rest = isFromEnd ? new RankRange(0, size - count) : new RankRange(count, size);
-        ListCommands.put(call, key, items, items.only(rest));
-        return items.in(isFromEnd ? new RankRange(size - count, size) : new RankRange(0, count), isFromEnd);
+        ListCommands.put(call, key, items, items.trim(rest));
+        return items.range(isFromEnd ? new RankRange(size - count, size) : new RankRange(0, count), isFromEnd);
     }
 
     private static Reply pop(Call call, boolean isFromEnd) {
@@ -87,7 +87,7 @@ final class ListPops {
         if (call.await(call.arg(1), RedisList.class) == null) {
             return Reply.NULL;
         }
-        call.get(call.arg(2), RedisList.class); // It must be a list, or none.
+        call.get(call.arg(2), RedisList.class); // Checks that the destination is a list or absent.
         List<Bytes> popped = pop(call, call.arg(1), isFromEnd, 1);
         RedisList to = call.get(call.arg(2), RedisList.class);
         if (popped == null) {

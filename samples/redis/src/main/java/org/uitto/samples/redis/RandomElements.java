@@ -8,20 +8,20 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** Elements at random, each as likely as any other. */
-final class Sample {
-    /** More than this repeatedly would be a reply that no node can hold. */
-    private static final long MOST_REPEATED = 10_000_000;
+/** Selects elements uniformly at random. */
+final class RandomElements {
+    /** The maximum count with repetition; a larger reply would not fit in memory. */
+    private static final long MAX_REPEATED = 10_000_000;
 
-    private Sample() {}
+    private RandomElements() {}
 
     /**
-     * Answers commands such as {@code HRANDFIELD}: with one element, or with as many as the second argument says; below zero, one may come
-     * repeatedly.
+     * Implements commands such as {@code HRANDFIELD}: returns one element, or as many as the second argument specifies;
+     * a negative count allows repetition.
      *
-     * @param option which asks for the values too; empty if there is none
+     * @param option the option that also requests the values; empty if there is none
      */
-    static <V> Reply reply(Call call, Tree<Bytes, V> tree, String option, Function<V, Reply> shown) {
+    static <V> Reply reply(Call call, Tree<Bytes, V> tree, String option, Function<V, Reply> toReply) {
         if (call.count() == 2) {
             return tree.isEmpty()
                     ? Reply.NULL
@@ -31,14 +31,14 @@ final class Sample {
         boolean isWithValues = call.count() == 4 && !option.isEmpty() && call.is(3, option);
         if (call.count() > 3 && !isWithValues) {
             throw RedisError.syntax();
-        } else if (count < -MOST_REPEATED) {
+        } else if (count < -MAX_REPEATED) {
             throw new RedisError("ERR value is out of range");
         }
         List<Reply> found = new ArrayList<>();
         for (Map.Entry<Bytes, V> each : of(tree, count, call.random())) {
             found.add(Reply.of(each.getKey()));
             if (isWithValues) {
-                found.add(shown.apply(each.getValue()));
+                found.add(toReply.apply(each.getValue()));
             }
         }
         return isWithValues ? new Reply.Pairs(found, false) : Reply.array(found);
@@ -48,7 +48,7 @@ final class Sample {
         return tree.at(random.nextInt(tree.size()));
     }
 
-    /** @param count how many different ones; below zero: how many, whether different or not */
+    /** @param count the number of distinct elements; if negative, the number of elements with repetition */
     static <V> List<Map.Entry<Bytes, V>> of(Tree<Bytes, V> tree, long count, Random random) {
         List<Map.Entry<Bytes, V>> found = new ArrayList<>();
         if (count < 0) {
@@ -61,9 +61,7 @@ final class Sample {
             return found;
         }
         Set<Integer> positions = new TreeSet<>();
-        for (int last = tree.size() - (int) count;
-                last < tree.size();
-                last++) { // R. Floyd's way to choose some of many.
+        for (int last = tree.size() - (int) count; last < tree.size(); last++) { // Floyd's sampling algorithm.
             int position = random.nextInt(last + 1);
             positions.add(positions.contains(position) ? last : position);
         }

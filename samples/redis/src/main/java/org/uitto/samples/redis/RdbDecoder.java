@@ -4,19 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.uitto.samples.redis.StreamGroup.Delivery;
 
-/** Makes values of what Redis has dumped. */
-final class RedisValues {
+/** Decodes values from Redis' RDB dump format. */
+final class RdbDecoder {
     private static final int DELETED = 1;
     private static final int SAME_FIELDS = 2;
 
     private final Call call;
 
-    /** @param call which the values are for: its settings say in what form they are kept */
-    RedisValues(Call call) {
+    /** @param call the current command, whose settings determine the values' encodings */
+    RdbDecoder(Call call) {
         this.call = call;
     }
 
-    /** @throws IllegalArgumentException if there is no such type */
+    /** @throws IllegalArgumentException if the type is unknown */
     Value read(DumpReader dump) {
         int type = dump.oneByte();
         return switch (type) {
@@ -33,24 +33,24 @@ final class RedisValues {
                 yield scores;
             }
             case 11 -> set(numbers(dump.string()));
-            case 16 -> hash(DumpReader.packedList(dump.string()));
+            case 16 -> hash(DumpReader.listpack(dump.string()));
             case 17 ->
                 DumpCommands.collect(
                         RedisSortedSet.NONE,
-                        DumpReader.packedList(dump.string()),
+                        DumpReader.listpack(dump.string()),
                         (scores, member, score) -> scores.plus(member, Numbers.real(score), call));
             case 18 -> {
                 List<Bytes> items = new ArrayList<>();
                 for (int left = dump.count(); left > 0; left--) {
                     boolean isPacked = dump.length() == 2;
                     Bytes node = dump.string();
-                    items.addAll(isPacked ? DumpReader.packedList(node) : List.of(node));
+                    items.addAll(isPacked ? DumpReader.listpack(node) : List.of(node));
                 }
                 yield RedisList.of(items);
             }
-            case 20 -> set(DumpReader.packedList(dump.string()));
+            case 20 -> set(DumpReader.listpack(dump.string()));
             case 15, 19, 21 -> stream(dump, type);
-            default -> throw new IllegalArgumentException("There is no type " + type);
+            default -> throw new IllegalArgumentException("Unknown RDB type " + type);
         };
     }
 
@@ -66,7 +66,7 @@ final class RedisValues {
         return DumpCommands.collect(Hash.EMPTY, all, (hash, name, value) -> hash.plus(name, value, call));
     }
 
-    /** The members of an intset, which says first how many bytes each has. */
+    /** Returns the members of an intset, whose header gives the element width. */
     private static List<Bytes> numbers(Bytes packed) {
         int size = packed.at(0);
         List<Bytes> all = new ArrayList<>();
@@ -94,23 +94,23 @@ final class RedisValues {
     }
 
     private Stream stream(DumpReader dump, int type) {
-        boolean isNewer = type > 15; // Redis 7 counts what was deleted and read.
+        boolean isNewer = type > 15; // Redis 7 added counters of deleted and read entries.
         Stream stream = Stream.EMPTY;
         for (int left = dump.count(); left > 0; left--) {
             StreamId first = id(dump.string());
-            stream = withNode(stream, first, DumpReader.packedList(dump.string()));
+            stream = withNode(stream, first, DumpReader.listpack(dump.string()));
         }
         long length = dump.length();
         StreamId last = id(dump);
         if (isNewer) {
-            id(dump); // The first one, which is known.
+            id(dump); // Skip the first id, which follows from the entries.
         }
         stream = stream.at(last, isNewer ? id(dump) : StreamId.MIN, isNewer ? dump.length() : length);
         for (int left = dump.count(); left > 0; left--) {
             Bytes name = dump.string();
-            StreamId given = id(dump);
-            long read = isNewer ? dump.length() : StreamProgress.countUpTo(stream, given);
-            stream = stream.with(name, group(dump, StreamGroup.from(given, read), type == 21));
+            StreamId lastDelivered = id(dump);
+            long read = isNewer ? dump.length() : StreamProgress.countUpTo(stream, lastDelivered);
+            stream = stream.with(name, group(dump, StreamGroup.from(lastDelivered, read), type == 21));
         }
         return stream;
     }
@@ -123,11 +123,11 @@ final class RedisValues {
             StreamId id = new StreamId(
                     first.millis() + Numbers.integer(packed.get(i++)),
                     first.sequence() + Numbers.integer(packed.get(i++)));
-            boolean isAlike = (flags & SAME_FIELDS) != 0;
-            int count = isAlike ? common : (int) Numbers.integer(packed.get(i++));
+            boolean hasSameFields = (flags & SAME_FIELDS) != 0;
+            int count = hasSameFields ? common : (int) Numbers.integer(packed.get(i++));
             List<Bytes> fields = new ArrayList<>();
             for (int field = 0; field < count; field++) {
-                fields.add(isAlike ? packed.get(3 + field) : packed.get(i++));
+                fields.add(hasSameFields ? packed.get(3 + field) : packed.get(i++));
                 fields.add(packed.get(i++));
             }
             if ((flags & DELETED) == 0) {
@@ -140,7 +140,7 @@ final class RedisValues {
         return stream;
     }
 
-    /** @param hasActivity whether it says also when consumers were given something last, as from Redis 7.2 on */
+    /** @param hasActivity whether the dump includes each consumer's active time, as from Redis 7.2 */
     private static StreamGroup group(DumpReader dump, StreamGroup empty, boolean hasActivity) {
         Tree<StreamId, Delivery> deliveries = empty.pending();
         for (int left = dump.count(); left > 0; left--) {
@@ -158,7 +158,7 @@ final class RedisValues {
                 StreamId id = rawId(dump);
                 Delivery delivery = deliveries.get(id);
                 if (delivery == null) {
-                    throw new IllegalArgumentException("Nobody has been given " + id);
+                    throw new IllegalArgumentException("Entry " + id + " is not in the group's pending list");
                 }
                 group = group.given(id, new Delivery(consumer, delivery.atMillis(), delivery.count()));
             }

@@ -67,7 +67,7 @@ final class ActiveEntityCache<Command> {
     private @Nullable ActiveEntity<Command> find(String id) {
         int bucket = bucketOf(id);
         ActiveEntity<Command> known = hashes[bucket] == id.hashCode() ? entries[bucket] : null;
-        return known != null && known.instance.isOf(id) ? known : null;
+        return known != null && known.instance.hasId(id) ? known : null;
     }
 
     /**
@@ -146,12 +146,12 @@ final class ActiveEntityCache<Command> {
         }
         entries[bucket] = next;
         hashes[bucket] = id.hashCode();
-        needsPassivation[bucket] = next.record != null && !next.record.isAtRest();
+        needsPassivation[bucket] = next.record != null && !next.record.isSerialized();
     }
 
     private void passivate(EntityRecord record) {
         try {
-            record.rest(codec);
+            record.passivate(codec);
         } catch (KryoSerializationException e) {
             if (!hasLoggedPassivationFailure) {
                 hasLoggedPassivationFailure = true;

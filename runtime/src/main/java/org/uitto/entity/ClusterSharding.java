@@ -33,7 +33,7 @@ public final class ClusterSharding implements Extension {
     private final Map<String, List<Class<?>>> hosted = new ConcurrentHashMap<>();
 
     /** The groups of each entity type in use, by type name. */
-    private final Map<String, GroupsOfType> groups = new ConcurrentHashMap<>();
+    private final Map<String, EntityTypeRouter> groups = new ConcurrentHashMap<>();
 
     private ClusterSharding(ActorSystem<?> system) {
         this.system = system;
@@ -57,7 +57,7 @@ public final class ClusterSharding implements Extension {
         Raft raft = Raft.get(system);
         if (raft.node().isPresent()) {
             List<Class<?>> classes = entity.hostedClasses(system);
-            HostedType<Command> type = new HostedType<>(system, entity, groupsOf(key));
+            HostedEntityType<Command> type = new HostedEntityType<>(system, entity, groupsOf(key));
             List<Class<?>> earlier = hosted.putIfAbsent(key.name(), classes);
             if (earlier != null && !earlier.equals(classes)) {
                 throw new IllegalArgumentException("Entity type " + key.name() + " is already hosted as "
@@ -65,19 +65,19 @@ public final class ClusterSharding implements Extension {
                         + classes.get(0).getName() + ": give one of them another name.");
             }
             type.start(earlier == null);
-            if (!entity.needless().isEmpty()) {
+            if (!entity.ignoredOptions().isEmpty()) {
                 system.log()
                         .info(
                                 "Entity type {}: {} has no effect in Uitto and can be removed",
                                 key.name(),
-                                String.join(", ", entity.needless()));
+                                String.join(", ", entity.ignoredOptions()));
             }
         }
         return groupsOf(key).host().unsafeUpcast().narrow();
     }
 
-    private GroupsOfType groupsOf(EntityTypeKey<?> key) {
-        return groups.computeIfAbsent(key.name(), name -> new GroupsOfType(system, key));
+    private EntityTypeRouter groupsOf(EntityTypeKey<?> key) {
+        return groups.computeIfAbsent(key.name(), name -> new EntityTypeRouter(system, key));
     }
 
     /**

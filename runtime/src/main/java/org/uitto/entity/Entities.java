@@ -17,46 +17,46 @@ import scala.jdk.javaapi.StreamConverters;
 import scala.math.Ordering$;
 
 /**
- * All entities of a type, or of some of its slots: the state of the replicated actor that hosts them. Immutable; a changed one shares all but
- * a few nodes with the one before.
+ * The state of a group that hosts entities: all entities of a type, or those in a range of its slices. An immutable,
+ * persistent data structure; an update shares all but a few nodes with the previous version.
  */
 public final class Entities implements KryoSerializable {
     static final Entities NONE = new Entities(
-            Slots.empty(SliceTable.EMPTY), emptySet(), emptySet(), Slots.empty(IdTree.empty()), null, null);
+            Slots.empty(SliceTable.EMPTY), emptySet(), emptySet(), Slots.empty(IdTrie.empty()), null, null);
 
-    /** The characters of a page's ids, about. */
-    private static final int PAGE_LENGTH = 30_000;
+    /** The approximate maximum total length of the ids in one page. */
+    private static final int MAX_PAGE_CHARS = 30_000;
 
-    private final Slots<EntityRecord> cells;
+    private final Slots<EntityRecord> records;
 
-    /** The next ring of each entity that has timers. */
-    private final TreeSet<NextTimer> alarms;
+    /** The next timer of each entity that has timers. */
+    private final TreeSet<NextTimer> timers;
 
-    /** The entities whose cell is a {@link FailedCell}. */
+    /** The ids of the entities whose record is a {@link FailedEntityRecord}. */
     private final TreeSet<String> failedIds;
 
-    /** How far entities were imported, also those that have ended since. */
+    /** The import offset of each imported entity, including those that were deleted since. */
     private final Slots<ImportOffset> imports;
 
     /** The codec of the entities that were read from a snapshot. */
     private final @Nullable KryoCodec codec;
 
-    /** What of the type this is; null as long as nothing has happened that says so. */
-    private final @Nullable SliceRange part;
+    /** The slices that this group hosts; null until an event has determined them. */
+    private final @Nullable SliceRange range;
 
     private Entities(
-            Slots<EntityRecord> cells,
-            TreeSet<NextTimer> alarms,
+            Slots<EntityRecord> records,
+            TreeSet<NextTimer> timers,
             TreeSet<String> failedIds,
             Slots<ImportOffset> imports,
             @Nullable KryoCodec codec,
-            @Nullable SliceRange part) {
-        this.cells = cells;
-        this.alarms = alarms;
+            @Nullable SliceRange range) {
+        this.records = records;
+        this.timers = timers;
         this.failedIds = failedIds;
         this.imports = imports;
         this.codec = codec;
-        this.part = part;
+        this.range = range;
     }
 
     private static <T extends Comparable<T>> TreeSet<T> emptySet() {
@@ -64,76 +64,77 @@ public final class Entities implements KryoSerializable {
     }
 
     /**
-     * None, and {@code codec} can tell whether those to come are equal to others.
+     * Returns an empty state that uses {@code codec} to compare entities for equality.
      *
-     * @param part what of the type they will be; null if that is yet to be said. The first entity says that all are together
+     * @param range the slices of the group; null if not determined yet, in which case the first entity sets it to all
+     *     slices
      */
-    static Entities none(KryoCodec codec, @Nullable SliceRange part) {
-        return new Entities(NONE.cells, NONE.alarms, NONE.failedIds, NONE.imports, codec, part);
+    static Entities none(KryoCodec codec, @Nullable SliceRange range) {
+        return new Entities(NONE.records, NONE.timers, NONE.failedIds, NONE.imports, codec, range);
     }
 
-    /** These, of which it is now said what of the type they are. */
-    Entities as(SliceRange said) {
-        return new Entities(cells, alarms, failedIds, imports, codec, said);
+    /** Returns a copy with the given slice range. */
+    Entities withRange(SliceRange newRange) {
+        return new Entities(records, timers, failedIds, imports, codec, newRange);
     }
 
-    /** What of the type this is; null as long as nothing has happened that says so. */
+    /** Returns the slices that this group hosts; null until an event has determined them. */
     @Nullable
-    SliceRange part() {
-        return part;
+    SliceRange range() {
+        return range;
     }
 
-    private SliceRange partOrAll() {
-        return part == null ? SliceRange.ALL : part;
+    private SliceRange rangeOrAll() {
+        return range == null ? SliceRange.ALL : range;
     }
 
-    /** In how many groups the type is; 0 as long as nothing has happened that says so. */
+    /** Returns the number of groups of the type; 0 until an event has determined it. */
     int groups() {
-        return part == null ? 0 : part.groups();
+        return range == null ? 0 : range.groups();
     }
 
-    /** Has these entities come into the processor's cache. Returns what {@link SliceTable#fetch} does. */
-    int fetch(EntityTypeKey<?> key, List<String> ids) {
-        List<SliceTable> shelves = new ArrayList<>(ids.size());
+    /** Prefetches these entities into the CPU cache. Returns the result of {@link SliceTable#fetch}. */
+    int prefetch(EntityTypeKey<?> key, List<String> ids) {
+        List<SliceTable> tables = new ArrayList<>(ids.size());
         for (String id : ids) {
-            shelves.add((SliceTable) cells.slot(key.slotOf(id)));
+            tables.add((SliceTable) records.slot(key.slotOf(id)));
         }
-        return SliceTable.fetch(shelves, ids);
+        return SliceTable.fetch(tables, ids);
     }
 
-    /** How many there are. */
+    /** Returns the number of entities. */
     public int count() {
-        return cells.size();
+        return records.size();
     }
 
     @Nullable
-    EntityRecord find(int slot, String entityId) {
-        return cells.find(slot, entityId);
+    EntityRecord find(int slice, String entityId) {
+        return records.find(slice, entityId);
     }
 
     /**
-     * These with an entity, new or changed.
+     * Returns a copy with an added or updated entity.
      *
-     * @param before what was found of it
+     * @param before its current record; null if it is new
      */
-    Entities with(int slot, String entityId, @Nullable EntityRecord before, EntityRecord after) {
-        return with(cells.with(slot, entityId, after, before == null), entityId, before, after);
+    Entities with(int slice, String entityId, @Nullable EntityRecord before, EntityRecord after) {
+        return with(records.with(slice, entityId, after, before == null), entityId, before, after);
     }
 
-    /** These without the entity, of which {@code before} was found. */
-    Entities without(int slot, String entityId, @Nullable EntityRecord before) {
-        return before == null ? this : with(cells.without(slot, entityId), entityId, before, null);
+    /** Returns a copy without the entity whose current record is {@code before}. */
+    Entities without(int slice, String entityId, @Nullable EntityRecord before) {
+        return before == null ? this : with(records.without(slice, entityId), entityId, before, null);
     }
 
     private Entities with(
-            Slots<EntityRecord> newCells,
+            Slots<EntityRecord> newRecords,
             String entityId,
             @Nullable EntityRecord before,
             @Nullable EntityRecord after) {
-        TreeSet<String> failed = after instanceof FailedCell
+        TreeSet<String> failed = after instanceof FailedEntityRecord
                 ? failedIds.incl(entityId)
-                : before instanceof FailedCell ? failedIds.excl(entityId) : failedIds;
-        return new Entities(newCells, alarms(entityId, before, after), failed, imports, codec, partOrAll());
+                : before instanceof FailedEntityRecord ? failedIds.excl(entityId) : failedIds;
+        return new Entities(newRecords, timers(entityId, before, after), failed, imports, codec, rangeOrAll());
     }
 
     int failedCount() {
@@ -145,39 +146,39 @@ public final class Entities implements KryoSerializable {
         return first(failedIds, limit);
     }
 
-    private TreeSet<NextTimer> alarms(String entityId, @Nullable EntityRecord before, @Nullable EntityRecord after) {
-        TreeSet<NextTimer> changed = alarms;
+    private TreeSet<NextTimer> timers(String entityId, @Nullable EntityRecord before, @Nullable EntityRecord after) {
+        TreeSet<NextTimer> changed = timers;
         if (before instanceof TimedEntityRecord timed) {
             changed = changed.excl(NextTimer.of(timed.times(), entityId));
         }
         return after instanceof TimedEntityRecord timed ? changed.incl(NextTimer.of(timed.times(), entityId)) : changed;
     }
 
-    /** How far entities were imported, also those that have ended since. */
+    /** Returns the import offset of each imported entity, including those that were deleted since. */
     Slots<ImportOffset> imports() {
         return imports;
     }
 
-    /** These, of which one was imported so far; null forgets that it ever was. */
-    Entities withImport(int slot, String entityId, @Nullable ImportOffset mark) {
-        boolean isNew = imports.find(slot, entityId) == null;
-        if (mark == null && isNew) {
+    /** Returns a copy with the import offset of an entity; null removes the offset. */
+    Entities withImport(int slice, String entityId, @Nullable ImportOffset offset) {
+        boolean isNew = imports.find(slice, entityId) == null;
+        if (offset == null && isNew) {
             return this;
         }
         Slots<ImportOffset> changed =
-                mark == null ? imports.without(slot, entityId) : imports.with(slot, entityId, mark, isNew);
-        return new Entities(cells, alarms, failedIds, changed, codec, partOrAll());
+                offset == null ? imports.without(slice, entityId) : imports.with(slice, entityId, offset, isNew);
+        return new Entities(records, timers, failedIds, changed, codec, rangeOrAll());
     }
 
-    /** These, of which one has had an event of its own: if it was imported, that is over. */
-    Entities withOwnEvent(int slot, String entityId) {
-        ImportOffset mark = imports.find(slot, entityId);
-        return mark == null || mark.isOver() ? this : withImport(slot, entityId, mark.over());
+    /** Returns a copy in which the entity's import, if any, is closed, because it has persisted an event of its own. */
+    Entities withOwnEvent(int slice, String entityId) {
+        ImportOffset offset = imports.find(slice, entityId);
+        return offset == null || offset.isClosed() ? this : withImport(slice, entityId, offset.closed());
     }
 
-    /** The next rings, the earliest first. */
-    List<NextTimer> nextAlarms(int limit) {
-        return first(alarms, limit);
+    /** Returns the next {@code limit} timers, the earliest first. */
+    List<NextTimer> nextTimers(int limit) {
+        return first(timers, limit);
     }
 
     private static <T> List<T> first(TreeSet<T> all, int limit) {
@@ -189,30 +190,31 @@ public final class Entities implements KryoSerializable {
         return next;
     }
 
-    /** Returns all alarms, the earliest first. */
-    Stream<NextTimer> alarms() {
-        return StreamConverters.asJavaSeqStream(alarms);
+    /** Returns the next timers of all entities, the earliest first. */
+    Stream<NextTimer> timers() {
+        return StreamConverters.asJavaSeqStream(timers);
     }
 
-    /** The entities in a slot, in the order of their ids. */
-    List<Map.Entry<String, EntityRecord>> in(int slot) {
-        return cells.slot(slot).inOrder();
+    /** Returns the entities of a slice, sorted by id. */
+    List<Map.Entry<String, EntityRecord>> entitiesIn(int slice) {
+        return records.slot(slice).inOrder();
     }
 
     /**
-     * Some ids: fewer than {@code limit} if they are long, for a reply to another node may not be.
+     * Returns a page of ids. It has fewer than {@code limit} if the ids are long, because a remote reply is limited in
+     * size.
      *
-     * @param firstSlot where to begin
-     * @param after the one in that slot that they follow; empty to begin with its first
+     * @param firstSlice the slice to start in
+     * @param after the id in that slice to continue after; empty to start with its first
      */
-    EntityPage page(int firstSlot, Optional<String> after, int limit) {
+    EntityPage page(int firstSlice, Optional<String> after, int limit) {
         List<String> page = new ArrayList<>();
         int length = 0;
-        for (int slot = firstSlot; slot < EntityTypeKey.SLOTS; slot++) {
-            for (Map.Entry<String, EntityRecord> entity : in(slot)) {
+        for (int slice = firstSlice; slice < EntityTypeKey.SLOTS; slice++) {
+            for (Map.Entry<String, EntityRecord> entity : entitiesIn(slice)) {
                 String id = entity.getKey();
-                boolean isPast = slot > firstSlot || after.isEmpty() || id.compareTo(after.get()) > 0;
-                if (isPast && (page.size() == limit || length >= PAGE_LENGTH)) {
+                boolean isPast = slice > firstSlice || after.isEmpty() || id.compareTo(after.get()) > 0;
+                if (isPast && (page.size() == limit || length >= MAX_PAGE_CHARS)) {
                     return new EntityPage(page, Optional.of(page.get(page.size() - 1)));
                 } else if (isPast) {
                     page.add(id);
@@ -223,18 +225,18 @@ public final class Entities implements KryoSerializable {
         return new EntityPage(page, Optional.empty());
     }
 
-    /** Whether {@code other} has the same entities, each in an equal state. Which of them are awake does not matter. */
+    /** Returns whether {@code other} has the same entities with equal states, whether active or passivated. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Entities entities
-                && Objects.equals(part, entities.part)
-                && alarms.equals(entities.alarms)
+                && Objects.equals(range, entities.range)
+                && timers.equals(entities.timers)
                 && imports.isLike(entities.imports, ImportOffset::equals)
-                && cells.isLike(entities.cells, codec == null ? entities::isSame : this::isSame);
+                && records.isLike(entities.records, codec == null ? entities::isSame : this::isSame);
     }
 
     private boolean isSame(EntityRecord one, EntityRecord other) {
-        if (one instanceof FailedCell || other instanceof FailedCell) {
+        if (one instanceof FailedEntityRecord || other instanceof FailedEntityRecord) {
             return one == other; // Its state is unknown.
         }
         return Arrays.equals(one.times(), other.times()) && codec != null && one.hasStateOf(other, codec);
@@ -242,7 +244,7 @@ public final class Entities implements KryoSerializable {
 
     @Override
     public int hashCode() {
-        return count(); // The states of a million tell little more, and take long.
+        return count(); // Hashing a million states would be slow and gain little.
     }
 
     @Override

@@ -20,46 +20,49 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.HostedBehavior;
 
 /**
- * A type of entities and how the behavior of one is made. Immutable.
+ * The definition of an entity type: its key and a factory for the behavior of each entity. Immutable.
  *
- * @param <Command> what an entity is told
- * @param <E> in what a command travels
+ * @param <Command> the command type of the entities
+ * @param <E> the envelope type of the commands
  */
 public final class Entity<Command, E> {
-    private static final String AWAKE = "uitto.entities.awake";
+    private static final String CACHE_SIZE = "uitto.entities.awake";
     private static final String GROUPS = "uitto.entities.groups";
     private static final int MAX_GROUPS = 128;
 
-    /** One of these is made to see whether its behavior can be hosted: whoever takes ids apart takes one of them, as a rule. */
-    private static final List<String> EXAMPLES = List.of("-", "0", new UUID(0, 0).toString());
+    /**
+     * Ids with which a sample behavior is created for validation. A factory that parses its ids usually accepts one of
+     * them.
+     */
+    private static final List<String> PLACEHOLDER_IDS = List.of("-", "0", new UUID(0, 0).toString());
 
-    /** What an entity is told when it wakes up. All else is about its replicas. */
-    private static final Set<Class<?>> HEARD =
+    /** The signals that an entity receives when it is activated. The others concern replicas. */
+    private static final Set<Class<?>> DELIVERED_SIGNALS =
             Set.of(ReplicaSignal.RecoveryCompleted.class, ReplicaSignal.LeadershipGained.class);
 
     private final EntityTypeKey<Command> typeKey;
     private final Function<EntityContext<Command>, ? extends ReplicatedBehavior<Command, ?, ?>> factory;
-    private final List<String> needless;
+    private final List<String> ignoredOptions;
 
-    /** Empty if the settings say it. */
+    /** Empty to use {@code uitto.entities.groups}. */
     private final OptionalInt groups;
 
     private Entity(
             EntityTypeKey<Command> typeKey,
             Function<EntityContext<Command>, ? extends ReplicatedBehavior<Command, ?, ?>> factory,
-            List<String> needless,
+            List<String> ignoredOptions,
             OptionalInt groups) {
         this.typeKey = typeKey;
         this.factory = factory;
-        this.needless = List.copyOf(needless);
+        this.ignoredOptions = List.copyOf(ignoredOptions);
         this.groups = groups;
     }
 
     /**
-     * Entities of a type.
+     * Defines an entity type.
      *
-     * @param factory makes the behavior of an entity, each time that it is woken; and once that of one that is never told anything, for an
-     *     id such as "-" or "0", to see what it is
+     * @param factory creates the behavior of an entity each time it is activated. It is also called with a placeholder
+     *     id such as "-" or "0" to inspect the behavior; that instance never receives a command
      */
     public static <Command> Entity<Command, ShardingEnvelope<Command>> of(
             EntityTypeKey<Command> typeKey,
@@ -68,37 +71,44 @@ public final class Entity<Command, E> {
     }
 
     /**
-     * The same, spread over so many groups instead of {@code uitto.entities.groups}: each has a log, a leader and snapshots of its own. This
-     * counts when the first of these entities begins, and from then on for as long as they are kept. Say the same on every node.
+     * Returns a copy that spreads the entities over {@code count} groups, overriding {@code uitto.entities.groups}.
+     * Each group has its own log, leader and snapshots. The count is fixed when the type is first used, and cannot
+     * change while its data exists. Must be the same on every node.
      *
-     * @throws IllegalArgumentException if it is less than 1 or more than 128
+     * @throws IllegalArgumentException if {@code count} is less than 1 or more than 128
      */
     public Entity<Command, E> withGroups(int count) {
         if (count < 1 || count > MAX_GROUPS) {
-            throw new IllegalArgumentException("The entities of " + typeKey.name() + " can't be in " + count
-                    + " groups: name a number from 1 to " + MAX_GROUPS);
+            throw new IllegalArgumentException("Entity type " + typeKey.name() + " cannot have " + count
+                    + " groups: specify a number from 1 to " + MAX_GROUPS);
         }
-        return new Entity<>(typeKey, factory, needless, OptionalInt.of(count));
+        return new Entity<>(typeKey, factory, ignoredOptions, OptionalInt.of(count));
     }
 
-    /** The same: there is nobody to stop, since an entity rests by itself. */
+    /**
+     * Has no effect, because entities are passivated automatically and need no stop message. Exists for source
+     * compatibility with Pekko.
+     */
     public Entity<Command, E> withStopMessage(Command stopMessage) {
-        return without("withStopMessage");
+        return ignoring("withStopMessage");
     }
 
-    /** The same: all members host all entities. */
+    /** Has no effect, because all members host all entities. Exists for source compatibility with Pekko. */
     public Entity<Command, E> withRole(String role) {
-        return without("withRole");
+        return ignoring("withRole");
     }
 
-    /** The same: an entity is no actor, and runs where {@code uitto.replica.dispatcher} says. */
+    /**
+     * Has no effect, because an entity is not an actor and runs on {@code uitto.replica.dispatcher}. Exists for source
+     * compatibility with Pekko.
+     */
     public Entity<Command, E> withEntityProps(Props props) {
-        return without("withEntityProps");
+        return ignoring("withEntityProps");
     }
 
-    private Entity<Command, E> without(String what) {
-        List<String> all = new ArrayList<>(needless);
-        all.add(what);
+    private Entity<Command, E> ignoring(String option) {
+        List<String> all = new ArrayList<>(ignoredOptions);
+        all.add(option);
         return new Entity<>(typeKey, factory, all, groups);
     }
 
@@ -107,74 +117,75 @@ public final class Entity<Command, E> {
     }
 
     /**
-     * In how many groups they are to be.
+     * Returns the configured number of groups.
      *
-     * @throws ConfigurationException if the setting can't be
+     * @throws ConfigurationException if the setting is invalid
      */
     int groups(Config settings) {
         int count = groups.orElseGet(() -> settings.getInt(GROUPS));
         if (count < 1 || count > MAX_GROUPS) {
-            throw new ConfigurationException(whereGroupsAreSaid(settings) + ": " + count
-                    + " can't be. A type is in 1 to " + MAX_GROUPS + " groups; 1 is the default.");
+            throw new ConfigurationException(groupCountOrigin(settings) + ": " + count
+                    + " is invalid. An entity type has 1 to " + MAX_GROUPS + " groups; 1 is the default.");
         }
         return count;
     }
 
-    /** For messages. */
-    String whereGroupsAreSaid(Config settings) {
+    /** Returns where the number of groups is configured, for error messages. */
+    String groupCountOrigin(Config settings) {
         String where = settings.getValue(GROUPS).origin().description();
         return groups.isPresent()
                 ? "Entity.withGroups"
                 : GROUPS + " (" + (where.startsWith("reference.conf") ? "not set, this is the default" : where) + ")";
     }
 
-    /** What was asked for that there is no need of. */
-    List<String> needless() {
-        List<String> all = new ArrayList<>(needless);
+    /** Returns the options and signal handlers that have no effect. */
+    List<String> ignoredOptions() {
+        List<String> all = new ArrayList<>(ignoredOptions);
         new HostedBehavior<>(example())
                 .signals().stream()
-                        .filter(signal -> !HEARD.contains(signal))
+                        .filter(signal -> !DELIVERED_SIGNALS.contains(signal))
                         .forEach(signal -> all.add("the handler of " + signal.getSimpleName()));
         return all;
     }
 
     /**
-     * All entities of this type as one replicated behavior that hosts them, for {@code ReplicatedTestKit.in}: in one group, however many
-     * they are to be in.
+     * Returns one replicated behavior that hosts all entities of this type, for {@code ReplicatedTestKit.in}. It uses a
+     * single group, regardless of the configured number.
      *
-     * @throws IllegalArgumentException if no behavior can be made
-     * @throws ConfigurationException if its events or states can't be stored, as far as its types tell
+     * @throws IllegalArgumentException if the factory cannot create a behavior
+     * @throws ConfigurationException if the declared event or state types cannot be serialized
      */
     public ReplicatedBehavior<EntityCommand<Command>, EntityEvent, Entities> together(ActorSystem<?> system) {
-        return host(system, HostSetup.ALONE);
+        return host(system, HostSetup.SINGLE_GROUP);
     }
 
-    /** Those of one group. Throws what {@link #together} throws. */
+    /** Returns the behavior that hosts the entities of one group. Throws the same exceptions as {@link #together}. */
     ReplicatedBehavior<EntityCommand<Command>, EntityEvent, Entities> host(ActorSystem<?> system, HostSetup setup) {
         return new EntityHost<>(
                 system,
                 typeKey,
                 this::behavior,
                 hostedClasses(system),
-                awakeCount(system.settings().config()),
+                cacheSize(system.settings().config()),
                 setup);
     }
 
-    /** The classes of the behavior and of its empty state. Throws what {@link #together} throws. */
+    /** Returns the classes of the behavior and of its empty state. Throws the same exceptions as {@link #together}. */
     List<Class<?>> hostedClasses(ActorSystem<?> system) {
         ReplicatedBehavior<Command, ?, ?> example = example();
         Object emptyState = new HostedBehavior<>(example).emptyState();
         missing(system, example, emptyState).ifPresent(missing -> {
-            throw new ConfigurationException("uitto.kryo.registrations: the entities of " + typeKey.name()
-                    + " can't be stored or told anything. " + missing);
+            throw new ConfigurationException("uitto.kryo.registrations: the commands, events or states of entity type "
+                    + typeKey.name() + " cannot be serialized. " + missing);
         });
         return emptyState == null ? List.of(example.getClass()) : List.of(example.getClass(), emptyState.getClass());
     }
 
     private ReplicatedBehavior<Command, ?, ?> example() {
-        RuntimeException refusal = new IllegalArgumentException("The factory of " + typeKey.name()
-                + " makes no behavior for any of the ids " + EXAMPLES + ", by which it is looked at.");
-        for (String id : EXAMPLES) {
+        RuntimeException refusal = new IllegalArgumentException(
+                "The factory of " + typeKey.name() + " failed for all of the placeholder ids " + PLACEHOLDER_IDS
+                        + ", which are used to inspect its behavior.");
+        for (String id : PLACEHOLDER_IDS) {
             try {
                 return behavior(id);
             } catch (Throwable e) {
@@ -184,12 +195,12 @@ public final class Entity<Command, E> {
         throw refusal;
     }
 
-    private static int awakeCount(Config settings) {
-        int count = settings.getInt(AWAKE);
+    private static int cacheSize(Config settings) {
+        int count = settings.getInt(CACHE_SIZE);
         if (count < 1) {
             throw new ConfigurationException(
-                    AWAKE + " (" + settings.getValue(AWAKE).origin().description() + "): " + count
-                            + " can't be. At least one entity is awake, the one that is told something; 10000 is the default.");
+                    CACHE_SIZE + " (" + settings.getValue(CACHE_SIZE).origin().description() + "): " + count
+                            + " is invalid. The cache must hold at least one active entity; 10000 is the default.");
         }
         return count;
     }

@@ -6,9 +6,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.KryoSerializable;
 
 /**
- * What the replicated actor that hosts entities is told.
+ * The commands of the replicated actor that hosts entities.
  *
- * @param <Command> what its entities are told
+ * @param <Command> the command type of the entities
  */
 public sealed interface EntityCommand<Command> extends KryoSerializable
         permits ShardingEnvelope,
@@ -19,31 +19,31 @@ public sealed interface EntityCommand<Command> extends KryoSerializable
                 EntityCommand.GetGroups,
                 EntityCommand.Import,
                 EntityCommand.ForgetImport {
-    /** Deletes an entity; the reply says whether there was one. */
+    /** Deletes an entity. The reply is whether it existed. */
     record Delete<Command>(String entityId, ActorRef<Boolean> replyTo) implements EntityCommand<Command> {}
 
-    /** Asks how many entities there are. */
+    /** Requests the number of entities. */
     record Count<Command>(ActorRef<Integer> replyTo) implements EntityCommand<Command> {}
 
-    /** Asks for the ids that follow {@code after}, or the first ones: {@code limit} at most. */
+    /** Requests up to {@code limit} ids, starting after {@code after} or at the beginning. */
     record ListIds<Command>(Optional<String> after, int limit, ActorRef<EntityPage> replyTo)
             implements EntityCommand<Command> {}
 
     /**
-     * Asks in how many groups the entities of the type are. The reply is 0 if nobody has said that yet.
+     * Requests the number of groups of the entity type. The reply is 0 if it is not set yet.
      *
-     * @param settles has it be said, once and for all, before the reply
+     * @param settles whether to set the number permanently first, if it is not set yet
      */
     record GetGroups<Command>(boolean settles, ActorRef<Integer> replyTo) implements EntityCommand<Command> {}
 
     /**
-     * Tells an entity old events, see {@code org.uitto.entity.importing}. It takes them if it has had those before and no others; the reply says how
-     * far it is, in any case.
+     * Imports events into an entity; see {@code org.uitto.entity.importing}. The entity accepts them only if it has
+     * applied exactly the preceding ones. The reply always contains its import offset.
      *
-     * @param source what its persistence id began with
-     * @param after the number of the last event before these
-     * @param events none to ask how far it is
-     * @param isLast whether no more are to come: then its timers begin
+     * @param source the prefix of its persistence id in the source journal
+     * @param after the sequence number of the event before these
+     * @param events empty to query the import offset
+     * @param isLast whether this is the last batch, which starts the entity's timers
      */
     record Import<Command>(
             String entityId,
@@ -53,26 +53,29 @@ public sealed interface EntityCommand<Command> extends KryoSerializable
             boolean isLast,
             ActorRef<ImportAnswer> replyTo)
             implements EntityCommand<Command> {
-        /** Copies the list; refuses an id that no entity has. */
+        /** Validates the id and copies the list. */
         public Import {
             ShardingEnvelope.checkId(entityId);
             events = List.copyOf(events);
         }
 
-        /** The number of the last old event that the entity has had then. */
+        /** Returns the import offset after this batch. */
         long upTo() {
             return events.isEmpty() ? after : events.get(events.size() - 1).number();
         }
     }
 
-    /** Deletes an entity and what is known of its import. */
+    /** Deletes an entity and its import offset. */
     record ForgetImport<Command>(String entityId, ActorRef<ImportAnswer> replyTo) implements EntityCommand<Command> {
-        /** Refuses an id that no entity has. */
+        /** Validates the id. */
         public ForgetImport {
             ShardingEnvelope.checkId(entityId);
         }
     }
 
-    /** The timer of an entity that was to ring then does, or, without an id, that of its group; told by the replica that leads to itself. */
+    /**
+     * Fires an entity's timer that was due at {@code atMillis} or, with an empty id, the group's timer. The leader
+     * sends it to itself.
+     */
     record Ring<Command>(String entityId, long atMillis) implements EntityCommand<Command> {}
 }

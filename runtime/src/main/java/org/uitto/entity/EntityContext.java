@@ -1,9 +1,9 @@
 package org.uitto.entity;
 
 /**
- * Which entity a behavior is made for.
+ * Identifies the entity for which a behavior is created.
  *
- * @param <Command> what the entity is told
+ * @param <Command> the entity's command type
  */
 public final class EntityContext<Command> {
     private final EntityTypeKey<Command> typeKey;
@@ -14,12 +14,12 @@ public final class EntityContext<Command> {
         this.entityId = entityId;
     }
 
-    /** The type of the entity. */
+    /** Returns the entity type. */
     public EntityTypeKey<Command> getEntityTypeKey() {
         return typeKey;
     }
 
-    /** Which of its type it is. */
+    /** Returns the entity id. */
     public String getEntityId() {
         return entityId;
     }

@@ -5,15 +5,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializable;
 
-/** What is in the log of the replicated actor that hosts entities. */
+/** The events of the replicated actor that hosts entities. */
 public sealed interface EntityEvent extends KryoSerializable {
-    /** Whom it has happened to. */
+    /** Returns the id of the affected entity. */
     String entityId();
 
-    /** An event of an entity. */
+    /** An entity event: wraps an event that an entity has persisted. */
     record Happened(String entityId, Object event) implements EntityEvent {}
 
-    /** When the timers of an entity ring next: two numbers for each, see {@link org.uitto.replicated.internal.behavior.HostedTimers}. */
+    /**
+     * Sets the deadlines of an entity's timers, as two numbers per timer; see
+     * {@link org.uitto.replicated.internal.HostedTimers}.
+     */
     record TimersSet(String entityId, List<Long> times) implements EntityEvent {
         /** Copies the list. */
         public TimersSet {
@@ -25,7 +28,10 @@ public sealed interface EntityEvent extends KryoSerializable {
         }
     }
 
-    /** From now on the type is in so many groups, of which this is the first. The first event of a type, if it is there: it has happened to nobody. */
+    /**
+     * Sets the number of groups of the type. If present, it is the first event of the type's first group. It belongs to
+     * no entity.
+     */
     record Divided(int groups) implements EntityEvent {
         @Override
         public String entityId() {
@@ -34,18 +40,18 @@ public sealed interface EntityEvent extends KryoSerializable {
     }
 
     /**
-     * The events of an entity that stand before this one are old ones from a journal of Pekko's.
+     * Marks the entity's preceding events as imported from a Pekko journal.
      *
-     * @param source what its persistence id begins with
-     * @param upTo the number of the last of them there; 0 if the entity is to count as never imported
+     * @param source the prefix of its persistence id in that journal
+     * @param upTo the sequence number of the last imported event; 0 resets the entity to never imported
      */
     record Imported(String entityId, String source, long upTo) implements EntityEvent {
         @Nullable
-        ImportOffset mark() {
+        ImportOffset offset() {
             return upTo == 0 ? null : new ImportOffset(source, upTo, false);
         }
     }
 
-    /** An entity was deleted from outside. */
+    /** An entity was deleted by an explicit request, not by its own behavior. */
     record Deleted(String entityId) implements EntityEvent {}
 }

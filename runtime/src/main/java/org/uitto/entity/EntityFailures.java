@@ -24,7 +24,7 @@ import org.uitto.replicated.internal.behavior.HostedTimers;
 import org.uitto.replicated.internal.behavior.HostingBehavior;
 
 /**
- * Confines the failure of an entity to that entity. When a committed event cannot be applied, the entity becomes a {@link FailedCell}, which collects
+ * Confines the failure of an entity to that entity. When a committed event cannot be applied, the entity becomes a {@link FailedEntityRecord}, which collects
  * its later events. They are tried again with each event, command and read for the entity, and whenever a snapshot is restored.
  *
  * <p>Whether an entity has failed depends on the code of the node, so it is no part of the replicated state: replicas with different code agree again
@@ -38,12 +38,12 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
 
     /** Applies one event to an entity that has not failed; throws what application code throws. */
     interface Applier {
-        Entities apply(Entities entities, @Nullable EntityRecord cell, EntityEvent event);
+        Entities apply(Entities entities, @Nullable EntityRecord record, EntityEvent event);
     }
 
     private final EntityTypeKey<Command> key;
     private final KryoCodec codec;
-    private final ActiveEntityCache<Command> awake;
+    private final ActiveEntityCache<Command> cache;
     private final Applier applier;
 
     /** Some entities that are up to date, but whose last activation for a command or read failed. */
@@ -52,10 +52,10 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
     private boolean isIsolating;
     private int loggedCount;
 
-    EntityFailures(EntityTypeKey<Command> key, KryoCodec codec, ActiveEntityCache<Command> awake, Applier applier) {
+    EntityFailures(EntityTypeKey<Command> key, KryoCodec codec, ActiveEntityCache<Command> cache, Applier applier) {
         this.key = key;
         this.codec = codec;
-        this.awake = awake;
+        this.cache = cache;
         this.applier = applier;
     }
 
@@ -66,12 +66,13 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
 
     /** Returns the entity with its current state, or throws an {@link IllegalStateException} that names it. */
     ActiveEntity<Command> activate(Entities entities, String id, @Nullable EntityRecord found) {
-        EntityRecord cell = found instanceof FailedCell failed ? find(retry(entities, id, failed, false), id) : found;
-        if (cell instanceof FailedCell failed) {
+        EntityRecord record =
+                found instanceof FailedEntityRecord failed ? find(retry(entities, id, failed, false), id) : found;
+        if (record instanceof FailedEntityRecord failed) {
             throw unavailable(failed.failure(), null);
         }
         try {
-            ActiveEntity<Command> entity = awake.activate(cell, id);
+            ActiveEntity<Command> entity = cache.activate(record, id);
             if (!notActivated.isEmpty()) {
                 notActivated.remove(id);
             }
@@ -79,7 +80,7 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
         } catch (Throwable thrown) {
             Throwable e = UserFailures.contain(thrown);
             Failure failure = new Failure(id, "", e.toString());
-            if (cell != null
+            if (record != null
                     && notActivated.size() < FailedEntities.MAX_NAMED) { // Otherwise the id may just be invalid.
                 notActivated.put(id, failure);
             }
@@ -88,16 +89,16 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
     }
 
     /** Returns {@code entities} after the committed {@code event} has thrown {@code cause} for an entity that had not failed before. */
-    Entities failed(Entities entities, @Nullable EntityRecord cell, EntityEvent event, Throwable cause) {
+    Entities failed(Entities entities, @Nullable EntityRecord record, EntityEvent event, Throwable cause) {
         String id = event.entityId();
-        FailedCell failed = lastGood(id, cell).with(retained(event)).because(failure(event, cause, true));
-        return entities.with(key.slotOf(id), id, cell, failed);
+        FailedEntityRecord failed = lastGood(id, record).with(retained(event)).withFailure(failure(event, cause, true));
+        return entities.with(key.slotOf(id), id, record, failed);
     }
 
     /** Returns {@code entities} after a committed {@link #placeholder} for an entity that had not failed before. */
-    Entities unreadable(Entities entities, @Nullable EntityRecord cell, Happened event) {
+    Entities unreadable(Entities entities, @Nullable EntityRecord record, Happened event) {
         return retry(
-                entities, event.entityId(), lastGood(event.entityId(), cell).with(event), true);
+                entities, event.entityId(), lastGood(event.entityId(), record).with(event), true);
     }
 
     /**
@@ -105,9 +106,9 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
      *
      * @param mustSucceed whether to throw if it still fails, because the event is not committed yet
      */
-    Entities append(Entities entities, FailedCell cell, EntityEvent event, boolean mustSucceed) {
-        Entities next = retry(entities, event.entityId(), cell.with(retained(event)), false);
-        if (mustSucceed && find(next, event.entityId()) instanceof FailedCell failed) {
+    Entities append(Entities entities, FailedEntityRecord record, EntityEvent event, boolean mustSucceed) {
+        Entities next = retry(entities, event.entityId(), record.with(retained(event)), false);
+        if (mustSucceed && find(next, event.entityId()) instanceof FailedEntityRecord failed) {
             throw unavailable(failed.failure(), null);
         }
         return next;
@@ -117,52 +118,55 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
     public Object restored(Object state) {
         Entities entities = (Entities) state;
         for (String id : entities.failedIds(Integer.MAX_VALUE)) {
-            if (find(entities, id) instanceof FailedCell failed) {
+            if (find(entities, id) instanceof FailedEntityRecord failed) {
                 entities = retry(entities, id, failed, true);
             }
         }
         return entities;
     }
 
-    /** Applies as many of the pending events as possible. {@code failed} replaces the cell that {@code entities} has for {@code id}. */
-    private Entities retry(Entities entities, String id, FailedCell failed, boolean logs) {
-        int slot = key.slotOf(id);
-        EntityRecord present = find(entities, id);
+    /**
+     * Applies as many of the pending events as possible. {@code failed} replaces the record that {@code entities} has
+     * for {@code id}.
+     */
+    private Entities retry(Entities entities, String id, FailedEntityRecord failed, boolean logs) {
+        int slice = key.slotOf(id);
+        EntityRecord current = find(entities, id);
         Object state = failed.lastState();
         Entities next;
         try {
             next = state == null
-                    ? entities.without(slot, id, present)
-                    : entities.with(slot, id, present, new EntityRecord(codec.rest(valueOf(state))));
+                    ? entities.without(slice, id, current)
+                    : entities.with(slice, id, current, new EntityRecord(codec.rest(valueOf(state))));
         } catch (KryoSerializationException e) {
             String error = "state " + className(Objects.requireNonNull(state)) + ": " + e.getMessage();
             Failure failure = report(new Failure(id, "", error), e, logs);
-            return entities.with(slot, id, present, failed.because(failure));
+            return entities.with(slice, id, current, failed.withFailure(failure));
         }
         for (int done = 0; done < failed.pending().size(); done++) {
-            EntityRecord cell = find(next, id);
+            EntityRecord record = find(next, id);
             EntityEvent event = failed.pending().apply(done);
             try {
                 next = applier.apply(
                         next,
-                        cell,
+                        record,
                         event instanceof Happened happened ? new Happened(id, valueOf(happened.event())) : event);
             } catch (Throwable e) {
                 Failure failure = failure(event, UserFailures.contain(e), logs);
                 return next.with(
-                        slot,
+                        slice,
                         id,
-                        cell,
-                        lastGood(id, cell).withPendingOf(failed, done).because(failure));
+                        record,
+                        lastGood(id, record).withPendingOf(failed, done).withFailure(failure));
             }
         }
         return next;
     }
 
-    private FailedCell lastGood(String id, @Nullable EntityRecord cell) {
-        return cell == null
-                ? FailedCell.of(id, null, HostedTimers.NONE)
-                : FailedCell.of(id, retained(cell.form()), cell.times());
+    private FailedEntityRecord lastGood(String id, @Nullable EntityRecord record) {
+        return record == null
+                ? FailedEntityRecord.of(id, null, HostedTimers.NONE)
+                : FailedEntityRecord.of(id, retained(record.form()), record.times());
     }
 
     private Failure failure(EntityEvent event, Throwable cause, boolean logs) {
@@ -204,7 +208,7 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
         try {
             return value instanceof StoredValue
                     ? value
-                    : StoredValue.of(value instanceof RestingValue resting ? resting : codec.rest(value));
+                    : StoredValue.of(value instanceof RestingValue serialized ? serialized : codec.rest(value));
         } catch (KryoSerializationException e) {
             return value;
         }
@@ -241,10 +245,12 @@ final class EntityFailures<Command> implements HostingBehavior.Failures {
         if (entities.failedCount() == 0 && notActivated.isEmpty()) {
             return FailedEntities.NONE;
         }
-        notActivated.keySet().removeIf(id -> find(entities, id) == null || find(entities, id) instanceof FailedCell);
+        notActivated
+                .keySet()
+                .removeIf(id -> find(entities, id) == null || find(entities, id) instanceof FailedEntityRecord);
         List<Failure> named = new ArrayList<>();
         for (String id : entities.failedIds(FailedEntities.MAX_NAMED)) {
-            if (find(entities, id) instanceof FailedCell failed) {
+            if (find(entities, id) instanceof FailedEntityRecord failed) {
                 named.add(failed.failure());
             }
         }

@@ -1,14 +1,14 @@
 package org.uitto.entity;
 
 /**
- * One of the replicated actors that host the entities of a type, see {@link ClusterSharding#groups}.
+ * One of the groups that host an entity type; see {@link ClusterSharding#groups}.
  *
- * @param name for {@code Raft} and for the operator's commands
- * @param minSlice the first {@linkplain EntityTypeKey#slotOf slot} whose entities it hosts
- * @param maxSlice the last one
+ * @param name the group name, as used by {@code Raft} and the command-line tool
+ * @param minSlice the first {@linkplain EntityTypeKey#slotOf slice} that it hosts
+ * @param maxSlice the last slice that it hosts, inclusive
  */
 public record EntityGroup(String name, int minSlice, int maxSlice) {
-    static EntityGroup of(EntityTypeKey<?> key, SliceRange part) {
-        return new EntityGroup(part.groupOf(key), part.firstSlot(), part.endSlot() - 1);
+    static EntityGroup of(EntityTypeKey<?> key, SliceRange range) {
+        return new EntityGroup(range.groupOf(key), range.firstSlice(), range.endSlice() - 1);
     }
 }

@@ -155,7 +155,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     public Iterator<?> timerCorrections(Object state) {
         leadsSinceMillis = Math.min(leadsSinceMillis, clock.getAsLong());
         return ((Entities) state)
-                .alarms()
+                .timers()
                 .map(alarm -> new Ring<>(alarm.entityId(), alarm.atMillis()))
                 .iterator();
     }
@@ -170,12 +170,12 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
                 ids.add(happened.entityId());
             }
         }
-        fetched += ((Entities) state).fetch(key, ids);
+        fetched += ((Entities) state).prefetch(key, ids);
     }
 
     @Override
     protected Entities emptyState() {
-        return Entities.none(codec, setup.part());
+        return Entities.none(codec, setup.range());
     }
 
     @Override
@@ -183,8 +183,8 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         return newSignalHandlerBuilder()
                 .onSignal(ReplicaSignal.LeadershipGained.class, (entities, gained) -> lead(gained.term()))
                 .onSignal(ReplicaSignal.LeadershipLost.class, (entities, lost) -> lead(0))
-                .onSignal(ReplicaSignal.RecoveryCompleted.class, (entities, recovered) -> sayPart(entities.part()))
-                .onSignal(ReplicaSignal.Applied.class, (entities, applied) -> sayPart(entities.part()))
+                .onSignal(ReplicaSignal.RecoveryCompleted.class, (entities, recovered) -> sayPart(entities.range()))
+                .onSignal(ReplicaSignal.Applied.class, (entities, applied) -> sayPart(entities.range()))
                 .build();
     }
 
@@ -208,7 +208,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         if (isToBeDivided(entities)) {
             timers = timers.at(NOBODY, Instant.EPOCH, new Ring<>(NOBODY, 0));
         }
-        for (NextTimer alarm : entities.nextAlarms(ALARMS_AT_ONCE)) {
+        for (NextTimer alarm : entities.nextTimers(ALARMS_AT_ONCE)) {
             timers = timers.at(
                     alarm, Instant.ofEpochMilli(alarm.atMillis()), new Ring<>(alarm.entityId(), alarm.atMillis()));
         }
@@ -256,15 +256,15 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     private Effect<EntityEvent, Entities> bring(Entities entities, Import<Command> order) {
         String id = order.entityId();
         EntityRecord cell = find(entities, id);
-        ImportAnswer standing = ImportedEvents.standing(cell, entities.imports().find(key.slotOf(id), id), order);
-        if (!ImportedEvents.isNext(order, standing)) {
+        ImportAnswer standing = ImportHandler.status(cell, entities.imports().find(key.slotOf(id), id), order);
+        if (!ImportHandler.isNext(order, standing)) {
             return Effect().reply(order.replyTo(), standing);
         }
         ActiveEntity<Command> entity = failures.activate(entities, id, cell);
         Told told = new Told(id, entity, isToBeDivided(entities));
         told.isChanged = order.isLast();
         List<EntityEvent> events = new ArrayList<>();
-        ImportAnswer answer = ImportedEvents.tell(order, entity, told, events, hasThirdVersion.getAsBoolean());
+        ImportAnswer answer = ImportHandler.apply(order, entity, told, events, hasThirdVersion.getAsBoolean());
         return Effect().persist(events).thenReply(order.replyTo(), after -> answer);
     }
 
@@ -279,8 +279,8 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     /** Throws an {@link IllegalArgumentException} if another group has the slot of the entity. */
     private @Nullable EntityRecord find(Entities entities, String id) {
         int slot = key.slotOf(id);
-        SliceRange part = entities.part();
-        if (part != null && !part.has(slot)) {
+        SliceRange part = entities.range();
+        if (part != null && !part.contains(slot)) {
             throw new IllegalArgumentException("Entity \"" + id + "\" of " + key.name() + " is in "
                     + SliceRange.of(slot, part.groups()).groupOf(key) + ", one of the " + part.groups()
                     + " groups of this type, and "
@@ -290,7 +290,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     }
 
     private Effect<EntityEvent, Entities> handle(Told told, Command command) {
-        return told.life.behavior().handle(told.state, command, told, told.life.greeting(told.state, term));
+        return told.life.behavior().handle(told.state, command, told, told.life.initialSignals(told.state, term));
     }
 
     private Effect<EntityEvent, Entities> ring(Entities entities, Ring<Command> ring) {
@@ -321,7 +321,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
             if (timers == null) { // Another version of the application has set them.
                 return set(id, HostedTimers.NONE);
             }
-            Optional<Due<Command>> due = timers.due(told.state, cell.times(), alarm.place(), now, leadsSinceMillis);
+            Optional<Due<Command>> due = timers.due(told.state, cell.times(), alarm.index(), now, leadsSinceMillis);
             if (due.isEmpty()) { // Here too.
                 return set(id, timers.after(told.state, cell.times(), told.state, now));
             }
@@ -350,7 +350,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     /** The times of an entity, with another one for the ring that is next. */
     private static long[] later(EntityRecord cell, NextTimer alarm, long atMillis) {
         long[] times = cell.times().clone();
-        times[alarm.place() + 1] = atMillis;
+        times[alarm.index() + 1] = atMillis;
         return times;
     }
 
@@ -384,7 +384,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
 
         @Override
         public boolean isOver(Object after) {
-            boolean isOver = life.isOver(after);
+            boolean isOver = life.isDeleted(after);
             if (isOver) { // Whoever begins anew has no timers yet.
                 timesBefore = HostedTimers.NONE;
                 times = HostedTimers.NONE;
@@ -409,7 +409,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         public Optional<EntityEvent> inAddition(@Nullable Object after) {
             HostedTimers<Command, Object> timers = life.timers();
             boolean isAsBefore = !isChanged && times == timesBefore;
-            if (timers == null || isAsBefore || after == null || life.isOver(after)) {
+            if (timers == null || isAsBefore || after == null || life.isDeleted(after)) {
                 return Optional.empty();
             }
             long[] next = timers.after(state, times, after, clock.getAsLong());
@@ -432,13 +432,13 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
 
     private Entities after(Entities entities, EntityEvent event) {
         if (event instanceof Divided divided) {
-            return entities.as(new SliceRange(0, divided.groups()));
+            return entities.withRange(new SliceRange(0, divided.groups()));
         }
         String id = event.entityId();
         int slot = key.slotOf(id);
         EntityRecord cell = find(entities, id);
         if (event instanceof Imported imported) { // So those before it were none of its own.
-            return entities.withImport(slot, id, imported.mark());
+            return entities.withImport(slot, id, imported.offset());
         } else if (event instanceof Deleted) {
             return without(entities, slot, id, cell).withOwnEvent(slot, id);
         }
@@ -451,7 +451,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     /** @param proposed null if the event is committed; otherwise a failure rejects the command instead of failing the entity */
     private Entities isolated(
             Entities entities, int slot, @Nullable EntityRecord cell, EntityEvent event, @Nullable Foreseen proposed) {
-        if (cell instanceof FailedCell failed) {
+        if (cell instanceof FailedEntityRecord failed) {
             return failures.append(entities, failed, event, proposed != null);
         } else if (proposed != null) {
             return apply(entities, slot, cell, event, proposed);
@@ -471,7 +471,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
         if (event instanceof Happened happened) {
             ActiveEntity<Command> before = awake.activate(cell, id);
             Object after = after(before, happened.event(), proposed);
-            return before.instance().isOver(after)
+            return before.instance().isDeleted(after)
                     ? without(entities, slot, id, cell)
                     : entities.with(slot, id, cell, awake.next(id, before, after, timesOf(cell)));
         } else if (event instanceof TimersSet set && cell != null) {

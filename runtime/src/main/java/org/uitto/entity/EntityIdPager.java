@@ -11,15 +11,15 @@ import org.uitto.Raft;
 import org.uitto.concurrent.internal.Stages;
 import org.uitto.replicated.Consistency;
 
-/** Makes a page of ids of what the groups of a type list, one after the other. */
+/** Assembles a page of entity ids by querying the groups of a type in order. */
 final class EntityIdPager {
     private final ActorSystem<?> system;
     private final EntityTypeKey<?> key;
     private final int groups;
     private final Duration timeout;
-    private final long beganNanos = System.nanoTime();
+    private final long startNanos = System.nanoTime();
 
-    /** @param timeout for all groups together */
+    /** @param timeout the total timeout for all groups */
     EntityIdPager(ActorSystem<?> system, EntityTypeKey<?> key, int groups, Duration timeout) {
         this.system = system;
         this.key = key;
@@ -27,18 +27,21 @@ final class EntityIdPager {
         this.timeout = timeout;
     }
 
-    /** Some ids: those that follow {@code after}, or the first ones. */
+    /** Returns the page that starts after {@code after}, or the first page. */
     CompletionStage<EntityPage> page(Optional<String> after, int limit) {
         int first =
                 after.map(id -> SliceRange.of(key.slotOf(id), groups).number()).orElse(0);
         return from(first, after, List.of(), limit);
     }
 
-    /** @param before what the groups before have listed: fewer than {@code limit}, or as many, and then it is asked if there are more */
+    /**
+     * @param before the ids from the previous groups; if the page is already full, the query only checks whether there
+     *     are more
+     */
     private CompletionStage<EntityPage> from(int number, Optional<String> after, List<String> before, int limit) {
-        int room = limit - before.size();
-        return ask(number, after, Math.max(room, 1)).thenCompose(page -> {
-            if (room == 0 && !page.entityIds().isEmpty()) {
+        int remaining = limit - before.size();
+        return ask(number, after, Math.max(remaining, 1)).thenCompose(page -> {
+            if (remaining == 0 && !page.entityIds().isEmpty()) {
                 return done(before, Optional.of(before.get(before.size() - 1)));
             }
             List<String> all = new ArrayList<>(before);
@@ -61,6 +64,6 @@ final class EntityIdPager {
                                 new SliceRange(number, groups).groupOf(key),
                                 Consistency.linearizable(),
                                 replyTo -> new EntityCommand.ListIds<>(after, limit, replyTo),
-                                GroupsOfType.left(timeout, beganNanos)));
+                                EntityTypeRouter.remaining(timeout, startNanos)));
     }
 }

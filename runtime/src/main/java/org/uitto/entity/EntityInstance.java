@@ -11,7 +11,7 @@ import org.uitto.replicated.internal.behavior.HostedBehavior;
 import org.uitto.replicated.internal.behavior.HostedTimers;
 import org.uitto.replicated.internal.behavior.StateGuard;
 
-/** The handlers of one entity, made for it when it is woken. Not thread-safe. */
+/** The behavior instance of an active entity, created on activation. Not thread-safe. */
 final class EntityInstance<Command> {
     private static final Logger LOG = LoggerFactory.getLogger(EntityInstance.class);
 
@@ -19,22 +19,22 @@ final class EntityInstance<Command> {
     private final HostedBehavior<Command, Object, Object> behavior;
     private final @Nullable HostedTimers<Command, Object> timers;
     private final @Nullable Deletable<Object> deletable;
-    private final boolean hearsSignals;
+    private final boolean handlesSignals;
 
-    /** The term of the leadership that it was told of last. */
-    private long toldTerm;
+    /** The last leadership term for which the initial signals were delivered. */
+    private long signaledTerm;
 
-    @SuppressWarnings("unchecked") // Its events and states come from itself.
+    @SuppressWarnings("unchecked") // It only receives its own events and states.
     EntityInstance(String id, ReplicatedBehavior<Command, ?, ?> own, StateGuard guard) {
         this.id = id;
         this.behavior = new HostedBehavior<>((ReplicatedBehavior<Command, Object, Object>) own, guard);
         this.timers = behavior.timers().orElse(null);
-        this.hearsSignals = !behavior.signals().isEmpty();
+        this.handlesSignals = !behavior.signals().isEmpty();
         this.deletable = own instanceof Deletable ? (Deletable<Object>) own : null;
-        behavior.endAt(this::isOver);
+        behavior.endAt(this::isDeleted);
     }
 
-    boolean isOf(String entityId) {
+    boolean hasId(String entityId) {
         return id.equals(entityId);
     }
 
@@ -47,38 +47,39 @@ final class EntityInstance<Command> {
         return event instanceof ImportedState imported ? imported.state() : behavior.apply(state, event);
     }
 
-    /** Null if it never has any. */
+    /** Returns null if the behavior never has timers. */
     @Nullable
     HostedTimers<Command, Object> timers() {
         return timers;
     }
 
-    /** @param state null before the first event, if that is how its behavior begins */
-    boolean isOver(@Nullable Object state) {
+    /** @param state may be null before the first event, if that is the behavior's empty state */
+    boolean isDeleted(@Nullable Object state) {
         return state != null && deletable != null && deletable.isDeleted(state);
     }
 
     /**
-     * Tells it that it is there, and that the node leads, once in each term. Empty if it was told, or does nothing about it.
+     * Returns the action that delivers {@code RecoveryCompleted} and {@code LeadershipGained}, once per term. Empty if
+     * they were delivered already or the behavior has no signal handler.
      *
-     * @param state the one that it wakes up in
-     * @param term of this node's leadership; 0 if it does not lead
+     * @param state the state at activation
+     * @param term the term of this node's leadership; 0 if it is not the leader
      */
-    Optional<Runnable> greeting(Object state, long term) {
-        return !hearsSignals || term == 0 || toldTerm == term
+    Optional<Runnable> initialSignals(Object state, long term) {
+        return !handlesSignals || term == 0 || signaledTerm == term
                 ? Optional.empty()
-                : Optional.of(() -> greet(state, term));
+                : Optional.of(() -> sendInitialSignals(state, term));
     }
 
-    private void greet(Object state, long term) {
-        if (toldTerm != term) { // Several commands may have been on their way.
-            toldTerm = term;
-            tell(state, new ReplicaSignal.RecoveryCompleted());
-            tell(state, new ReplicaSignal.LeadershipGained(term));
+    private void sendInitialSignals(Object state, long term) {
+        if (signaledTerm != term) { // Several commands may have been in flight.
+            signaledTerm = term;
+            sendSignal(state, new ReplicaSignal.RecoveryCompleted());
+            sendSignal(state, new ReplicaSignal.LeadershipGained(term));
         }
     }
 
-    private void tell(Object state, ReplicaSignal signal) {
+    private void sendSignal(Object state, ReplicaSignal signal) {
         try {
             behavior.tell(state, signal);
         } catch (Throwable e) {

@@ -5,10 +5,10 @@ import java.util.Optional;
 import org.uitto.kryo.KryoSerializable;
 
 /**
- * Some of the entities of a type. They stand in the order of their slots, and within one in that of their ids.
+ * A page of the entity ids of a type, sorted by slice and then by id.
  *
- * @param entityIds who they are
- * @param next where the next page begins, for {@link ClusterSharding#entityIds}; empty if this is the last one
+ * @param entityIds the ids
+ * @param next the cursor to pass to {@link ClusterSharding#entityIds} for the next page; empty if this is the last page
  */
 public record EntityPage(List<String> entityIds, Optional<String> next) implements KryoSerializable {
     /** Copies the list. */

@@ -9,16 +9,17 @@ import org.uitto.kryo.RestingValue;
 import org.uitto.replicated.internal.behavior.HostedTimers;
 
 /**
- * What an entity has come to, between two events: a value, or its bytes. A value may turn to bytes, which is a matter of memory alone.
- * Written by the replica's thread, read by those that make snapshots as well.
+ * The state of one entity between two events, as an object or in serialized form. Passivation replaces the object by
+ * its bytes, which affects only memory use. Written by the replica's thread, and also read by snapshot threads.
  *
- * <p>Bytes stay what they are when their entity is woken: a collector has to look at every old object that is made to refer to a new one.
+ * <p>Activation leaves a serialized record unchanged, because the garbage collector must scan every old object that is
+ * updated to refer to a new one.
  */
 class EntityRecord {
-    /** The state, or a {@link RestingValue} of it. */
+    /** The state, or its {@link RestingValue serialized form}. */
     private volatile Object form;
 
-    /** @param form the state, or a {@link RestingValue} of it */
+    /** @param form the state, or its {@link RestingValue serialized form} */
     EntityRecord(Object form) {
         this.form = form;
     }
@@ -27,12 +28,12 @@ class EntityRecord {
         return times.length == 0 ? new EntityRecord(form) : new TimedEntityRecord(form, times);
     }
 
-    /** The same state with other times; at rest if this is. */
+    /** Returns a record with the same state, in the same form, and the given timer deadlines. */
     final EntityRecord withTimes(long[] times) {
         return of(form, times);
     }
 
-    /** When its timers ring, see {@link HostedTimers}. */
+    /** Returns the timer deadlines; see {@link HostedTimers}. */
     long[] times() {
         return HostedTimers.NONE;
     }
@@ -42,53 +43,53 @@ class EntityRecord {
         return form;
     }
 
-    final boolean isAtRest() {
+    final boolean isSerialized() {
         return form instanceof RestingValue;
     }
 
-    /** Its state as bytes, if it is at rest and there is no more to it; else null. */
-    final @Nullable RestingValue bytesAlone() {
-        return form instanceof RestingValue resting && times().length == 0 ? resting : null;
+    /** Returns the serialized state if the record is serialized and has no timers; otherwise null. */
+    final @Nullable RestingValue packableBytes() {
+        return form instanceof RestingValue serialized && times().length == 0 ? serialized : null;
     }
 
-    /** Whether {@code other} stands for the same as this, as far as that is seen without waking either. */
+    /** Returns whether {@code other} is known to be the same, without deserializing either. */
     final boolean isSameAs(@Nullable EntityRecord other) {
         if (this == other) {
             return true;
         }
-        RestingValue own = bytesAlone();
-        RestingValue theirs = other == null ? null : other.bytesAlone();
+        RestingValue own = packableBytes();
+        RestingValue theirs = other == null ? null : other.packableBytes();
         return own != null && theirs != null && own.hasBytesOf(theirs);
     }
 
-    /** Its state, made anew of the bytes if it is at rest. */
+    /** Returns the state, deserializing it if necessary. */
     final Object state(KryoCodec codec) throws KryoSerializationException {
         return valueOf(form, codec);
     }
 
-    /** Puts it to rest. */
-    final void rest(KryoCodec codec) throws KryoSerializationException {
-        if (!isAtRest()) {
+    /** Replaces the state by its serialized form. */
+    final void passivate(KryoCodec codec) throws KryoSerializationException {
+        if (!isSerialized()) {
             form = codec.rest(form);
         }
     }
 
-    /** Writes its state with its class: the same bytes whether it is at rest or not. */
+    /** Writes the state with its class. The bytes are the same for both forms. */
     final void writeState(Kryo kryo, Output output) {
         Object now = form;
-        if (now instanceof RestingValue resting) {
-            resting.write(kryo, output);
+        if (now instanceof RestingValue serialized) {
+            serialized.write(kryo, output);
         } else {
             RestingValue.write(kryo, output, now);
         }
     }
 
-    /** Writes all that is known of the entity. */
+    /** Writes the whole record. */
     void write(Kryo kryo, Output output) {
         writeState(kryo, output);
     }
 
-    /** Whether the states are equal, by their bytes or by what they say of themselves. */
+    /** Returns whether the states are equal, by their bytes or by {@code equals}. */
     final boolean hasStateOf(EntityRecord other, KryoCodec codec) {
         try {
             return bytesOf(form, codec).hasBytesOf(bytesOf(other.form, codec))
@@ -99,10 +100,10 @@ class EntityRecord {
     }
 
     private static RestingValue bytesOf(Object form, KryoCodec codec) throws KryoSerializationException {
-        return form instanceof RestingValue resting ? resting : codec.rest(form);
+        return form instanceof RestingValue serialized ? serialized : codec.rest(form);
     }
 
     private static Object valueOf(Object form, KryoCodec codec) throws KryoSerializationException {
-        return form instanceof RestingValue resting ? codec.wake(resting) : form;
+        return form instanceof RestingValue serialized ? codec.wake(serialized) : form;
     }
 }

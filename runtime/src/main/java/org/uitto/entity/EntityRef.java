@@ -13,19 +13,19 @@ import org.uitto.concurrent.internal.Stages;
 import org.uitto.replicated.Consistency;
 
 /**
- * Refers to an entity, whether or not there was one of this id before: one that has never had an event is in its empty state. Equal to each
- * other that refers to the same. Immutable and thread-safe.
+ * A reference to an entity. The entity need not exist: one without events is in its empty state. References to the same
+ * entity are equal. Immutable and thread-safe.
  *
- * @param <Command> what it is told
+ * @param <Command> the entity's command type
  */
 public final class EntityRef<Command> {
     private final ActorSystem<?> system;
     private final EntityTypeKey<Command> typeKey;
     private final String entityId;
-    private final GroupsOfType groups;
+    private final EntityTypeRouter groups;
     private final ActorRef<EntityCommand<Command>> host;
 
-    EntityRef(ActorSystem<?> system, EntityTypeKey<Command> typeKey, String entityId, GroupsOfType groups) {
+    EntityRef(ActorSystem<?> system, EntityTypeKey<Command> typeKey, String entityId, EntityTypeRouter groups) {
         this.system = system;
         this.typeKey = typeKey;
         this.entityId = entityId;
@@ -33,12 +33,12 @@ public final class EntityRef<Command> {
         this.host = groups.hostOf(entityId);
     }
 
-    /** Which of its type it is. */
+    /** Returns the entity id. */
     public String getEntityId() {
         return entityId;
     }
 
-    /** The type of the entity. */
+    /** Returns the entity type. */
     public EntityTypeKey<Command> getTypeKey() {
         return typeKey;
     }
@@ -49,44 +49,47 @@ public final class EntityRef<Command> {
     }
 
     /**
-     * Sends a command and awaits the reply, which tells that all it depends on is committed.
+     * Sends a command and waits for the reply. A reply guarantees that everything it depends on is committed.
      *
-     * @param command makes the command, given whom it is to have answered
-     * @return fails with a {@link org.uitto.replicated.ReplicationException}, or with a {@link java.util.concurrent.TimeoutException} if
-     *     {@code timeout} is shorter than it takes to know
+     * @param command creates the command from the reply-to reference
+     * @return the reply; fails with a {@link org.uitto.replicated.ReplicationException}, or with a
+     *     {@link java.util.concurrent.TimeoutException} if the outcome is not known within {@code timeout}
      */
     public <Reply> CompletionStage<Reply> ask(Function<ActorRef<Reply>, Command> command, Duration timeout) {
         return AskPattern.ask(
                 host, replyTo -> new ShardingEnvelope<>(entityId, command.apply(replyTo)), timeout, system.scheduler());
     }
 
-    /** Does what {@link #ask} does; an error in the reply fails the answer with a {@link StatusReply.ErrorMessage}. */
+    /**
+     * Like {@link #ask}, but unwraps a {@link StatusReply}: an error reply fails the result with a
+     * {@link StatusReply.ErrorMessage}.
+     */
     public <Reply> CompletionStage<Reply> askWithStatus(
             Function<ActorRef<StatusReply<Reply>>, Command> command, Duration timeout) {
         return AskPattern.askWithStatus(
                 host, replyTo -> new ShardingEnvelope<>(entityId, command.apply(replyTo)), timeout, system.scheduler());
     }
 
-    /** Asks for something that changes nothing, of any replica, with the freshness that {@code consistency} says: see {@link Raft#read}. */
+    /** Runs a read-only command on any replica at the given consistency level; see {@link Raft#read}. */
     public <Reply> CompletionStage<Reply> read(
             Consistency consistency, Function<ActorRef<Reply>, Command> command, Duration timeout) {
-        return groups.ask(timeout, (count, left) -> {
-            SliceRange part = SliceRange.of(typeKey.slotOf(entityId), count);
+        return groups.ask(timeout, (count, remaining) -> {
+            SliceRange range = SliceRange.of(typeKey.slotOf(entityId), count);
             return Stages.direct(Raft.get(system)
                     .read(
-                            part.groupOf(typeKey),
+                            range.groupOf(typeKey),
                             consistency instanceof Consistency.After after
-                                    ? Consistency.after(after.token().of(part.number()))
+                                    ? Consistency.after(after.token().of(range.number()))
                                     : consistency,
                             replyTo -> new ShardingEnvelope<>(entityId, command.apply(replyTo)),
-                            left));
+                            remaining));
         });
     }
 
     /**
-     * Deletes the entity. Whoever tells it something later finds one without a past.
+     * Deletes the entity. A later command finds a new entity with the empty state.
      *
-     * @return whether there was anything to delete
+     * @return whether the entity existed
      */
     public CompletionStage<Boolean> delete(Duration timeout) {
         return Stages.of(

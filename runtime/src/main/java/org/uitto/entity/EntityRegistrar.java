@@ -3,10 +3,13 @@ package org.uitto.entity;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 
-/** The layouts of what the host of entities is told and tells, and of what is in its log; named in {@code uitto.kryo.registrars}. */
+/**
+ * Registers the Kryo serializers for the commands, replies, events and state of the entity host. Named in
+ * {@code uitto.kryo.registrars}.
+ */
 public final class EntityRegistrar implements KryoRegistrar {
     static final int HAPPENED = 225;
-    static final int TIMED_CELL = 228;
+    static final int TIMED_RECORD = 228;
 
     /** Called when the actor system starts. */
     public EntityRegistrar() {}
@@ -20,9 +23,9 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(EntityPage.class, 224);
         registrations.register(EntityEvent.Happened.class, HAPPENED);
         registrations.register(EntityEvent.Deleted.class, 226);
-        registrations.register(Entities.class, 227, new EntitiesLayout(registrations.limits()));
+        registrations.register(Entities.class, 227, new EntitiesSerializer(registrations.limits()));
         registrations.register(
-                TimedEntityRecord.class, TIMED_CELL, new TimedEntityRecord.Layout(registrations.limits()));
+                TimedEntityRecord.class, TIMED_RECORD, new TimedEntityRecord.Layout(registrations.limits()));
         registrations.register(EntityEvent.TimersSet.class, 229);
         registrations.register(EntityCommand.Ring.class, 230);
         registrations.register(EntityEvent.Divided.class, 231);

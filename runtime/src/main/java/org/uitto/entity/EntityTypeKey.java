@@ -3,41 +3,44 @@ package org.uitto.entity;
 import java.util.regex.Pattern;
 
 /**
- * A type of entities.
+ * Identifies an entity type.
  *
- * @param name 1 to 80 letters, digits, dots, dashes or underscores; the same on every node, for ever: the data are found by it
- * @param <Command> what its entities are told
+ * @param name 1 to 80 letters, digits, dots, dashes or underscores. It identifies the stored data, so it must be the
+ *     same on every node and must never change
+ * @param <Command> the command type of the entities
  */
-@SuppressWarnings("UnusedTypeParameter") // It keeps commands of other types away from these entities.
+@SuppressWarnings("UnusedTypeParameter") // It makes references to these entities type-safe.
 public record EntityTypeKey<Command>(String name) {
-    /** How many slots there are for the entities of a type: as many as Pekko Persistence has slices. */
+    /** The number of slices of an entity type, the same as in Pekko Persistence. */
     public static final int SLOTS = 1024;
 
-    private static final Pattern FORM = Pattern.compile("[A-Za-z0-9._-]{1,80}");
+    private static final Pattern VALID_NAME = Pattern.compile("[A-Za-z0-9._-]{1,80}");
 
-    /** Refuses, with an {@link IllegalArgumentException}, names that are not of that form. */
+    /** Throws an {@link IllegalArgumentException} if the name is invalid. */
     public EntityTypeKey {
-        if (!FORM.matcher(name).matches()) {
+        if (!VALID_NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
-                    "The name of a type of entities is 1 to 80 letters, digits, '.', '-' or '_'; \"" + name
-                            + "\" is not.");
+                    "Invalid entity type name \"" + name + "\": use 1 to 80 letters, digits, '.', '-' or '_'.");
         }
     }
 
-    /** A key for entities that are told commands of a class. */
+    /** Creates a key for entities with the given command class. */
     public static <Command> EntityTypeKey<Command> create(Class<Command> commands, String name) {
         return new EntityTypeKey<>(name);
     }
 
     /**
-     * The replicated actor that hosts the entities of this type, for {@code Raft} and for the operator's commands; if there are several, the
-     * first of {@link ClusterSharding#groups}.
+     * Returns the name of the group that hosts this entity type, as used by {@code Raft} and the command-line tool. If
+     * there are several, it is the first of {@link ClusterSharding#groups}.
      */
     public String group() {
         return "entities-" + name;
     }
 
-    /** The slot of an entity, from 0 to 1,023, for ever: the slice that Pekko has for its persistence id. */
+    /**
+     * Returns the slice of an entity, from 0 to 1,023. It never changes, and equals Pekko's slice for the entity's
+     * persistence id.
+     */
     public int slotOf(String entityId) {
         int hash = 31 * name.hashCode() + '|';
         for (int i = 0; i < entityId.length(); i++) {

@@ -12,8 +12,9 @@ import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.uitto.Raft;
 
 /**
- * Keeps in how many groups a type is, beside this node's logs. A node that comes back runs them all at once, though it may be no member of the
- * first, and nobody may answer who is. Ends when there is nothing more to write.
+ * Persists the number of groups of an entity type in this node's journal. A restarted node can then start all groups at
+ * once, even if it is not a member of the first group and no member is reachable. Stops when there is nothing left to
+ * write.
  */
 final class GroupCountStore extends AbstractPersistentActor {
     private final String persistenceId;
@@ -26,19 +27,19 @@ final class GroupCountStore extends AbstractPersistentActor {
     }
 
     /**
-     * Reads the note of a type, and writes it if there is none. To be called once in each actor system.
+     * Recovers the stored count of a type, and stores it if there is none. Call once per actor system.
      *
-     * @param known the number, once somebody has said it
-     * @param whenRead is told what was written before, if anything was
+     * @param known completes with the count when it is known
+     * @param whenRead receives the previously stored count, if there is one
      */
-    static void keep(
+    static void start(
             ActorSystem<?> system, EntityTypeKey<?> key, CompletionStage<Integer> known, IntConsumer whenRead) {
         String persistenceId = persistenceId(system, key);
-        var note = ((ExtendedActorSystem) Adapter.toClassic(system))
+        var store = ((ExtendedActorSystem) Adapter.toClassic(system))
                 .systemActorOf(
                         Props.create(GroupCountStore.class, () -> new GroupCountStore(persistenceId, whenRead)),
                         "uitto-groups-of-" + key.group());
-        known.thenAccept(count -> note.tell(count, org.apache.pekko.actor.ActorRef.noSender()));
+        known.thenAccept(count -> store.tell(count, org.apache.pekko.actor.ActorRef.noSender()));
     }
 
     static String persistenceId(ActorSystem<?> system, EntityTypeKey<?> key) {
@@ -81,7 +82,7 @@ final class GroupCountStore extends AbstractPersistentActor {
         return receiveBuilder().match(Integer.class, this::write).build();
     }
 
-    /** The first group is run in any case. */
+    /** A count of 1 is not stored, because the first group always runs. */
     private void write(int count) {
         if (isWritten || count == 1) {
             getContext().stop(getSelf());

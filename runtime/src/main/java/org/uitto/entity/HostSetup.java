@@ -4,13 +4,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a group of entities begins as.
+ * The startup parameters of a group that hosts entities.
  *
- * @param part what it holds; null for the first group of a type, whose log says in how many the type is
- * @param groups in how many this node wants the type to be, if nobody has said so yet
- * @param whenKnown is told what the group holds, once that is committed
+ * @param range its slices; null for the first group of a type, whose log determines the number of groups
+ * @param groups the number of groups that this node proposes if none is set yet
+ * @param whenKnown receives the group's slices once they are committed
  */
-record HostSetup(@Nullable SliceRange part, int groups, Consumer<SliceRange> whenKnown) {
+record HostSetup(@Nullable SliceRange range, int groups, Consumer<SliceRange> whenKnown) {
     /** All entities of a type in one group. */
-    static final HostSetup ALONE = new HostSetup(null, 1, part -> {});
+    static final HostSetup SINGLE_GROUP = new HostSetup(null, 1, range -> {});
 }

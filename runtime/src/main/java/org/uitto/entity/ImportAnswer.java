@@ -4,12 +4,12 @@ import java.util.Optional;
 import org.uitto.kryo.KryoSerializable;
 
 /**
- * What an entity says to old events.
+ * An entity's reply to an import command.
  *
- * @param upTo the number of the last that it has had; 0 if it has had none
- * @param refusal why it takes no more; empty if it does
+ * @param upTo the sequence number of the last imported event; 0 if there is none
+ * @param refusal why the entity accepts no more events; empty if it does
  */
 public record ImportAnswer(long upTo, Optional<String> refusal) implements KryoSerializable {
-    /** It has had none, and takes them. */
+    /** Nothing is imported yet, and the entity accepts events. */
     static final ImportAnswer NOTHING = new ImportAnswer(0, Optional.empty());
 }

@@ -1,19 +1,19 @@
 package org.uitto.entity;
 
 /**
- * How far an entity was imported.
+ * The progress of an entity's import.
  *
- * @param source what its persistence id begins with: its own id follows
- * @param upTo the number of the last old event that it has had
- * @param isOver whether it has had an event of its own since: then no more old ones may follow
+ * @param source the prefix of its persistence id in the source journal; the entity id follows it
+ * @param upTo the sequence number of the last imported event
+ * @param isClosed whether it has persisted an event of its own since, after which no more can be imported
  */
-record ImportOffset(String source, long upTo, boolean isOver) {
-    /** Has millions share the few sources that there are. */
+record ImportOffset(String source, long upTo, boolean isClosed) {
+    /** Interns the source, because millions of entities share a few. */
     ImportOffset {
         source = source.intern();
     }
 
-    ImportOffset over() {
+    ImportOffset closed() {
         return new ImportOffset(source, upTo, true);
     }
 }

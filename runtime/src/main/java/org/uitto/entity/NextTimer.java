@@ -4,16 +4,16 @@ import java.util.Comparator;
 import org.uitto.replicated.internal.behavior.HostedTimers;
 
 /**
- * The next ring of an entity's timers. The earliest comes first.
+ * The next timer of an entity to fire. Ordered by deadline.
  *
- * @param atMillis since 1970
- * @param place where its two numbers are among those of the entity, see {@link HostedTimers}
+ * @param atMillis the deadline, in milliseconds since the epoch
+ * @param index the index of the timer's two numbers in the entity's array; see {@link HostedTimers}
  */
-record NextTimer(long atMillis, int place, String entityId) implements Comparable<NextTimer> {
+record NextTimer(long atMillis, int index, String entityId) implements Comparable<NextTimer> {
     private static final Comparator<NextTimer> ORDER =
             Comparator.comparingLong(NextTimer::atMillis).thenComparing(NextTimer::entityId);
 
-    /** @param times of the entity, which has a timer */
+    /** @param times the timer deadlines of the entity; not empty */
     static NextTimer of(long[] times, String entityId) {
         int next = 0;
         for (int i = 2; i < times.length; i += 2) {
@@ -22,7 +22,7 @@ record NextTimer(long atMillis, int place, String entityId) implements Comparabl
         return new NextTimer(times[next + 1], next, entityId);
     }
 
-    /** An entity has one at a time, so its time and its id tell it from all others. */
+    /** An entity has only one next timer, so the deadline and the id identify it. */
     @Override
     public int compareTo(NextTimer other) {
         return ORDER.compare(this, other);

@@ -4,10 +4,10 @@ import java.util.List;
 import org.uitto.kryo.KryoSerializable;
 
 /**
- * An event of an entity from before it was one of Uitto's.
+ * An imported event: an event of an entity from its former Pekko Persistence journal.
  *
- * @param number its sequence number in the journal of that time
- * @param events what it is now: one event as a rule, but it may be several, or none
+ * @param number its sequence number in that journal
+ * @param events the events that it translates to: usually one, but possibly several or none
  */
 public record OldEvent(long number, List<Object> events) implements KryoSerializable {
     /** Copies the list. */

@@ -5,98 +5,104 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.util.Arrays;
 
 /**
- * A few small entities at rest in one array of bytes, in no order. No array is changed once it is made. They are in memory only: no file has them so.
+ * Operations on a few small passivated entities that are packed, unordered, into one immutable byte array. This format
+ * is used only in memory, never in files.
  *
- * <p>Of each entity: how long its id is (1 byte), the number of its state's shapes (1), how long its state is (2), the id (a byte for each
- * character), the state. Its <em>place</em> is where that begins.
+ * <p>Each entity consists of the id length (1 byte), the number that identifies its state's schemas (1), the state
+ * length (2), the id (one byte per character) and the state. An entity is addressed by its <em>offset</em> in the
+ * array.
  */
 final class PackedEntities {
     static final byte[] EMPTY = {};
 
-    /** The most that one byte says: of the length of an id, of each of its characters, of the number of shapes. */
-    static final int MOST = 0xff;
+    /** The largest value of one byte, which limits the id length, each id character and the schema number. */
+    static final int MAX_BYTE = 0xff;
 
-    private static final int HEAD_BYTES = 4;
+    private static final int HEADER_BYTES = 4;
 
     private PackedEntities() {}
 
-    /** Whether an entity of this id can be in one. */
-    static boolean takes(String id) {
-        if (id.length() > MOST) {
+    /** Returns whether an entity with this id can be packed. */
+    static boolean canPack(String id) {
+        if (id.length() > MAX_BYTE) {
             return false;
         }
         for (int i = 0; i < id.length(); i++) {
-            if (id.charAt(i) > MOST) {
+            if (id.charAt(i) > MAX_BYTE) {
                 return false;
             }
         }
         return true;
     }
 
-    /** One with one entity, whose state is still to be put at {@link #stateAt}. */
-    static byte[] of(String id, int shapesNumber, int stateBytes) {
-        byte[] parcel = new byte[HEAD_BYTES + id.length() + stateBytes];
-        parcel[0] = (byte) id.length();
-        parcel[1] = (byte) shapesNumber;
-        parcel[2] = (byte) (stateBytes >>> Byte.SIZE);
-        parcel[3] = (byte) stateBytes;
+    /** Allocates an array for one entity. The caller writes the state at {@link #stateAt}. */
+    static byte[] of(String id, int schemaNumber, int stateBytes) {
+        byte[] packed = new byte[HEADER_BYTES + id.length() + stateBytes];
+        packed[0] = (byte) id.length();
+        packed[1] = (byte) schemaNumber;
+        packed[2] = (byte) (stateBytes >>> Byte.SIZE);
+        packed[3] = (byte) stateBytes;
         for (int i = 0; i < id.length(); i++) {
-            parcel[HEAD_BYTES + i] = (byte) id.charAt(i);
+            packed[HEADER_BYTES + i] = (byte) id.charAt(i);
         }
-        return parcel;
+        return packed;
     }
 
-    static String id(byte[] parcel, int place) {
-        return new String(parcel, place + HEAD_BYTES, parcel[place] & MOST, ISO_8859_1);
+    static String id(byte[] packed, int offset) {
+        return new String(packed, offset + HEADER_BYTES, packed[offset] & MAX_BYTE, ISO_8859_1);
     }
 
-    static int shapesNumber(byte[] parcel, int place) {
-        return parcel[place + 1] & MOST;
+    static int schemaNumber(byte[] packed, int offset) {
+        return packed[offset + 1] & MAX_BYTE;
     }
 
-    static int stateAt(byte[] parcel, int place) {
-        return place + HEAD_BYTES + (parcel[place] & MOST);
+    static int stateAt(byte[] packed, int offset) {
+        return offset + HEADER_BYTES + (packed[offset] & MAX_BYTE);
     }
 
-    /** The place behind this one: the parcel's length, if it is the last. */
-    static int next(byte[] parcel, int place) {
-        return stateAt(parcel, place) + ((parcel[place + 2] & MOST) << Byte.SIZE | (parcel[place + 3] & MOST));
+    /** Returns the offset of the next entity, or the array length after the last. */
+    static int next(byte[] packed, int offset) {
+        return stateAt(packed, offset)
+                + ((packed[offset + 2] & MAX_BYTE) << Byte.SIZE | (packed[offset + 3] & MAX_BYTE));
     }
 
-    /** Below 0 if it is not there. */
-    static int placeOf(byte[] parcel, String id) {
-        for (int place = 0; place < parcel.length; place = next(parcel, place)) {
-            if (isOf(parcel, place, id)) {
-                return place;
+    /** Returns the offset of the entity, or -1 if it is absent. */
+    static int offsetOf(byte[] packed, String id) {
+        for (int offset = 0; offset < packed.length; offset = next(packed, offset)) {
+            if (hasId(packed, offset, id)) {
+                return offset;
             }
         }
         return -1;
     }
 
-    private static boolean isOf(byte[] parcel, int place, String id) {
-        if ((parcel[place] & MOST) != id.length()) {
+    private static boolean hasId(byte[] packed, int offset, String id) {
+        if ((packed[offset] & MAX_BYTE) != id.length()) {
             return false;
         }
-        for (int i = id.length() - 1; i >= 0; i--) { // Ids begin alike.
-            if ((parcel[place + HEAD_BYTES + i] & MOST) != id.charAt(i)) {
+        for (int i = id.length() - 1; i >= 0; i--) { // Backwards, because ids often share a prefix.
+            if ((packed[offset + HEADER_BYTES + i] & MAX_BYTE) != id.charAt(i)) {
                 return false;
             }
         }
         return true;
     }
 
-    /** One with the entity at {@code place} alone. */
-    static byte[] only(byte[] parcel, int place) {
-        return Arrays.copyOfRange(parcel, place, next(parcel, place));
+    /** Returns an array with only the entity at {@code offset}. */
+    static byte[] only(byte[] packed, int offset) {
+        return Arrays.copyOfRange(packed, offset, next(packed, offset));
     }
 
-    /** With those of {@code other} instead of the entity at {@code place}; beside all, if that is below 0. */
-    static byte[] with(byte[] parcel, int place, byte[] other) {
-        int from = place < 0 ? parcel.length : place;
-        int to = place < 0 ? parcel.length : next(parcel, place);
-        byte[] changed = Arrays.copyOf(parcel, parcel.length - (to - from) + other.length);
+    /**
+     * Returns a copy in which the entities of {@code other} replace the one at {@code offset}, or are appended if that
+     * is negative.
+     */
+    static byte[] with(byte[] packed, int offset, byte[] other) {
+        int from = offset < 0 ? packed.length : offset;
+        int to = offset < 0 ? packed.length : next(packed, offset);
+        byte[] changed = Arrays.copyOf(packed, packed.length - (to - from) + other.length);
         System.arraycopy(other, 0, changed, from, other.length);
-        System.arraycopy(parcel, to, changed, from + other.length, parcel.length - to);
+        System.arraycopy(packed, to, changed, from + other.length, packed.length - to);
         return changed;
     }
 }

@@ -4,15 +4,15 @@ import java.util.Objects;
 import org.uitto.replicated.Envelope;
 
 /**
- * A command for an entity.
+ * A command addressed to an entity.
  *
  * @param entityId 1 to 1,000 characters
- * @param <Command> what the entity is told
+ * @param <Command> the entity's command type
  */
 public record ShardingEnvelope<Command>(String entityId, Command message) implements EntityCommand<Command>, Envelope {
     private static final int MAX_ID_LENGTH = 1_000;
 
-    /** Refuses, with an {@link IllegalArgumentException}, an id that is shorter or longer. */
+    /** Throws an {@link IllegalArgumentException} if the id is empty or too long. */
     public ShardingEnvelope {
         checkId(entityId);
         Objects.requireNonNull(message, "message");
@@ -21,7 +21,7 @@ public record ShardingEnvelope<Command>(String entityId, Command message) implem
     static void checkId(String entityId) {
         if (entityId.isEmpty() || entityId.length() > MAX_ID_LENGTH) {
             throw new IllegalArgumentException(
-                    "The id of an entity has 1 to " + MAX_ID_LENGTH + " characters, not " + entityId.length());
+                    "An entity id must have 1 to " + MAX_ID_LENGTH + " characters, not " + entityId.length());
         }
     }
 }

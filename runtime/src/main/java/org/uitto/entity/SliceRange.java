@@ -1,40 +1,43 @@
 package org.uitto.entity;
 
 /**
- * Which slots of a type one of its groups holds: some beside each other, as many as every other group or one more.
+ * The contiguous slices that one group of an entity type hosts. The sizes of the groups' ranges differ by at most one.
  *
- * @param number of the group, from 0
- * @param groups how many there are
+ * @param number the 0-based index of the group
+ * @param groups the number of groups
  */
 record SliceRange(int number, int groups) {
-    /** The slots of a type that has one group. */
+    /** The range of a type with a single group. */
     static final SliceRange ALL = new SliceRange(0, 1);
 
-    /** That of the group which holds {@code slot}. */
-    static SliceRange of(int slot, int groups) {
-        return new SliceRange(((slot + 1) * groups - 1) / EntityTypeKey.SLOTS, groups);
+    /** Returns the range that contains {@code slice}. */
+    static SliceRange of(int slice, int groups) {
+        return new SliceRange(((slice + 1) * groups - 1) / EntityTypeKey.SLOTS, groups);
     }
 
-    int firstSlot() {
+    int firstSlice() {
         return number * EntityTypeKey.SLOTS / groups;
     }
 
-    /** The first slot that is behind these. */
-    int endSlot() {
+    /** Returns the end of the range, exclusive. */
+    int endSlice() {
         return (number + 1) * EntityTypeKey.SLOTS / groups;
     }
 
-    boolean has(int slot) {
-        return slot >= firstSlot() && slot < endSlot();
+    boolean contains(int slice) {
+        return slice >= firstSlice() && slice < endSlice();
     }
 
-    /** The name of the group. That of the first is the same however many there are, and no other type has one of these. */
+    /**
+     * Returns the group name. The first group's name does not depend on the number of groups, and no name can collide
+     * with another type's.
+     */
     String groupOf(EntityTypeKey<?> key) {
         return number == 0 ? key.group() : "entities" + (number + 1) + "-" + key.name();
     }
 
     @Override
     public String toString() {
-        return "slots " + firstSlot() + " to " + (endSlot() - 1);
+        return "slices " + firstSlice() + " to " + (endSlice() - 1);
     }
 }

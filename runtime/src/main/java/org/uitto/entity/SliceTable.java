@@ -1,10 +1,10 @@
 package org.uitto.entity;
 
-import static org.uitto.entity.IdTree.BITS;
-import static org.uitto.entity.IdTree.BRANCHES;
-import static org.uitto.entity.IdTree.FIRST_SHIFT;
-import static org.uitto.entity.IdTree.branch;
-import static org.uitto.entity.IdTree.hash;
+import static org.uitto.entity.IdTrie.BITS;
+import static org.uitto.entity.IdTrie.BRANCHES;
+import static org.uitto.entity.IdTrie.FIRST_SHIFT;
+import static org.uitto.entity.IdTrie.branch;
+import static org.uitto.entity.IdTrie.hash;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,13 +17,13 @@ import org.uitto.kryo.RestingValue;
 
 /**
  * The cells of one slot. Most entities are small, at rest and without timers: these are no objects of their own, but stand in {@link PackedEntities}s, the leaves
- * of a tree like an {@link IdTree}. All others are <em>loose</em>, in one such.
+ * of a tree like an {@link IdTrie}. All others are <em>loose</em>, in one such.
  *
  * <p>With a million entities nearly all of them are far from the processor. What a write costs then is how many objects have to be fetched one
  * after the other, and how many it leaves to the collector: here two, a branch and a parcel.
  */
 final class SliceTable implements Slot<EntityRecord> {
-    static final SliceTable EMPTY = new SliceTable(null, List.of(), IdTree.empty(), 0);
+    static final SliceTable EMPTY = new SliceTable(null, List.of(), IdTrie.empty(), 0);
 
     /** How large a parcel of several is at most, as long as there are bits left that tell its ids apart. Each write copies one. */
     private static final int PARCEL_BYTES = 768;
@@ -37,10 +37,10 @@ final class SliceTable implements Slot<EntityRecord> {
     /** Those of the states in parcels, by their numbers. */
     private final List<ClassShapes> shapes;
 
-    private final IdTree<EntityRecord> loose;
+    private final IdTrie<EntityRecord> loose;
     private final int size;
 
-    private SliceTable(@Nullable Object root, List<ClassShapes> shapes, IdTree<EntityRecord> loose, int size) {
+    private SliceTable(@Nullable Object root, List<ClassShapes> shapes, IdTrie<EntityRecord> loose, int size) {
         this.root = root;
         this.shapes = shapes;
         this.loose = loose;
@@ -56,12 +56,12 @@ final class SliceTable implements Slot<EntityRecord> {
     @Override
     public @Nullable EntityRecord find(String id) {
         byte[] parcel = parcelFor(id);
-        int place = PackedEntities.placeOf(parcel, id);
+        int place = PackedEntities.offsetOf(parcel, id);
         return place < 0 ? loose.find(id) : cellAt(parcel, place);
     }
 
     private EntityRecord cellAt(byte[] parcel, int place) {
-        ClassShapes ofState = shapes.get(PackedEntities.shapesNumber(parcel, place));
+        ClassShapes ofState = shapes.get(PackedEntities.schemaNumber(parcel, place));
         return new EntityRecord(RestingValue.copyOf(
                 parcel, PackedEntities.stateAt(parcel, place), PackedEntities.next(parcel, place), ofState));
     }
@@ -113,7 +113,7 @@ final class SliceTable implements Slot<EntityRecord> {
     }
 
     private boolean isInParcel(String id) {
-        return PackedEntities.placeOf(parcelFor(id), id) >= 0;
+        return PackedEntities.offsetOf(parcelFor(id), id) >= 0;
     }
 
     @Override
@@ -121,12 +121,12 @@ final class SliceTable implements Slot<EntityRecord> {
         boolean wasInParcel = !isNew && isInParcel(id);
         boolean wasLoose = !isNew && !wasInParcel;
         int newSize = isNew ? size + 1 : size;
-        RestingValue state = cell.bytesAlone();
+        RestingValue state = cell.packableBytes();
         int shapesNumber = state == null ? -1 : numberOf(state.shapes());
         if (state == null
                 || state.lengthBytes() > MOST_STATE_BYTES
-                || shapesNumber > PackedEntities.MOST
-                || !PackedEntities.takes(id)) {
+                || shapesNumber > PackedEntities.MAX_BYTE
+                || !PackedEntities.canPack(id)) {
             Object rest = wasInParcel ? with(root, FIRST_SHIFT, id, PackedEntities.EMPTY) : root;
             return new SliceTable(rest, shapes, loose.with(id, cell, !wasLoose), newSize);
         }
@@ -174,7 +174,7 @@ final class SliceTable implements Slot<EntityRecord> {
             return branch[number] == null && Arrays.stream(branch).allMatch(Objects::isNull) ? null : branch;
         }
         byte[] old = node == null ? PackedEntities.EMPTY : (byte[]) node;
-        byte[] parcel = PackedEntities.with(old, PackedEntities.placeOf(old, id), entity);
+        byte[] parcel = PackedEntities.with(old, PackedEntities.offsetOf(old, id), entity);
         if (parcel.length <= PARCEL_BYTES || shift < 0 || PackedEntities.next(parcel, 0) == parcel.length) {
             return parcel.length == 0 ? null : parcel;
         }

@@ -131,9 +131,9 @@ class DividedTypeTest {
             Entities read = (Entities) codec.fromBytes(227, bytes, 0, bytes.length);
 
             assertEquals(entities, read);
-            assertEquals(entities.part(), read.part());
+            assertEquals(entities.range(), read.range());
         }
-        assertEquals(second, others.part());
+        assertEquals(second, others.range());
         assertEquals(2, others.groups());
     }
 }

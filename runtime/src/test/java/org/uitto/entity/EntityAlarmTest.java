@@ -43,7 +43,7 @@ class EntityAlarmTest {
     /** What happens at the next ring, and the state after it; the clock is set to its time. */
     private Rehearsal.Outcome<EntityEvent, Entities> ring(
             Rehearsal<EntityCommand<Command>, EntityEvent, Entities> node, Entities state) {
-        NextTimer next = state.nextAlarms(1).get(0);
+        NextTimer next = state.nextTimers(1).get(0);
         now = Math.max(now, next.atMillis());
         return node.handle(state, new EntityCommand.Ring<>(next.entityId(), next.atMillis()));
     }
@@ -72,7 +72,7 @@ class EntityAlarmTest {
         var second = ring(next, first.state());
         assertEquals(List.of(new Bookings.Released("B")), happened(second));
         assertEquals(NEXT_YEAR, now);
-        assertEquals(List.of(), second.state().nextAlarms(1));
+        assertEquals(List.of(), second.state().nextTimers(1));
     }
 
     @Test
@@ -112,7 +112,7 @@ class EntityAlarmTest {
 
         var failed = ring(broken, twoHeld());
         assertEquals(List.of(), happened(failed));
-        assertTrue(failed.state().nextAlarms(1).get(0).atMillis() > NOON);
+        assertTrue(failed.state().nextTimers(1).get(0).atMillis() > NOON);
 
         assertEquals(List.of(new Bookings.Released("A")), happened(ring(node(Version.FIRST), failed.state())));
     }
@@ -126,7 +126,7 @@ class EntityAlarmTest {
         var again = ring(node, held);
 
         assertEquals(List.of(), happened(again));
-        assertTrue(again.state().nextAlarms(1).get(0).atMillis() > NOON);
+        assertTrue(again.state().nextTimers(1).get(0).atMillis() > NOON);
     }
 
     @Test
@@ -134,14 +134,14 @@ class EntityAlarmTest {
         Entities held = twoHeld();
         var hourly = node(new Version(false, -5_000, Duration.ofHours(1)));
         Entities after = hourly.handle(held, hold("C", NEXT_YEAR)).state();
-        assertEquals(now + 3_600_000, after.nextAlarms(1).get(0).atMillis());
+        assertEquals(now + 3_600_000, after.nextTimers(1).get(0).atMillis());
 
         var often = node(new Version(false, -5_000, Duration.ofMinutes(1)));
         after = often.handle(after, hold("D", NEXT_YEAR)).state();
-        assertEquals(now + 60_000, after.nextAlarms(1).get(0).atMillis());
+        assertEquals(now + 60_000, after.nextTimers(1).get(0).atMillis());
 
         var never = node(new Version(false, -5_000, Duration.ZERO));
         after = never.handle(after, hold("E", NEXT_YEAR)).state();
-        assertEquals(NOON - 5_000, after.nextAlarms(1).get(0).atMillis());
+        assertEquals(NOON - 5_000, after.nextTimers(1).get(0).atMillis());
     }
 }

@@ -230,13 +230,13 @@ class EntityHostTest {
             }
         };
         EntityInstance<Purse.Command> life = new EntityInstance<>("anna", purse, StateGuard.exact(null));
-        Runnable first = life.greeting(purse.emptyState(), 3).orElseThrow();
-        Runnable second = life.greeting(purse.emptyState(), 3).orElseThrow();
+        Runnable first = life.initialSignals(purse.emptyState(), 3).orElseThrow();
+        Runnable second = life.initialSignals(purse.emptyState(), 3).orElseThrow();
         first.run();
         second.run();
 
         assertEquals(List.of(new ReplicaSignal.RecoveryCompleted(), new ReplicaSignal.LeadershipGained(3)), heard);
-        assertEquals(Optional.empty(), life.greeting(purse.emptyState(), 3));
+        assertEquals(Optional.empty(), life.initialSignals(purse.emptyState(), 3));
     }
 
     @Test

@@ -130,7 +130,7 @@ class EntityLayoutTest {
                 "00800800028261e50102" + "07000000000000000500000000000000" + "08000000000000000300000000000000"
                         + "b8090382610200",
                 HexFormat.of().formatHex(bytes).substring(0, 98));
-        assertEquals(List.of(new NextTimer(3, 2, "a")), read.nextAlarms(2));
+        assertEquals(List.of(new NextTimer(3, 2, "a")), read.nextTimers(2));
         assertEquals(timed, read);
         assertNotEquals(two(), read);
         check.truncations(timed);

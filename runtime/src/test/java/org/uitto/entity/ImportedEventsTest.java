@@ -120,6 +120,6 @@ class ImportedEventsTest {
         for (String id : List.of("anna", "bert", "cleo")) {
             tell(new EntityCommand.ForgetImport<>(id, Rehearsal.asker()));
         }
-        assertArrayEquals(codec.toBytes(none.as(SliceRange.ALL)), codec.toBytes(all));
+        assertArrayEquals(codec.toBytes(none.withRange(SliceRange.ALL)), codec.toBytes(all));
     }
 }

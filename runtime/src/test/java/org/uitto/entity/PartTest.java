@@ -22,12 +22,12 @@ class PartTest {
             for (SliceRange part : IntStream.range(0, groups)
                     .mapToObj(number -> new SliceRange(number, count))
                     .toList()) {
-                assertEquals(next, part.firstSlot());
-                next = part.endSlot();
-                assertTrue(next - part.firstSlot() - EntityTypeKey.SLOTS / groups <= 1, part::toString);
-                for (int slot = part.firstSlot(); slot < next; slot++) {
+                assertEquals(next, part.firstSlice());
+                next = part.endSlice();
+                assertTrue(next - part.firstSlice() - EntityTypeKey.SLOTS / groups <= 1, part::toString);
+                for (int slot = part.firstSlice(); slot < next; slot++) {
                     assertEquals(part, SliceRange.of(slot, groups));
-                    assertTrue(part.has(slot));
+                    assertTrue(part.contains(slot));
                 }
             }
             assertEquals(EntityTypeKey.SLOTS, next);

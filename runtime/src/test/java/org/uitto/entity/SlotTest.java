@@ -51,7 +51,7 @@ class SlotTest {
                 Named.of("ids of one hash", SlotTest::colliding),
                 Named.of("ids of up to 512 characters", i -> "x".repeat(2 * i + 1)),
                 Named.of("ids that differ in a character's high byte", i -> "é" + (char) (i / 2 + i % 2 * 0xd800)));
-        return Stream.of(Named.of("a tree", IdTree.<EntityRecord>empty()), Named.of("a shelf", SliceTable.EMPTY))
+        return Stream.of(Named.of("a tree", IdTrie.<EntityRecord>empty()), Named.of("a shelf", SliceTable.EMPTY))
                 .flatMap(slot -> ids.stream().map(each -> Arguments.of(slot, each)));
     }
 
@@ -74,9 +74,9 @@ class SlotTest {
         for (Map.Entry<String, EntityRecord> listed : slot.inOrder()) {
             EntityRecord cell = Objects.requireNonNull(expected.get(listed.getKey()));
             assertTrue(cell.isSameAs(listed.getValue()) && cell.isSameAs(slot.find(listed.getKey())));
-            RestingValue bytes = listed.getValue().bytesAlone();
+            RestingValue bytes = listed.getValue().packableBytes();
             if (bytes != null) {
-                assertEquals(Objects.requireNonNull(cell.bytesAlone()).shapes(), bytes.shapes());
+                assertEquals(Objects.requireNonNull(cell.packableBytes()).shapes(), bytes.shapes());
             }
         }
     }

@@ -23,7 +23,7 @@ import scala.collection.immutable.Vector$;
  * <p>The state and the events are {@link StoredValue}s, so that no later version of their classes can prevent a snapshot from being read. One that
  * cannot be serialized stays an object, and prevents snapshots.
  */
-final class FailedCell extends EntityRecord {
+final class FailedEntityRecord extends EntityRecord {
     /** The class id that marks it in a snapshot: that of null, which is never a state. Protocol version 3. */
     static final int CLASS_ID = -1;
 
@@ -35,7 +35,7 @@ final class FailedCell extends EntityRecord {
 
     private final Failure failure;
 
-    private FailedCell(@Nullable Object lastState, Vector<EntityEvent> pending, Failure failure) {
+    private FailedEntityRecord(@Nullable Object lastState, Vector<EntityEvent> pending, Failure failure) {
         super(failure);
         this.lastState = lastState;
         this.pending = pending;
@@ -43,22 +43,23 @@ final class FailedCell extends EntityRecord {
     }
 
     /** Returns an entity without pending events, whose {@code state} had timers at {@code times}. */
-    static FailedCell of(String id, @Nullable Object state, long[] times) {
+    static FailedEntityRecord of(String id, @Nullable Object state, long[] times) {
         Vector<EntityEvent> none = Vector$.MODULE$.empty();
-        FailedCell cell = new FailedCell(state, none, new Failure(id, "", "its stored state was not deserialized"));
-        return times.length == 0 ? cell : cell.with(TimersSet.of(id, times));
+        FailedEntityRecord record =
+                new FailedEntityRecord(state, none, new Failure(id, "", "its stored state was not deserialized"));
+        return times.length == 0 ? record : record.with(TimersSet.of(id, times));
     }
 
     /** Returns this with the pending events of {@code other}, without the first {@code skipped}, after its own. */
     @SuppressWarnings("unchecked") // See with.
-    FailedCell withPendingOf(FailedCell other, int skipped) {
+    FailedEntityRecord withPendingOf(FailedEntityRecord other, int skipped) {
         SeqOps<EntityEvent, ?, ?> events = pending;
-        return new FailedCell(
+        return new FailedEntityRecord(
                 lastState, (Vector<EntityEvent>) events.appendedAll(other.pending.drop(skipped)), failure);
     }
 
-    FailedCell because(Failure reason) {
-        return new FailedCell(lastState, pending, reason);
+    FailedEntityRecord withFailure(Failure reason) {
+        return new FailedEntityRecord(lastState, pending, reason);
     }
 
     @Nullable
@@ -76,9 +77,9 @@ final class FailedCell extends EntityRecord {
 
     /** Returns this with one more pending event. */
     @SuppressWarnings("unchecked") // Java cannot choose between the two appended methods of Vector itself.
-    FailedCell with(EntityEvent next) {
+    FailedEntityRecord with(EntityEvent next) {
         SeqOps<EntityEvent, ?, ?> events = pending;
-        return new FailedCell(lastState, (Vector<EntityEvent>) events.appended(next), failure);
+        return new FailedEntityRecord(lastState, (Vector<EntityEvent>) events.appended(next), failure);
     }
 
     /**
@@ -115,15 +116,16 @@ final class FailedCell extends EntityRecord {
                 + "\" cannot be serialized.");
     }
 
-    static FailedCell read(String id, Kryo kryo, Input input, KryoLimits limits, List<ClassShapes> schemas) {
+    static FailedEntityRecord read(String id, Kryo kryo, Input input, KryoLimits limits, List<ClassShapes> schemas) {
         input.readVarInt(true);
-        FailedCell cell = of(id, input.readBoolean() ? StoredValue.read(kryo, input, schemas) : null, new long[0]);
+        FailedEntityRecord record =
+                of(id, input.readBoolean() ? StoredValue.read(kryo, input, schemas) : null, new long[0]);
         for (int left = limits.readCount(input, 2); left > 0; left--) {
-            cell = cell.with(
+            record = record.with(
                     input.readBoolean()
                             ? new Happened(id, StoredValue.read(kryo, input, schemas))
                             : TimersSet.of(id, input.readLongs(limits.readCount(input, Long.BYTES))));
         }
-        return cell;
+        return record;
     }
 }

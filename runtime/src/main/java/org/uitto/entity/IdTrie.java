@@ -8,24 +8,25 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A slot whose values are objects: a tree of which every level goes by four bits of the ids' hashes.
+ * A persistent hash trie from ids to objects, for one slice. Each level uses four bits of the hash.
  *
- * <p>Its leaves are small: what a change copies lives on until the next one there, and a collector has to look at all that it refers to. Branches
- * and leaves are arrays with nothing around them: a branch has an even length, a leaf an odd one, since the hashes of its ids come first.
+ * <p>Leaves are small, because a copied leaf survives until its next update and the garbage collector must scan
+ * everything it refers to. Branches and leaves are bare arrays: a branch has an even length, and a leaf an odd one,
+ * because its first element holds the hashes of its ids.
  *
- * @param <V> what is known of each
+ * @param <V> the value type
  */
-final class IdTree<V> implements Slot<V> {
+final class IdTrie<V> implements Slot<V> {
     static final int BITS = 4;
     static final int BRANCHES = 1 << BITS;
     static final int FIRST_SHIFT = Integer.SIZE - BITS;
 
-    /** How many entities a leaf has at most, as long as there are bits left that tell them apart. */
+    /** The maximum number of entities in a leaf, unless all hash bits are used up. */
     private static final int LEAF_SIZE = 6;
 
-    private static final IdTree<?> EMPTY = new IdTree<>(null, 0);
+    private static final IdTrie<?> EMPTY = new IdTrie<>(null, 0);
 
-    /** Some entities, in no order: their hashes, then of each its id and its value. */
+    /** Operations on a leaf, which is unordered: an array of hashes, followed by the id and value of each entity. */
     private static final class Leaf {
         private Leaf() {}
 
@@ -37,15 +38,15 @@ final class IdTree<V> implements Slot<V> {
             return (int[]) leaf[0];
         }
 
-        static int idAt(int place) {
-            return 2 * place + 1;
+        static int idAt(int index) {
+            return 2 * index + 1;
         }
 
-        static int valueAt(int place) {
-            return 2 * place + 2;
+        static int valueAt(int index) {
+            return 2 * index + 2;
         }
 
-        static int placeOf(Object[] leaf, int hash, String id) {
+        static int indexOf(Object[] leaf, int hash, String id) {
             int[] hashes = hashes(leaf);
             for (int i = 0; i < hashes.length; i++) {
                 if (hashes[i] == hash && leaf[idAt(i)].equals(id)) {
@@ -55,13 +56,13 @@ final class IdTree<V> implements Slot<V> {
             return -1;
         }
 
-        static Object[] with(Object[] leaf, int place, Object value) {
+        static Object[] with(Object[] leaf, int index, Object value) {
             Object[] changed = leaf.clone();
-            changed[valueAt(place)] = value;
+            changed[valueAt(index)] = value;
             return changed;
         }
 
-        static Object[] and(Object[] leaf, int hash, String id, Object value) {
+        static Object[] append(Object[] leaf, int hash, String id, Object value) {
             int count = hashes(leaf).length;
             int[] hashes = Arrays.copyOf(hashes(leaf), count + 1);
             hashes[count] = hash;
@@ -72,15 +73,15 @@ final class IdTree<V> implements Slot<V> {
             return more;
         }
 
-        static Object @Nullable [] without(Object[] leaf, int place) {
+        static Object @Nullable [] without(Object[] leaf, int index) {
             int last = hashes(leaf).length - 1;
             int[] hashes = Arrays.copyOf(hashes(leaf), last);
             Object[] fewer = Arrays.copyOf(leaf, leaf.length - 2);
             fewer[0] = hashes;
-            if (place < last) {
-                hashes[place] = hashes(leaf)[last];
-                fewer[idAt(place)] = leaf[idAt(last)];
-                fewer[valueAt(place)] = leaf[valueAt(last)];
+            if (index < last) {
+                hashes[index] = hashes(leaf)[last];
+                fewer[idAt(index)] = leaf[idAt(last)];
+                fewer[valueAt(index)] = leaf[valueAt(last)];
             }
             return last == 0 ? null : fewer;
         }
@@ -89,15 +90,15 @@ final class IdTree<V> implements Slot<V> {
     private final Object @Nullable [] root;
     private final int size;
 
-    private IdTree(Object @Nullable [] root, int size) {
+    private IdTrie(Object @Nullable [] root, int size) {
         this.root = root;
         this.size = size;
     }
 
-    /** Nobody. */
-    @SuppressWarnings("unchecked") // There is no value in it.
-    static <V> IdTree<V> empty() {
-        return (IdTree<V>) EMPTY;
+    /** Returns the empty tree. */
+    @SuppressWarnings("unchecked") // The empty tree holds no value.
+    static <V> IdTrie<V> empty() {
+        return (IdTrie<V>) EMPTY;
     }
 
     @Override
@@ -105,7 +106,10 @@ final class IdTree<V> implements Slot<V> {
         return size;
     }
 
-    /** Ids that differ little have hashes side by side, and all of a slot have some bits in common: the first bits are to tell them apart. */
+    /**
+     * Mixes the hash so that its high bits differ: similar ids have adjacent hash codes, and all ids of a slice share
+     * some bits.
+     */
     static int hash(String id) {
         return id.hashCode() * 0x9E3779B9;
     }
@@ -114,26 +118,26 @@ final class IdTree<V> implements Slot<V> {
         return (hash >>> shift) & (BRANCHES - 1);
     }
 
-    private static Object @Nullable [] below(Object[] branch, int number) {
+    private static Object @Nullable [] child(Object[] branch, int number) {
         return (Object[]) branch[number];
     }
 
     @Override
-    @SuppressWarnings("unchecked") // Only such values are put in.
+    @SuppressWarnings("unchecked") // Only values of type V are inserted.
     public @Nullable V find(String id) {
         int hash = hash(id);
         Object[] node = root;
         for (int shift = FIRST_SHIFT; node != null && !Leaf.is(node); shift -= BITS) {
-            node = below(node, branch(hash, shift));
+            node = child(node, branch(hash, shift));
         }
-        int place = node == null ? -1 : Leaf.placeOf(node, hash, id);
-        return place < 0 ? null : (V) Objects.requireNonNull(node)[Leaf.valueAt(place)];
+        int index = node == null ? -1 : Leaf.indexOf(node, hash, id);
+        return index < 0 ? null : (V) Objects.requireNonNull(node)[Leaf.valueAt(index)];
     }
 
     @Override
-    public IdTree<V> with(String id, V value, boolean isNew) {
+    public IdTrie<V> with(String id, V value, boolean isNew) {
         Object[] changed = with(root, FIRST_SHIFT, hash(id), id, value);
-        return new IdTree<>(changed, isNew ? size + 1 : size);
+        return new IdTrie<>(changed, isNew ? size + 1 : size);
     }
 
     private static Object[] with(Object @Nullable [] node, int shift, int hash, String id, Object value) {
@@ -142,15 +146,15 @@ final class IdTree<V> implements Slot<V> {
         } else if (!Leaf.is(node)) {
             Object[] branch = node.clone();
             int number = branch(hash, shift);
-            branch[number] = with(below(branch, number), shift - BITS, hash, id, value);
+            branch[number] = with(child(branch, number), shift - BITS, hash, id, value);
             return branch;
         }
-        int place = Leaf.placeOf(node, hash, id);
-        if (place >= 0) {
-            return Leaf.with(node, place, value);
+        int index = Leaf.indexOf(node, hash, id);
+        if (index >= 0) {
+            return Leaf.with(node, index, value);
         }
         return Leaf.hashes(node).length < LEAF_SIZE || shift < 0
-                ? Leaf.and(node, hash, id, value)
+                ? Leaf.append(node, hash, id, value)
                 : with(split(node, shift), shift, hash, id, value);
     }
 
@@ -160,44 +164,44 @@ final class IdTree<V> implements Slot<V> {
         for (int i = 0; i < hashes.length; i++) {
             int number = branch(hashes[i], shift);
             branch[number] = with(
-                    below(branch, number), shift - BITS, hashes[i], (String) leaf[Leaf.idAt(i)], leaf[Leaf.valueAt(i)]);
+                    child(branch, number), shift - BITS, hashes[i], (String) leaf[Leaf.idAt(i)], leaf[Leaf.valueAt(i)]);
         }
         return branch;
     }
 
     @Override
-    public IdTree<V> without(String id) {
+    public IdTrie<V> without(String id) {
         Object[] rest = without(Objects.requireNonNull(root), FIRST_SHIFT, hash(id), id);
-        return rest == null ? empty() : new IdTree<>(rest, size - 1);
+        return rest == null ? empty() : new IdTrie<>(rest, size - 1);
     }
 
     private static Object @Nullable [] without(Object[] node, int shift, int hash, String id) {
         if (Leaf.is(node)) {
-            return Leaf.without(node, Leaf.placeOf(node, hash, id));
+            return Leaf.without(node, Leaf.indexOf(node, hash, id));
         }
         Object[] branch = node.clone();
         int number = branch(hash, shift);
-        branch[number] = without(Objects.requireNonNull(below(branch, number)), shift - BITS, hash, id);
+        branch[number] = without(Objects.requireNonNull(child(branch, number)), shift - BITS, hash, id);
         return Arrays.stream(branch).allMatch(Objects::isNull) ? null : branch;
     }
 
     @Override
     public List<Map.Entry<String, V>> inOrder() {
         List<Map.Entry<String, V>> all = new ArrayList<>(size);
-        gather(root, all);
+        collect(root, all);
         all.sort(Map.Entry.comparingByKey());
         return all;
     }
 
-    @SuppressWarnings("unchecked") // Only such values are put in.
-    private void gather(Object @Nullable [] node, List<Map.Entry<String, V>> all) {
+    @SuppressWarnings("unchecked") // Only values of type V are inserted.
+    private void collect(Object @Nullable [] node, List<Map.Entry<String, V>> all) {
         if (node != null && Leaf.is(node)) {
             for (int i = 0; i < Leaf.hashes(node).length; i++) {
                 all.add(Map.entry((String) node[Leaf.idAt(i)], (V) node[Leaf.valueAt(i)]));
             }
         } else if (node != null) {
             for (int number = 0; number < BRANCHES; number++) {
-                gather(below(node, number), all);
+                collect(child(node, number), all);
             }
         }
     }

@@ -1,0 +1,158 @@
+package org.uitto.entity;
+
+import com.esotericsoftware.kryo.Kryo;
+import com.esotericsoftware.kryo.KryoException;
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoLimits;
+import org.uitto.kryo.StoredValue;
+
+/**
+ * Serializes all entities of a group. Layout: the first slice and the number of slices (varints) and, unless these are
+ * all slices, the number of groups of the type (varint). Then, for each slice, its number of entities (varint) and,
+ * sorted by id, each id (string) and state with its class. The state of an entity with timers is wrapped in a
+ * {@link TimedEntityRecord}, and a failed entity is a {@link FailedEntityRecord}. Equal states have equal bytes, whether the
+ * entities are active or passivated. Until the number of groups is set, there are no slices.
+ *
+ * <p>If entities were imported, the total number of slices precedes the first slice, and the {@linkplain #writeImports
+ * import offsets} come last.
+ */
+final class EntitiesSerializer extends ImmutableSerializer<Entities> {
+    private static final int MIN_BYTES_PER_ENTITY = 2;
+
+    private final KryoLimits limits;
+
+    EntitiesSerializer(KryoLimits limits) {
+        this.limits = limits;
+    }
+
+    @Override
+    public void write(Kryo kryo, Output output, Entities entities) {
+        SliceRange range = entities.range();
+        int first = range == null ? 0 : range.firstSlice();
+        int end = range == null ? 0 : range.endSlice();
+        boolean isImported = entities.imports().size() > 0;
+        if (isImported) {
+            output.writeVarInt(
+                    EntityTypeKey.SLOTS,
+                    true); // Not a valid slice, so that a version without imports reports an error.
+        }
+        output.writeVarInt(first, true);
+        output.writeVarInt(end - first, true);
+        if (range != null && range.groups() > 1) {
+            output.writeVarInt(range.groups(), true);
+        }
+        List<ClassShapes> schemas = new ArrayList<>();
+        for (int slice = first; slice < end; slice++) {
+            List<Map.Entry<String, EntityRecord>> records = entities.entitiesIn(slice);
+            limits.writeCount(output, records.size());
+            for (Map.Entry<String, EntityRecord> record : records) {
+                output.writeString(record.getKey());
+                if (record.getValue() instanceof FailedEntityRecord failed) {
+                    failed.write(output, limits, schemas);
+                } else {
+                    record.getValue().write(kryo, output);
+                }
+            }
+        }
+        if (isImported) {
+            writeImports(output, entities.imports(), first, end);
+        }
+    }
+
+    /**
+     * Writes, for each slice, the number of entities (varint) and, sorted by id: the id (string), the source (string,
+     * or null if it equals the previous one), and the last sequence number times 2, plus 1 if the import is closed
+     * (varint).
+     */
+    private void writeImports(Output output, Slots<ImportOffset> imports, int first, int end) {
+        String source = null;
+        for (int slice = first; slice < end; slice++) {
+            List<Map.Entry<String, ImportOffset>> offsets = imports.slot(slice).inOrder();
+            limits.writeCount(output, offsets.size());
+            for (Map.Entry<String, ImportOffset> each : offsets) {
+                ImportOffset offset = each.getValue();
+                output.writeString(each.getKey());
+                output.writeString(offset.source().equals(source) ? null : offset.source());
+                output.writeVarLong(2 * offset.upTo() + (offset.isClosed() ? 1 : 0), true);
+                source = offset.source();
+            }
+        }
+    }
+
+    @Override
+    public Entities read(Kryo kryo, Input input, Class<? extends Entities> type) {
+        int first = input.readVarInt(true);
+        boolean isImported = first == EntityTypeKey.SLOTS;
+        SliceRange range = readRange(input, isImported ? input.readVarInt(true) : first);
+        Entities entities = Entities.none(KryoCodec.of(kryo), range);
+        List<ClassShapes> schemas = new ArrayList<>();
+        for (int slice = range == null ? 0 : range.firstSlice(); range != null && slice < range.endSlice(); slice++) {
+            int ids = limits.readCount(input, MIN_BYTES_PER_ENTITY);
+            for (int i = 0; i < ids; i++) {
+                String id = input.readString();
+                if (id == null) {
+                    throw new KryoException("An entity has no id.");
+                }
+                entities = entities.with(slice, id, entities.find(slice, id), readRecord(id, kryo, input, schemas));
+            }
+        }
+        return isImported && range != null ? readImports(input, entities, range) : entities;
+    }
+
+    private Entities readImports(Input input, Entities entities, SliceRange range) {
+        Entities all = entities;
+        String source = "";
+        for (int slice = range.firstSlice(); slice < range.endSlice(); slice++) {
+            int ids = limits.readCount(input, MIN_BYTES_PER_ENTITY);
+            for (int i = 0; i < ids; i++) {
+                String id = input.readString();
+                String other = input.readString();
+                long number = input.readVarLong(true);
+                if (id == null) {
+                    throw new KryoException("An imported entity has no id.");
+                }
+                source = other == null ? source : other;
+                all = all.withImport(slice, id, new ImportOffset(source, number >>> 1, number % 2 != 0));
+            }
+        }
+        return all;
+    }
+
+    private static @Nullable SliceRange readRange(Input input, int first) {
+        int count = input.readVarInt(true);
+        if (first == 0 && count == 0) {
+            return null;
+        }
+        int groups = first == 0 && count == EntityTypeKey.SLOTS ? 1 : input.readVarInt(true);
+        if (first >= 0 && first < EntityTypeKey.SLOTS && groups > 0 && groups <= EntityTypeKey.SLOTS) {
+            SliceRange range = SliceRange.of(first, groups);
+            if (range.firstSlice() == first && range.endSlice() == first + count) {
+                return range;
+            }
+        }
+        throw new KryoException(
+                "Invalid slice range: " + count + " slices starting at " + first + " match no group of a type with "
+                        + groups + " groups. If a newer version of Uitto wrote these entities, update this node.");
+    }
+
+    private EntityRecord readRecord(String id, Kryo kryo, Input input, List<ClassShapes> schemas) {
+        int classId = StoredValue.peekClassId(input);
+        if (classId == FailedEntityRecord.CLASS_ID) {
+            return FailedEntityRecord.read(id, kryo, input, limits, schemas);
+        }
+        EntityRecord record = classId == EntityRegistrar.TIMED_RECORD
+                ? (EntityRecord) kryo.readClassAndObject(input)
+                : new EntityRecord(StoredValue.readOrRetain(kryo, input));
+        return record.form() instanceof StoredValue unreadable
+                ? FailedEntityRecord.of(id, unreadable, record.times())
+                : record;
+    }
+}

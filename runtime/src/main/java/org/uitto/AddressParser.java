@@ -26,7 +26,7 @@ final class AddressParser {
         try {
             return config.getStringList(POINTS);
         } catch (ConfigException.WrongType e) {
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     config,
                     POINTS,
                     "it is no list of addresses. Write such as [\"10.0.0.1:7351\", \"10.0.0.2:7351\"].");
@@ -38,7 +38,7 @@ final class AddressParser {
         try {
             return config.getObject(MEMBERS);
         } catch (ConfigException.WrongType e) {
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     config,
                     MEMBERS,
                     "each member needs an id. Write such as { a = \"10.0.0.1:7351\", b = \"10.0.0.2:7351\" }.");
@@ -53,13 +53,13 @@ final class AddressParser {
                     .map(inner -> "." + inner.getKey())
                     .findFirst()
                     .orElse("");
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     config,
                     path,
                     "an id with dots in it must be in quotes, or each dot begins a block. Write \""
                             + path.substring(MEMBERS.length() + 1) + rest + "\" = \"host:port\".");
         } else if (value.valueType() == ConfigValueType.LIST) {
-            throw InvalidSettings.at(config, path, "a member has one address. Write \"host:port\".");
+            throw SettingException.at(config, path, "a member has one address. Write \"host:port\".");
         }
         return config.getString(path);
     }

@@ -120,13 +120,13 @@ final class AdminClient {
     }
 
     /** Requests the status of all replicas of the node at {@code contact}. */
-    CompletionStage<NodeStatus> node(String contact, Duration timeout) {
+    CompletionStage<NodeReplicas> node(String contact, Duration timeout) {
         return groups(contact, timeout)
                 .thenCompose(groups -> collected(groups, group -> status(group, contact, false, timeout)));
     }
 
     /** Requests the status of the given local replicas. */
-    CompletionStage<NodeStatus> local(Map<GroupId, ActorRef<ReplicaInput>> replicas, Duration timeout) {
+    CompletionStage<NodeReplicas> local(Map<GroupId, ActorRef<ReplicaInput>> replicas, Duration timeout) {
         Map<GroupId, ActorRef<ReplicaInput>> present =
                 new LinkedHashMap<>(replicas); // Copying into a TreeMap fails if groups are removed concurrently.
         return collected(
@@ -140,7 +140,7 @@ final class AdminClient {
                                 system.scheduler())));
     }
 
-    private static CompletionStage<NodeStatus> collected(
+    private static CompletionStage<NodeReplicas> collected(
             Collection<GroupId> groups, Function<GroupId, CompletionStage<ReplicaStatus>> request) {
         List<CompletableFuture<Optional<ReplicaStatus>>> replies = new ArrayList<>();
         for (GroupId group : groups) {
@@ -156,7 +156,7 @@ final class AdminClient {
                     for (GroupId group : groups) {
                         replies.get(at++).join().ifPresentOrElse(statuses::add, () -> unresponsive.add(group));
                     }
-                    return new NodeStatus(statuses, unresponsive);
+                    return new NodeReplicas(statuses, unresponsive);
                 });
     }
 }

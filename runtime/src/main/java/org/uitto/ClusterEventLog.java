@@ -12,7 +12,7 @@ import org.uitto.role.internal.RoleObserver;
  * Rate-limited, so that a thousand groups log little more than one. Thread-safe.
  */
 final class ClusterEventLog {
-    private static final Logger LOG = LoggerFactory.getLogger(Raft.class);
+    private static final Logger LOG = LoggerFactory.getLogger("org.uitto.Raft");
 
     private final RateLimitedLogger rateLimiter;
     private final LeaderChangeLogger leaders;
@@ -26,7 +26,7 @@ final class ClusterEventLog {
         this.peers = new UnresponsivePeerLogger(log, System::nanoTime, electionTimeout.multipliedBy(2));
     }
 
-    void onRoleChanged(RoleChanged changed) {
+    void onRoleChanged(RoleChange changed) {
         leaders.onRoleChanged(changed);
     }
 

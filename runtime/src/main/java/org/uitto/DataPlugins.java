@@ -25,7 +25,7 @@ final class DataPlugins {
     /**
      * Starts the plugins with their final settings.
      *
-     * @throws InvalidSettings if a plugin cannot store data with its settings
+     * @throws SettingException if a plugin cannot store data with its settings
      */
     static void prepare(ActorSystem<?> system) {
         Config config = system.settings().config();
@@ -58,7 +58,7 @@ final class DataPlugins {
             return "pekko.persistence.no-snapshot-store";
         }
         if (plugin.isEmpty() || !config.hasPath(plugin + ".class")) {
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     config,
                     path,
                     "\"" + plugin

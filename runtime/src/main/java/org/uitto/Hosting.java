@@ -22,7 +22,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.backup.internal.BackupSource;
@@ -72,6 +71,14 @@ import org.uitto.role.internal.StartPermitter;
  * Runs nothing on a system that is not a member.
  */
 final class Hosting {
+    /** Receives the protocol events of this node's replicas, on their threads. */
+    interface Listener {
+        void onRoleChange(RoleChange change);
+
+        /** Returns the observer for one start of a replica. */
+        RoleObserver observer(GroupId group, NodeId self);
+    }
+
     /**
      * How long a node with a gap in its event history searches for a node that has the events, before it continues
      * without them.
@@ -84,7 +91,7 @@ final class Hosting {
     private final UittoSettings settings;
     private final CriticalActorWatcher criticalActors;
     private final Function<GroupId, KnownContacts> contactsOf;
-    private final ProtocolTap tap;
+    private final Listener listener;
     private final Map<GroupId, NodeId> preferredNodes = new ConcurrentHashMap<>();
     private final Map<GroupId, Integer> leaderRotation = new ConcurrentHashMap<>();
     private final Map<GroupId, GroupContacts> localContacts = new ConcurrentHashMap<>();
@@ -104,19 +111,19 @@ final class Hosting {
      * Creates an instance without replicas.
      *
      * @param contactsOf the known candidate addresses of a group's replicas
-     * @param tap receives the protocol events of the replicas
+     * @param listener receives the protocol events of the replicas
      */
     Hosting(
             ActorSystem<?> system,
             UittoSettings settings,
             CriticalActorWatcher criticalActors,
             Function<GroupId, KnownContacts> contactsOf,
-            ProtocolTap tap) {
+            Listener listener) {
         this.system = system;
         this.settings = settings;
         this.criticalActors = criticalActors;
         this.contactsOf = contactsOf;
-        this.tap = tap;
+        this.listener = listener;
         this.comparisons = new ComparisonBudget(
                 settings.comparisonInterval(), settings.raft().quiesceAfter(), System::nanoTime);
         this.pluginWatcher = new PluginWatcher(system, criticalActors);
@@ -225,11 +232,11 @@ final class Hosting {
     /**
      * Starts this node's replica of {@code actor}, unless it is already running.
      *
-     * @throws InvalidSettings if this system is not a member, or the actor's events or state cannot be serialized
+     * @throws SettingException if this system is not a member, or the actor's events or state cannot be serialized
      */
-    void start(ReplicatedActor<?> actor) {
+    void start(ReplicaDefinition actor) {
         NodeId self = settings.node()
-                .orElseThrow(() -> InvalidSettings.at(
+                .orElseThrow(() -> SettingException.at(
                         system.settings().config(),
                         "uitto.node",
                         "this system is not a member, so it cannot run a replica of " + actor.group()
@@ -239,7 +246,7 @@ final class Hosting {
         actor.leaderIndex().ifPresent(turn -> leaderRotation.put(actor.group(), turn));
         supervisor.register(actor);
         Configuration bootstrap = bootstrapConfiguration(actor);
-        ReplicatedBehavior<?, ?, ?> behavior = actor.newBehavior();
+        ReplicatedBehavior<?, ?, ?> behavior = actor.factory().get();
         requireSerializable(actor.group(), behavior);
         hosted.start(actor.group(), start -> replica(actor.group(), self, start, bootstrap, behavior));
     }
@@ -260,7 +267,7 @@ final class Hosting {
      * @param change runs on a thread that may block
      */
     private CompletionStage<Void> whileStopped(GroupId group, Runnable change) {
-        ReplicatedActor<?> actor = supervisor
+        ReplicaDefinition actor = supervisor
                 .actorOf(group)
                 .orElseThrow(() -> new IllegalStateException("This node runs no replica of " + group));
         return stop(group)
@@ -300,7 +307,7 @@ final class Hosting {
             return;
         }
         BehaviorClasses.missingForLog(system, behavior).ifPresent(missing -> {
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     system.settings().config(),
                     "uitto.kryo.registrations",
                     "the events and the state of " + group + " cannot be serialized. " + missing);
@@ -438,7 +445,7 @@ final class Hosting {
                 System::nanoTime,
                 new SplittableRandom(),
                 new RoleChangePublisher(group, self, this::publish)
-                        .and(tap.observer(group, self))
+                        .and(listener.observer(group, self))
                         .and(supervisor.observer(group, own.start()))
                         .and(pluginWatcher)
                         .and(version)
@@ -475,7 +482,7 @@ final class Hosting {
      * Returns the bootstrap configuration of the group of {@code actor}; unknown on a node that joins an existing
      * group.
      */
-    private Configuration bootstrapConfiguration(ReplicatedActor<?> actor) {
+    private Configuration bootstrapConfiguration(ReplicaDefinition actor) {
         Map<NodeId, Member> bootstrap = new TreeMap<>();
         settings.members().contacts().forEach((node, contact) -> {
             if (actor.members().isEmpty() || actor.members().contains(node)) {
@@ -483,7 +490,7 @@ final class Hosting {
             }
         });
         if (!bootstrap.isEmpty() && !bootstrap.keySet().containsAll(actor.members())) {
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     system.settings().config(),
                     "uitto.members",
                     "the initial members of " + actor.group() + " are " + actor.members() + ", but only "
@@ -492,9 +499,8 @@ final class Hosting {
         return bootstrap.isEmpty() ? Configuration.UNKNOWN : Configuration.of(bootstrap);
     }
 
-    private void publish(RoleChanged changed) {
-        system.eventStream().tell(new EventStream.Publish<>(changed));
-        tap.publish(changed);
+    private void publish(RoleChange changed) {
+        listener.onRoleChange(changed);
         clusterLog.onRoleChanged(changed);
     }
 

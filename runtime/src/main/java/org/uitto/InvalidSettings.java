@@ -1,6 +1,6 @@
 package org.uitto;
 
-import com.typesafe.config.Config;
+import java.util.function.Supplier;
 import org.apache.pekko.ConfigurationException;
 
 /**
@@ -14,12 +14,14 @@ public final class InvalidSettings extends ConfigurationException {
         super(message);
     }
 
-    /** Creates the exception for the setting at {@code path}; {@code problem} describes the problem and the fix. */
-    static InvalidSettings at(Config config, String path, String problem) {
-        String where = config.hasPath(path) ? config.getValue(path).origin().description() : "missing";
-        if (where.startsWith("reference.conf")) {
-            where = "not set, this is the default"; // Users should not be sent to edit reference.conf.
+    /** Runs {@code action}, and reports an invalid setting with this public type. */
+    static <T> T rethrowing(Supplier<T> action) {
+        try {
+            return action.get();
+        } catch (SettingException e) {
+            InvalidSettings invalid = new InvalidSettings(String.valueOf(e.getMessage()));
+            invalid.setStackTrace(e.getStackTrace());
+            throw invalid;
         }
-        return new InvalidSettings(path + " (" + where + "): " + problem);
     }
 }

@@ -14,15 +14,15 @@ import org.uitto.role.GroupStatus.Role;
  */
 final class LeaderChangeLogger {
     private final Logger log;
-    private final Map<GroupId, RoleChanged> last = new ConcurrentHashMap<>();
+    private final Map<GroupId, RoleChange> last = new ConcurrentHashMap<>();
 
     LeaderChangeLogger(Logger log) {
         this.log = log;
     }
 
     /** Receives every role change, and logs only those that change the leader. */
-    void onRoleChanged(RoleChanged changed) {
-        RoleChanged before = last.get(changed.group());
+    void onRoleChanged(RoleChange changed) {
+        RoleChange before = last.get(changed.group());
         Optional<NodeId> leader = changed.role() == Role.LEADER ? Optional.of(changed.node()) : changed.leader();
         if (changed.role() == Role.HALTED) {
             last.remove(changed.group()); // The reason is logged where it is known.

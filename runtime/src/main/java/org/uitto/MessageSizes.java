@@ -27,13 +27,13 @@ final class MessageSizes {
     /**
      * Returns the effective value of the setting at {@code path}: {@code size}, capped by the maximum message size.
      *
-     * @throws InvalidSettings if it exceeds an Artery frame, because Artery drops oversized messages; or if the maximum
+     * @throws SettingException if it exceeds an Artery frame, because Artery drops oversized messages; or if the maximum
      *     message size is too small
      */
     static int effectiveSize(Config config, String path, long size) {
         long maxPayload = config.getBytes(MessageRoom.FRAME_SIZE) - MessageRoom.HEADER_BYTES;
         if (size > maxPayload) {
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     config,
                     path,
                     size + " bytes do not fit into a frame of Pekko remoting with its headers. Set it to " + maxPayload
@@ -42,7 +42,7 @@ final class MessageSizes {
         }
         long largest = config.getBytes(MessageRoom.MESSAGE_SIZE);
         if (largest < MIN_MESSAGE_BYTES) {
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     config,
                     MessageRoom.MESSAGE_SIZE,
                     largest + " bytes is too small for the messages between nodes. Set it to " + MIN_MESSAGE_BYTES
@@ -51,10 +51,10 @@ final class MessageSizes {
         return MessageRoom.atMost((int) size, config);
     }
 
-    /** @throws InvalidSettings if {@code size} is too large for nodes to hold several such messages in memory */
+    /** @throws SettingException if {@code size} is too large for nodes to hold several such messages in memory */
     static void requireValidChunkedSize(Config config, long size) {
         if (size > MAX_CHUNKED_BYTES) {
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     config,
                     LargeMessages.MAX_BYTES,
                     size + " bytes exceeds the limit of " + MAX_CHUNKED_BYTES

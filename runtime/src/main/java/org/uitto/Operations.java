@@ -138,7 +138,7 @@ public final class Operations {
      * @param timeout the timeout for each group
      */
     public CompletionStage<NodeStatus> statuses(Duration timeout) {
-        return adminClient.local(hosting.running(), timeout);
+        return adminClient.local(hosting.running(), timeout).thenApply(Operations::nodeStatus);
     }
 
     /**
@@ -150,7 +150,7 @@ public final class Operations {
      * @throws IllegalArgumentException if {@code contact} is not a valid address
      */
     public CompletionStage<NodeStatus> statuses(String contact, Duration timeout) {
-        return adminClient.node(contact, timeout);
+        return adminClient.node(contact, timeout).thenApply(Operations::nodeStatus);
     }
 
     /**
@@ -175,7 +175,10 @@ public final class Operations {
                         .map(Contact::toString),
                 () -> hosting.running().keySet(),
                 timeout);
-        return statuses(timeout).thenCompose(check::of);
+        return adminClient
+                .local(hosting.running(), timeout)
+                .thenCompose(check::of)
+                .thenApply(Readiness::new);
     }
 
     /**
@@ -277,5 +280,9 @@ public final class Operations {
      */
     public CompletionStage<SnapshotOutcome> takeSnapshot(String name, String contact, Duration timeout) {
         return adminClient.ask(new GroupId(name), contact, SnapshotOutcome.class, TakeSnapshot::new, timeout);
+    }
+
+    private static NodeStatus nodeStatus(NodeReplicas replicas) {
+        return new NodeStatus(replicas.statuses(), replicas.unresponsive());
     }
 }

@@ -36,11 +36,25 @@ import org.uitto.role.internal.RoleObserver;
  * Publishes this node's protocol events to listeners. Without listeners it allocates nothing and costs one check per
  * event.
  */
-final class ProtocolTap {
+final class ProtocolTap implements Hosting.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(ProtocolTap.class);
 
     private final List<Consumer<? super ProtocolEvent>> listeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<? super ProtocolEvent>> progressListeners = new CopyOnWriteArrayList<>();
+    private final Consumer<RoleChanged> eventStream;
+
+    /** @param eventStream publishes role changes to the actor system's event stream */
+    ProtocolTap(Consumer<RoleChanged> eventStream) {
+        this.eventStream = eventStream;
+    }
+
+    @Override
+    public void onRoleChange(RoleChange change) {
+        RoleChanged event =
+                new RoleChanged(change.group(), change.node(), change.role(), change.term(), change.leader());
+        eventStream.accept(event);
+        publish(event);
+    }
 
     /** Adds a listener, and returns the action that removes it. */
     Runnable add(Consumer<? super ProtocolEvent> listener) {
@@ -72,7 +86,8 @@ final class ProtocolTap {
     }
 
     /** Returns the observer for this node in {@code group}. */
-    RoleObserver observer(GroupId group, NodeId node) {
+    @Override
+    public RoleObserver observer(GroupId group, NodeId node) {
         return new Observer(group, node);
     }
 

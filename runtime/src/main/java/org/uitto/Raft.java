@@ -13,6 +13,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.access.Connections;
@@ -62,7 +63,7 @@ public final class Raft implements Extension {
                     OperatorGateway.create(), OperatorGateway.NAME, DispatcherSelector.blocking()));
         }
         AdminClient adminClient = new AdminClient(system, settings);
-        ProtocolTap tap = new ProtocolTap();
+        ProtocolTap tap = new ProtocolTap(changed -> system.eventStream().tell(new EventStream.Publish<>(changed)));
         this.proxies = new Proxies(system, settings, criticalActors, adminClient);
         this.hosting = new Hosting(system, settings, criticalActors, proxies::contactsOf, tap);
         proxies.startMemberRefresh(hosting::needsMemberRefresh);
@@ -105,8 +106,10 @@ public final class Raft implements Extension {
      *     be serialized
      */
     public <Command> ActorRef<Command> start(ReplicatedActor<Command> actor) {
-        hosting.start(actor);
-        return proxies.of(actor.group());
+        return InvalidSettings.rethrowing(() -> {
+            hosting.start(actor.definition());
+            return proxies.of(actor.definition().group());
+        });
     }
 
     /**
@@ -134,7 +137,7 @@ public final class Raft implements Extension {
      * @throws InvalidSettings if neither members nor contact points are configured
      */
     public <Command> ActorRef<Command> ref(Class<Command> commands, String name) {
-        return proxies.of(new GroupId(name));
+        return proxy(name);
     }
 
     /**
@@ -150,7 +153,7 @@ public final class Raft implements Extension {
     public <Command, Reply> CompletionStage<Reply> read(
             String name, Consistency consistency, Function<ActorRef<Reply>, Command> command, Duration timeout) {
         return AskPattern.ask(
-                proxies.<Object>of(new GroupId(name)),
+                this.<Object>proxy(name),
                 (ActorRef<Reply> replyTo) -> new Read(consistency, command.apply(replyTo)),
                 timeout,
                 system.scheduler());
@@ -161,9 +164,7 @@ public final class Raft implements Extension {
      * A read {@link Consistency#after after} the token, on any node, sees all of these writes.
      */
     public CompletionStage<ReadToken> token(String name, Duration timeout) {
-        return Stages.of(
-                system,
-                AskPattern.ask(proxies.<Object>of(new GroupId(name)), GetToken::new, timeout, system.scheduler()));
+        return Stages.of(system, AskPattern.ask(this.<Object>proxy(name), GetToken::new, timeout, system.scheduler()));
     }
 
     /**
@@ -179,6 +180,10 @@ public final class Raft implements Extension {
         return proxies;
     }
 
+    private <Command> ActorRef<Command> proxy(String name) {
+        return InvalidSettings.rethrowing(() -> proxies.of(new GroupId(name)));
+    }
+
     /**
      * Returns a pager over the serialized committed events of {@code name}, for {@link org.uitto.events.Events}.
      * Supports one reader at a time.
@@ -188,7 +193,7 @@ public final class Raft implements Extension {
     @InternalApi
     public EventPages eventPages(String name) {
         GroupId group = new GroupId(name);
-        proxies.of(group); // The proxy keeps the member list current, even if all configured nodes are replaced.
+        proxy(name); // The proxy keeps the member list current, even if all configured nodes are replaced.
         return hosting.eventPages(group);
     }
 
@@ -330,7 +335,7 @@ public final class Raft implements Extension {
     private static final class Id extends ExtensionId<Raft> {
         @Override
         public Raft createExtension(ActorSystem<?> system) {
-            return new Raft(system);
+            return InvalidSettings.rethrowing(() -> new Raft(system));
         }
     }
 }

@@ -19,7 +19,7 @@ import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.PeerStatus;
 
 /**
- * Determines why a node is not {@link Readiness ready}. Queries the leaders, because only a leader knows a follower's
+ * Determines why a node is not ready. Queries the leaders, because only a leader knows a follower's
  * lag.
  */
 final class ReadinessCheck {
@@ -60,32 +60,31 @@ final class ReadinessCheck {
      * Checks the node, given the status of its replicas. Groups of which it is not a member are ignored, unless it is a
      * member of none.
      */
-    CompletionStage<Readiness> of(NodeStatus own) {
-        if (own.groups().isEmpty() && own.silent().isEmpty()) {
-            return CompletableFuture.completedFuture(
-                    new Readiness(List.of("No replicated actor runs on this node yet.")));
+    CompletionStage<List<String>> of(NodeReplicas own) {
+        if (own.statuses().isEmpty() && own.unresponsive().isEmpty()) {
+            return CompletableFuture.completedFuture(List.of("No replicated actor runs on this node yet."));
         }
-        List<CompletableFuture<ReplicaReadiness>> checks = own.groups().stream()
+        List<CompletableFuture<ReplicaReadiness>> checks = own.statuses().stream()
                 .map(replica -> readiness(replica).toCompletableFuture())
                 .toList();
         return CompletableFuture.allOf(checks.toArray(CompletableFuture[]::new)).thenApply(done -> {
             List<ReplicaReadiness> results =
                     checks.stream().map(CompletableFuture::join).toList();
-            boolean isMember = !own.silent().isEmpty() || results.stream().anyMatch(ReplicaReadiness::isMember);
-            return new Readiness(Stream.of(
-                            own.silent().stream().map(group -> group + ": its replica does not reply."),
+            boolean isMember = !own.unresponsive().isEmpty() || results.stream().anyMatch(ReplicaReadiness::isMember);
+            return Stream.of(
+                            own.unresponsive().stream().map(group -> group + ": its replica does not reply."),
                             results.stream()
                                     .filter(readiness -> readiness.isMember() || !isMember)
                                     .flatMap(readiness -> readiness.obstacle().stream()),
                             startedSince(own).map(group -> group + ": its replica has only just started."))
                     .flatMap(obstacles -> obstacles)
-                    .toList());
+                    .toList();
         });
     }
 
-    private Stream<GroupId> startedSince(NodeStatus own) {
-        Set<GroupId> asked = new HashSet<>(own.silent());
-        own.groups().forEach(replica -> asked.add(replica.group().group()));
+    private Stream<GroupId> startedSince(NodeReplicas own) {
+        Set<GroupId> asked = new HashSet<>(own.unresponsive());
+        own.statuses().forEach(replica -> asked.add(replica.group().group()));
         return running.get().stream().filter(group -> !asked.contains(group));
     }
 

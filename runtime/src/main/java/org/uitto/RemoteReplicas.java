@@ -58,7 +58,7 @@ final class RemoteReplicas implements ReplicaLocator {
         this.group = group;
         this.contacts = contacts;
         if (contacts.all().isEmpty()) {
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     system.settings().config(),
                     "uitto.contact-points",
                     "no address is configured to find the leader of " + group

@@ -33,8 +33,8 @@ final class ReplicaSupervisor {
     private final ActorSystem<?> system;
     private final HostedGroups hosted;
     private final CriticalActorWatcher criticalActors;
-    private final Consumer<ReplicatedActor<?>> start;
-    private final Map<GroupId, ReplicatedActor<?>> actors = new ConcurrentHashMap<>();
+    private final Consumer<ReplicaDefinition> start;
+    private final Map<GroupId, ReplicaDefinition> actors = new ConcurrentHashMap<>();
     private final Map<GroupId, Duration> backoffs = new ConcurrentHashMap<>();
 
     /** @param start starts a replica of an actor after the previous one has terminated */
@@ -42,7 +42,7 @@ final class ReplicaSupervisor {
             ActorSystem<?> system,
             HostedGroups hosted,
             CriticalActorWatcher criticalActors,
-            Consumer<ReplicatedActor<?>> start) {
+            Consumer<ReplicaDefinition> start) {
         this.system = system;
         this.criticalActors = criticalActors;
         this.hosted = hosted;
@@ -50,12 +50,12 @@ final class ReplicaSupervisor {
     }
 
     /** Registers {@code actor} for restarts. */
-    void register(ReplicatedActor<?> actor) {
+    void register(ReplicaDefinition actor) {
         actors.put(actor.group(), actor);
     }
 
     /** Returns the actor registered for {@code group}; empty if it was never started or was stopped. */
-    Optional<ReplicatedActor<?>> actorOf(GroupId group) {
+    Optional<ReplicaDefinition> actorOf(GroupId group) {
         return Optional.ofNullable(actors.get(group));
     }
 
@@ -103,7 +103,7 @@ final class ReplicaSupervisor {
 
     /** Restarts the replica, unless it was stopped or restarted in the meantime. */
     private void restart(GroupId group, int incarnation) {
-        ReplicatedActor<?> actor = actors.get(group);
+        ReplicaDefinition actor = actors.get(group);
         if (actor != null && isRunning(group, incarnation)) {
             hosted.stop(group);
             start.accept(actor);

@@ -89,24 +89,7 @@ public final class ReplicatedActor<Command> {
         return new ReplicatedActor<>(group, factory, members, preferredNode, OptionalInt.of(turn));
     }
 
-    Optional<NodeId> preferredNode() {
-        return preferredNode;
-    }
-
-    OptionalInt leaderIndex() {
-        return leaderIndex;
-    }
-
-    /** Returns the initial members; empty for all of {@code uitto.members}. */
-    Set<NodeId> members() {
-        return members;
-    }
-
-    GroupId group() {
-        return group;
-    }
-
-    ReplicatedBehavior<Command, ?, ?> newBehavior() {
-        return factory.get();
+    ReplicaDefinition definition() {
+        return new ReplicaDefinition(group, factory, members, preferredNode, leaderIndex);
     }
 }

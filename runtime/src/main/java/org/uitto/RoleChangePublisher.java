@@ -15,10 +15,10 @@ import org.uitto.role.internal.RoleObserver;
 final class RoleChangePublisher implements RoleObserver {
     private final GroupId group;
     private final NodeId node;
-    private final Consumer<RoleChanged> listener;
-    private @Nullable RoleChanged last;
+    private final Consumer<RoleChange> listener;
+    private @Nullable RoleChange last;
 
-    RoleChangePublisher(GroupId group, NodeId node, Consumer<RoleChanged> listener) {
+    RoleChangePublisher(GroupId group, NodeId node, Consumer<RoleChange> listener) {
         this.group = group;
         this.node = node;
         this.listener = listener;
@@ -36,7 +36,7 @@ final class RoleChangePublisher implements RoleObserver {
 
     @Override
     public void onHalted(RoleState state, String reason, Throwable cause) {
-        publish(new RoleChanged(group, node, Role.HALTED, state.term(), Optional.empty()));
+        publish(new RoleChange(group, node, Role.HALTED, state.term(), Optional.empty()));
     }
 
     private void publishIfChanged(RoleState state) {
@@ -45,11 +45,11 @@ final class RoleChangePublisher implements RoleObserver {
                 && last.role() == RoleObserver.roleIn(state)
                 && last.leader().equals(state.leader());
         if (!same) {
-            publish(new RoleChanged(group, node, RoleObserver.roleIn(state), state.term(), state.leader()));
+            publish(new RoleChange(group, node, RoleObserver.roleIn(state), state.term(), state.leader()));
         }
     }
 
-    private void publish(RoleChanged changed) {
+    private void publish(RoleChange changed) {
         last = changed;
         listener.accept(changed);
     }

@@ -37,7 +37,7 @@ final class StartupCheck {
     /**
      * Rejects settings that cannot work or would not do what they appear to, and warns about questionable ones.
      *
-     * @throws InvalidSettings if a setting is rejected
+     * @throws SettingException if a setting is rejected
      * @throws org.apache.pekko.ConfigurationException if the embedded journal or snapshot store cannot be opened with
      *     these settings
      */
@@ -61,7 +61,7 @@ final class StartupCheck {
             system.log()
                     .warn(
                             "{}",
-                            InvalidSettings.at(config, finding.path(), finding.text())
+                            SettingException.at(config, finding.path(), finding.text())
                                     .getMessage());
         }
         if (settings.node().isPresent()) {
@@ -72,7 +72,7 @@ final class StartupCheck {
     private static void throwIfRejected(Config config, List<Finding> findings) {
         for (Finding finding : findings) {
             if (finding.isRefused()) {
-                throw InvalidSettings.at(config, finding.path(), finding.text());
+                throw SettingException.at(config, finding.path(), finding.text());
             }
         }
     }
@@ -85,7 +85,7 @@ final class StartupCheck {
                     ? !NAME_REQUIRED.contains(path) // For the others, empty means Pekko's default.
                     : Adapter.toClassic(system).dispatchers().hasDispatcher(name);
             if (!exists) {
-                throw InvalidSettings.at(
+                throw SettingException.at(
                         config,
                         path,
                         "there is no dispatcher \"" + name + "\". Specify the path of a dispatcher configuration, such"
@@ -101,21 +101,21 @@ final class StartupCheck {
         UittoSettings.duration(config, "uitto.remoting.first-message-within");
         UittoSettings.count(config, "uitto.remoting.max-connections");
         if (config.getString(PROVIDER).equals("local")) {
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     config,
                     PROVIDER,
                     "members are reached over Pekko remoting. Set it to \"remote\", or to \"cluster\" if you use Pekko"
                             + " Cluster; config/client.conf has all that a client needs.");
         }
         if (!config.getBoolean(ARTERY)) {
-            throw InvalidSettings.at(config, ARTERY, "members communicate only over Artery. Set it to on.");
+            throw SettingException.at(config, ARTERY, "members communicate only over Artery. Set it to on.");
         }
         boolean isAddressedByOthers =
                 settings.node().isPresent() && settings.members().contacts().size() != 1;
         if (isAddressedByOthers
                 && config.getBoolean(UNTRUSTED)
                 && !config.getStringList(TRUSTED_PATHS).contains("/system/" + Members.HUB)) {
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     config,
                     UNTRUSTED,
                     "in untrusted mode Pekko drops the messages that members and clients send to this node. Set it to off, and"

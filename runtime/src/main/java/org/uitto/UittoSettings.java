@@ -72,14 +72,14 @@ record UittoSettings(
     /**
      * Reads the settings from {@code config}.
      *
-     * @throws InvalidSettings if they are invalid
+     * @throws SettingException if they are invalid
      */
     static UittoSettings of(Config config, String systemName) {
         String membersSystem = config.getString("uitto.system-name");
         Map<NodeId, Contact> contacts = contacts(config);
         Optional<NodeId> node = node(config, contacts);
         if (node.isPresent() && !membersSystem.isEmpty() && !membersSystem.equals(systemName)) {
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     config,
                     "uitto.system-name",
                     "this node is a member, but its actor system is named \"" + systemName + "\", not \""
@@ -131,7 +131,7 @@ record UittoSettings(
             Contact contact = contact(config, path, AddressParser.ofMember(config, path));
             contacts.forEach((other, taken) -> {
                 if (Member.at(taken.toString()).isAt(contact.toString())) {
-                    throw InvalidSettings.at(
+                    throw SettingException.at(
                             config,
                             path,
                             "members " + other + " and " + node + " are both at " + contact
@@ -145,7 +145,7 @@ record UittoSettings(
 
     private static Contact contact(Config config, String path, String text) {
         return Contact.parse(text)
-                .orElseThrow(() -> InvalidSettings.at(
+                .orElseThrow(() -> SettingException.at(
                         config, path, "\"" + text + "\" is not a valid address. " + AddressParser.advice(text)));
     }
 
@@ -160,7 +160,7 @@ record UittoSettings(
             return Optional.of(node);
         }
         if (!contacts.containsKey(node)) {
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     config,
                     "uitto.node",
                     "\"" + id + "\" is not one of the members in uitto.members, which are "
@@ -175,7 +175,7 @@ record UittoSettings(
     /** Checks a node that is not an initial member: it will be added to its groups, or already has been. */
     private static void checkJoining(Config config, NodeId node) {
         if (AddressParser.points(config).isEmpty()) {
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     config,
                     "uitto.contact-points",
                     "node " + node
@@ -190,7 +190,7 @@ record UittoSettings(
         String host = "pekko.remote.artery.canonical.hostname";
         String port = "pekko.remote.artery.canonical.port";
         if (config.getInt(port) == 0) {
-            throw InvalidSettings.at(config, port, "other nodes must know this node's address. Set a fixed port.");
+            throw SettingException.at(config, port, "other nodes must know this node's address. Set a fixed port.");
         }
         return contact(config, host, config.getString(host) + ":" + config.getInt(port));
     }
@@ -198,7 +198,7 @@ record UittoSettings(
     private static void checkAddress(Config config, Contact contact) {
         String provider = config.getString("pekko.actor.provider");
         if (provider.equals("local")) {
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     config,
                     "pekko.actor.provider",
                     "members communicate over Pekko remoting. Set it to \"remote\", or to \"cluster\" if you use Pekko"
@@ -207,14 +207,14 @@ record UittoSettings(
         String hostPath = "pekko.remote.artery.canonical.hostname";
         String portPath = "pekko.remote.artery.canonical.port";
         if (!config.getString(hostPath).equals(contact.host())) {
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     config,
                     hostPath,
                     "\"" + config.getString(hostPath) + "\" does not match this node's address in uitto.members, "
                             + contact + ". Set it to \"" + contact.host() + "\".");
         }
         if (config.getInt(portPath) != contact.port()) {
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     config,
                     portPath,
                     config.getInt(portPath) + " does not match this node's address in uitto.members, " + contact
@@ -236,7 +236,7 @@ record UittoSettings(
         Duration electionMax = duration(config, "uitto.raft.election-timeout.max");
         if (electionMin.compareTo(MIN_ELECTION_TIMEOUT) < 0) {
             String path = "uitto.raft.election-timeout.min";
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     config,
                     path,
                     config.getString(path)
@@ -245,7 +245,7 @@ record UittoSettings(
                             + " ms.");
         }
         if (electionMin.compareTo(heartbeat.multipliedBy(4)) < 0) {
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     config,
                     "uitto.raft.election-timeout.min",
                     electionMin.toMillis() + " ms is less than four times uitto.raft.heartbeat-interval ("
@@ -255,7 +255,7 @@ record UittoSettings(
                             + " ms or less.");
         }
         if (electionMax.compareTo(electionMin.multipliedBy(3).dividedBy(2)) < 0) {
-            throw InvalidSettings.at(
+            throw SettingException.at(
                     config,
                     "uitto.raft.election-timeout.max",
                     electionMax.toMillis() + " ms is too close to uitto.raft.election-timeout.min ("
@@ -291,7 +291,7 @@ record UittoSettings(
                 "not a valid clock drift rate. It must be at least 0 and less than 1, for example" + " 0.05 (5 %).";
         double drift = parsed(config, path, () -> config.getDouble(path), problem);
         if (!(drift >= 0 && drift < 1)) {
-            throw InvalidSettings.at(config, path, drift + " is " + problem);
+            throw SettingException.at(config, path, drift + " is " + problem);
         }
         return flag(config, "uitto.raft.lease-reads")
                 ? Duration.ofNanos((long) (electionMin.toNanos() * (1 - drift)))
@@ -333,7 +333,7 @@ record UittoSettings(
         String problem = "not log, all, or a duration of at least one minute. Write a number and a unit, such as 7d.";
         Duration time = parsed(config, path, () -> config.getDuration(path), problem);
         if (time.compareTo(MIN_RETENTION) < 0) {
-            throw InvalidSettings.at(config, path, "\"" + keep + "\" is " + problem);
+            throw SettingException.at(config, path, "\"" + keep + "\" is " + problem);
         }
         return new EventSettings(true, Optional.of(time));
     }
@@ -357,7 +357,7 @@ record UittoSettings(
                 () -> config.getDuration(path),
                 "not a duration. Write a number and a unit, such as \"100 ms\".");
         if (duration.isZero() || duration.isNegative()) {
-            throw InvalidSettings.at(config, path, "must be a positive duration, such as \"100 ms\".");
+            throw SettingException.at(config, path, "must be a positive duration, such as \"100 ms\".");
         }
         return duration;
     }
@@ -369,7 +369,7 @@ record UittoSettings(
                 () -> config.getBytes(path),
                 "not a size. Write a number and a unit, such as \"64 KiB\".");
         if (size < 1) {
-            throw InvalidSettings.at(config, path, "must be positive, such as \"64 KiB\".");
+            throw SettingException.at(config, path, "must be positive, such as \"64 KiB\".");
         }
         return size;
     }
@@ -377,7 +377,7 @@ record UittoSettings(
     private static int arrayBytes(Config config, String path) {
         long size = bytes(config, path);
         if (size > MAX_ARRAY_BYTES) {
-            throw InvalidSettings.at(config, path, size + " bytes exceeds the limit of 1 GiB. Set it to about 1 MiB.");
+            throw SettingException.at(config, path, size + " bytes exceeds the limit of 1 GiB. Set it to about 1 MiB.");
         }
         return (int) size;
     }
@@ -390,7 +390,7 @@ record UittoSettings(
     static int count(Config config, String path) {
         int count = parsed(config, path, () -> config.getInt(path), "not a count. Write a whole number, such as 1000.");
         if (count < 1) {
-            throw InvalidSettings.at(config, path, count + " must be 1 or more.");
+            throw SettingException.at(config, path, count + " must be 1 or more.");
         }
         return count;
     }
@@ -400,7 +400,7 @@ record UittoSettings(
             return read.get();
         } catch (ConfigException.WrongType | ConfigException.BadValue e) {
             String value = config.getValue(path).render(ConfigRenderOptions.concise());
-            throw InvalidSettings.at(config, path, value + " is " + problem);
+            throw SettingException.at(config, path, value + " is " + problem);
         }
     }
 
@@ -408,7 +408,7 @@ record UittoSettings(
         try {
             return read.get();
         } catch (ConfigException | IllegalArgumentException e) {
-            throw InvalidSettings.at(config, path, String.valueOf(e.getMessage()));
+            throw SettingException.at(config, path, String.valueOf(e.getMessage()));
         }
     }
 }

@@ -27,7 +27,7 @@ class LeadershipNewsTest {
     }
 
     private void becomes(Role role, long term, String leader) {
-        news.onRoleChanged(new RoleChanged(
+        news.onRoleChanged(new RoleChange(
                 new GroupId("g"),
                 new NodeId("b"),
                 role,

@@ -31,7 +31,7 @@ class ProtocolTapTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
 
-    private final ProtocolTap tap = new ProtocolTap();
+    private final ProtocolTap tap = new ProtocolTap(changed -> {});
     private final RoleObserver observer = tap.observer(GROUP, A);
     private final List<ProtocolEvent> told = new ArrayList<>();
 

@@ -359,7 +359,7 @@ class UittoSettingsTest {
 
     private String refusalOf(String line) throws IOException {
         Config config = config(line);
-        InvalidSettings refusal = assertThrows(InvalidSettings.class, () -> UittoSettings.of(config, "system"), line);
+        SettingException refusal = assertThrows(SettingException.class, () -> UittoSettings.of(config, "system"), line);
         return String.valueOf(refusal.getMessage());
     }
 

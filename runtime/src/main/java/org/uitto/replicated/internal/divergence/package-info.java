@@ -1,4 +1,4 @@
-/** TODO */
+/** The divergence check: compares the states of replicas and repairs one that differs. */
 @NullMarked
 package org.uitto.replicated.internal.divergence;
 

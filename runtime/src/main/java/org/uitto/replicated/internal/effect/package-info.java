@@ -1,4 +1,4 @@
-/** TODO */
+/** The steps of an effect and the timers of a behavior, as plain values. */
 @NullMarked
 package org.uitto.replicated.internal.effect;
 

@@ -1,4 +1,4 @@
-/** TODO */
+/** Retention of committed events, and reading them from replicas. */
 @NullMarked
 package org.uitto.replicated.internal.events;
 

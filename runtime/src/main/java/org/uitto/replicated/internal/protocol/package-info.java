@@ -1,4 +1,4 @@
-/** TODO */
+/** The messages between proxies and replicas, and their serializers. */
 @NullMarked
 package org.uitto.replicated.internal.protocol;
 

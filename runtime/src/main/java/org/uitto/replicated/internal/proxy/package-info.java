@@ -1,4 +1,4 @@
-/** TODO */
+/** The client side: finds the leader, batches commands and reads, retries them and delivers the replies. */
 @NullMarked
 package org.uitto.replicated.internal.proxy;
 

@@ -1,4 +1,4 @@
-/** TODO */
+/** The actor that runs a replicated behavior on one node, and its request endpoints. */
 @NullMarked
 package org.uitto.replicated.internal.replica;
 

@@ -1,4 +1,4 @@
-/** TODO */
+/** Client sessions, which make each command take effect exactly once (thesis §6.3). */
 @NullMarked
 package org.uitto.replicated.internal.session;
 

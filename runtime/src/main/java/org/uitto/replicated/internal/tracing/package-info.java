@@ -1,4 +1,4 @@
-/** TODO */
+/** The hooks through which a tracer follows commands. */
 @NullMarked
 package org.uitto.replicated.internal.tracing;
 

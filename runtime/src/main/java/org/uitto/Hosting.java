@@ -44,7 +44,7 @@ import org.uitto.node.NodeHub.HubSetup;
 import org.uitto.node.ReplicaAddress;
 import org.uitto.pieces.PatientAsk;
 import org.uitto.recovery.internal.RecoveryAgent;
-import org.uitto.recovery.internal.RecoveryAgent.BeginningsSetup;
+import org.uitto.recovery.internal.RecoveryAgent.AgentSetup;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.BehaviorClasses;
@@ -156,7 +156,7 @@ final class Hosting {
                     BackupSource.NAME,
                     raftProps()));
             criticalActors.add(system.systemActorOf(
-                    RecoveryAgent.create(new BeginningsSetup(self, this::whileStopped, this::commitIndex)),
+                    RecoveryAgent.create(new AgentSetup(self, this::whileStopped, this::commitIndex)),
                     RecoveryAgent.NAME,
                     raftProps()));
             startMover();

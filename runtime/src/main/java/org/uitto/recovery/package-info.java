@@ -1,4 +1,4 @@
-/** How a group goes on after most of its nodes were lost for good. */
+/** Disaster recovery of a group that has permanently lost a majority of its nodes. */
 @NullMarked
 package org.uitto.recovery;
 

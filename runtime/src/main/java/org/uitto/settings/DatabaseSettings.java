@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The databases of {@code config/journal-h2.conf} and {@code config/journal-postgresql.conf}, as the final settings name them.
- * Those files put URLs together when the settings are loaded; what is laid over them in code, such as the name of the node, comes
- * too late for that, and several nodes would have one database. So they note what they put together, and here it is exchanged.
+ * Adjusts the JDBC settings of {@code config/journal-h2.conf} and {@code config/journal-postgresql.conf} to the final
+ * configuration. These files build their URLs at load time, before overrides in code such as the node name apply, so
+ * several nodes would share one database. The files record the values that they used, and this class replaces them with
+ * the final ones.
  */
 public final class DatabaseSettings {
     private static final String H2 = "uitto-h2";
@@ -25,18 +26,18 @@ public final class DatabaseSettings {
     private DatabaseSettings() {}
 
     /**
-     * What has to be laid over {@code settings} for these plugins; empty if all is as it should be.
+     * Returns the overrides to apply to {@code settings}; empty if none are needed.
      *
-     * @param plugins the ids of journals and snapshot stores
+     * @param plugins the ids of the journal and snapshot store plugins
      */
     public static Config corrections(Config settings, List<String> plugins) {
-        Map<String, String> exchanges = new LinkedHashMap<>();
+        Map<String, String> replacements = new LinkedHashMap<>();
         if (settings.hasPath(H2 + AS_LOADED)) {
             String old = settings.getString(H2 + AS_LOADED + ".file");
-            exchanges.put("jdbc:h2:file:" + old + ";", "jdbc:h2:file:" + h2File(settings, old) + ";");
+            replacements.put("jdbc:h2:file:" + old + ";", "jdbc:h2:file:" + h2File(settings, old) + ";");
         }
         if (settings.hasPath(POSTGRESQL + AS_LOADED)) {
-            exchanges.put(
+            replacements.put(
                     server(settings, AS_LOADED, database(settings, AS_LOADED)),
                     server(settings, "", database(settings)));
         }
@@ -46,7 +47,7 @@ public final class DatabaseSettings {
                 for (Map.Entry<String, ConfigValue> setting :
                         settings.getConfig(plugin).entrySet()) {
                     String old = String.valueOf(setting.getValue().unwrapped());
-                    String corrected = corrected(settings, setting.getKey(), old, exchanges);
+                    String corrected = corrected(settings, setting.getKey(), old, replacements);
                     if (setting.getValue().valueType() == ConfigValueType.STRING && !corrected.equals(old)) {
                         corrections = corrections.withValue(
                                 ConfigUtil.joinPath(ConfigUtil.splitPath(plugin)) + "." + setting.getKey(),
@@ -58,7 +59,7 @@ public final class DatabaseSettings {
         return corrections;
     }
 
-    private static String corrected(Config settings, String name, String old, Map<String, String> exchanges) {
+    private static String corrected(Config settings, String name, String old, Map<String, String> replacements) {
         for (String credential : new String[] {"user", "password"}) {
             if (name.equals("slick.db." + credential)
                     && settings.hasPath(POSTGRESQL + AS_LOADED)
@@ -67,13 +68,15 @@ public final class DatabaseSettings {
             }
         }
         String corrected = old;
-        for (Map.Entry<String, String> exchange : exchanges.entrySet()) {
-            corrected = corrected.replace(exchange.getKey(), exchange.getValue());
+        for (Map.Entry<String, String> replacement : replacements.entrySet()) {
+            corrected = corrected.replace(replacement.getKey(), replacement.getValue());
         }
         return corrected;
     }
 
-    /** Where a file has been used that was named without the node, its data are, and it stays. */
+    /**
+     * Returns the H2 file. An existing file that was named without the node stays in use, because it holds the data.
+     */
     private static String h2File(Config settings, String old) {
         String file = settings.getString(H2 + ".file");
         String byNode = h2FileOf(settings.getString("uitto.node"));

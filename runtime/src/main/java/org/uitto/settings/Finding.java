@@ -1,11 +1,11 @@
 package org.uitto.settings;
 
 /**
- * Something about a setting that its author should know.
+ * An error or a warning about a setting.
  *
- * @param path of the setting
- * @param text what is wrong, and what would be right
- * @param isRefused whether a system must not start with it; else it works, as it always has
+ * @param path the path of the setting
+ * @param text the problem and its fix
+ * @param isRefused true for an error, which prevents startup; false for a warning
  */
 public record Finding(String path, String text, boolean isRefused) {
     static Finding refused(String path, String text) {

@@ -5,26 +5,26 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The name that was meant by one that there is not. */
+/** Suggests the setting that an unknown name was probably meant to be. */
 final class NameSuggester {
     private NameSuggester() {}
 
-    /** The path among {@code known} that {@code path} most likely stands for; empty if it is like none. */
-    static Optional<String> to(String path, Collection<String> known) {
+    /** Returns the path in {@code known} that is closest to {@code path}; empty if none is similar. */
+    static Optional<String> suggest(String path, Collection<String> known) {
         return known.stream()
-                .filter(candidate -> isLike(path, candidate))
-                .min(Comparator.<String>comparingInt(candidate -> distance(plain(path), plain(candidate)))
+                .filter(candidate -> isSimilar(path, candidate))
+                .min(Comparator.<String>comparingInt(candidate -> distance(normalized(path), normalized(candidate)))
                         .thenComparing(Comparator.naturalOrder()));
     }
 
-    /** A slip of the pen, the beginning of the name, or the right name in another block. */
-    private static boolean isLike(String path, String candidate) {
-        String name = plain(last(path));
-        String candidateName = plain(last(candidate));
+    /** Returns whether {@code path} is a typo or a prefix of the candidate, or has the same name in another block. */
+    private static boolean isSimilar(String path, String candidate) {
+        String name = normalized(last(path));
+        String candidateName = normalized(last(candidate));
         boolean isSameBlock = block(path).equals(block(candidate));
-        int slips = Math.max(1, Math.min(3, candidateName.length() / 4));
+        int maxEdits = Math.max(1, Math.min(3, candidateName.length() / 4));
         return name.equals(candidateName)
-                || distance(plain(path), plain(candidate)) <= slips
+                || distance(normalized(path), normalized(candidate)) <= maxEdits
                 || (isSameBlock && name.length() >= 3 && candidateName.startsWith(name));
     }
 
@@ -36,11 +36,11 @@ final class NameSuggester {
         return path.substring(0, Math.max(0, path.lastIndexOf('.')));
     }
 
-    private static String plain(String name) {
+    private static String normalized(String name) {
         return name.toLowerCase(Locale.ROOT).replaceAll("[-_\" ]", "");
     }
 
-    /** How many letters are too many, missing, or others (Levenshtein); two that changed places count once. */
+    /** Returns the edit distance, in which swapping two adjacent letters counts as one edit. */
     private static int distance(String one, String other) {
         int[][] steps = new int[one.length() + 1][other.length() + 1];
         for (int i = 0; i <= one.length(); i++) {

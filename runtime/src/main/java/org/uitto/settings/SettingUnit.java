@@ -7,7 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a setting measures, as its default shows: milliseconds or bytes, which is also what a number without a unit is taken for.
+ * The kind of quantity that a setting holds, inferred from its default: a duration or a size. A number without a unit
+ * means milliseconds or bytes.
  */
 enum SettingUnit {
     DURATION("ms", "s", "duration", "(?:ns|us|ms|s|seconds?|m|minutes?|h|hours?|d|days?)") {
@@ -23,12 +24,12 @@ enum SettingUnit {
         }
     };
 
-    /** How many times less than the default is hardly meant. */
-    private static final int FAR = 50;
-    /** How far the usual units are from each other. */
-    private static final int OTHER_UNIT = 1000;
-    /** Whoever writes so large a number has counted the smallest unit. */
-    private static final int COUNTED = 10_000;
+    /** A unitless value at least this many times smaller than the default probably lacks its unit. */
+    private static final int SUSPICIOUS_RATIO = 50;
+    /** The ratio between adjacent units. */
+    private static final int UNIT_RATIO = 1000;
+    /** A unitless value of at least this size is assumed to be meant in the smallest unit. */
+    private static final int MIN_PLAUSIBLE_UNITLESS = 10_000;
 
     private static final Pattern NUMBER = Pattern.compile("-?[0-9]+(?:\\.[0-9]+)?");
 
@@ -46,48 +47,51 @@ enum SettingUnit {
 
     abstract long read(Config config, String path);
 
-    /** What {@code text}, the default of a setting, measures; empty if it measures nothing. */
+    /** Returns the kind of quantity of the default value {@code text}; empty if it is neither a duration nor a size. */
     static Optional<SettingUnit> of(String text) {
-        for (SettingUnit quantity : values()) {
-            if (quantity.form.matcher(text).matches()) {
-                return Optional.of(quantity);
+        for (SettingUnit unitKind : values()) {
+            if (unitKind.form.matcher(text).matches()) {
+                return Optional.of(unitKind);
             }
         }
         return Optional.empty();
     }
 
-    /** What is wrong with the value at {@code path}, if anything is. */
+    /** Returns the error in the value at {@code path}, if any. */
     Optional<String> problem(Config config, Config defaults, String path) {
         String text = config.getString(path);
-        String byDefault = defaults.getString(path);
+        String defaultValue = defaults.getString(path);
         long value;
         try {
             value = read(config, path);
         } catch (ConfigException e) {
-            return Optional.of(
-                    "\"" + text + "\" is no " + noun + ". Write a number and a unit, such as \"" + byDefault + "\".");
+            return Optional.of("\"" + text + "\" is not a " + noun + ". Write a number and a unit, such as \""
+                    + defaultValue + "\".");
         }
         if (value < 0) {
-            return Optional.of("\"" + text + "\" is less than nothing. Write such as \"" + byDefault + "\".");
+            return Optional.of("\"" + text + "\" is negative. Write a value such as \"" + defaultValue + "\".");
         }
-        boolean isUnitForgotten =
-                NUMBER.matcher(text).matches() && value > 0 && value < COUNTED && read(defaults, path) / value >= FAR;
+        boolean isUnitForgotten = NUMBER.matcher(text).matches()
+                && value > 0
+                && value < MIN_PLAUSIBLE_UNITLESS
+                && read(defaults, path) / value >= SUSPICIOUS_RATIO;
         return isUnitForgotten
-                ? Optional.of(
-                        text + " has no unit and is taken as " + text + " " + smallestUnit + ", far from the default, "
-                                + byDefault + ". Write \"" + text + " " + unitOf(byDefault) + "\", or \"" + text + " "
-                                + smallestUnit + "\" if that is meant.")
+                ? Optional.of(text + " has no unit and is taken as " + text + " " + smallestUnit
+                        + ", far from the default, "
+                        + defaultValue + ". Write \"" + text + " " + unitOf(defaultValue) + "\", or \"" + text + " "
+                        + smallestUnit + "\" if that is meant.")
                 : Optional.empty();
     }
 
-    /** Whether the value at {@code path} is the default but for the unit, and so hardly what is meant. */
-    Optional<String> doubt(Config config, Config defaults, String path) {
+    /** Returns a warning if the value at {@code path} equals the default except for its unit. */
+    Optional<String> warning(Config config, Config defaults, String path) {
         String text = config.getString(path);
-        String byDefault = defaults.getString(path);
-        double times = (double) read(config, path) / read(defaults, path);
-        boolean isFar = times >= OTHER_UNIT || times <= 1.0 / OTHER_UNIT;
-        return isFar && numberOf(text).equals(numberOf(byDefault))
-                ? Optional.of("\"" + text + "\" is the default, " + byDefault + ", in another unit. Is that meant?")
+        String defaultValue = defaults.getString(path);
+        double ratio = (double) read(config, path) / read(defaults, path);
+        boolean isFar = ratio >= UNIT_RATIO || ratio <= 1.0 / UNIT_RATIO;
+        return isFar && numberOf(text).equals(numberOf(defaultValue))
+                ? Optional.of(
+                        "\"" + text + "\" is the default, " + defaultValue + ", with another unit. Is that intended?")
                 : Optional.empty();
     }
 

@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** One look over all settings under {@code uitto}, beside their defaults. */
+/** Validates all settings under {@code uitto} against their defaults. */
 public final class SettingsReview {
     private static final String ROOT = "uitto";
 
-    /** Blocks with names that their authors choose, or that Pekko knows. */
+    /** Blocks whose keys are chosen by the user or defined by Pekko. */
     private static final Set<String> OPEN_BLOCKS = Set.of(
             "uitto.members",
             "uitto.kryo.registrations",
@@ -31,18 +31,21 @@ public final class SettingsReview {
             "uitto.journal.event-adapters",
             "uitto.journal.event-adapter-bindings");
 
-    /** Where Pekko has defaults of its own for a block. */
-    private static final Map<String, String> MORE_DEFAULTS = Map.of(
+    /** Blocks for which Pekko has additional defaults, and the paths of those. */
+    private static final Map<String, String> PEKKO_DEFAULTS = Map.of(
             "uitto.journal", "pekko.persistence.journal-plugin-fallback",
             "uitto.snapshot-store", "pekko.persistence.snapshot-store-plugin-fallback",
             "uitto.lease", "pekko.coordination.lease");
 
-    /** A block with one of these is something of the application's own: a plugin, a lease, a dispatcher, a mailbox. */
-    private static final Set<String> MARKS_OF_OTHERS =
+    /** Keys that mark a block as the application's own plugin, lease, dispatcher or mailbox. */
+    private static final Set<String> APPLICATION_BLOCK_KEYS =
             Set.of("class", "lease-class", "type", "executor", "mailbox-type");
 
-    /** What says where data go, and the folder that is used if it is not understood. */
-    private static final Map<String, String> SAY_WHERE_DATA_GO = Map.of(
+    /**
+     * The settings that determine where data is stored, each with the setting of the folder that is used if it is
+     * misspelled.
+     */
+    private static final Map<String, String> DATA_LOCATION_SETTINGS = Map.of(
             "uitto.journal.directory", "uitto.journal.directory",
             "uitto.snapshot-store.directory", "uitto.snapshot-store.directory",
             "uitto.log.journal", "uitto.journal.directory",
@@ -59,23 +62,23 @@ public final class SettingsReview {
     }
 
     /**
-     * What there is to say of {@code settings}, which may be nothing.
+     * Returns the errors and warnings about {@code settings}.
      *
-     * @param defaults what the files {@code reference.conf} say, whose names are the known ones
+     * @param defaults the merged {@code reference.conf} files, which define the known names
      */
     public static List<Finding> of(Config settings, Config defaults) {
         SettingsReview review = new SettingsReview(settings, defaults);
-        ConfigObject byDefault = defaults.getObject(ROOT);
-        review.learn(ROOT, byDefault);
-        review.block(ROOT, settings.getObject(ROOT), byDefault);
+        ConfigObject defaultValue = defaults.getObject(ROOT);
+        review.collectKnownPaths(ROOT, defaultValue);
+        review.block(ROOT, settings.getObject(ROOT), defaultValue);
         return review.findings;
     }
 
-    private void learn(String path, ConfigObject block) {
+    private void collectKnownPaths(String path, ConfigObject block) {
         block.forEach((name, value) -> {
             String inner = inner(path, name);
             if (value instanceof ConfigObject object && !object.isEmpty() && !OPEN_BLOCKS.contains(inner)) {
-                learn(inner, object);
+                collectKnownPaths(inner, object);
             } else {
                 known.add(inner);
             }
@@ -90,67 +93,67 @@ public final class SettingsReview {
         for (Map.Entry<String, ConfigValue> entry : block.entrySet()) {
             String inner = inner(path, entry.getKey());
             ConfigValue value = entry.getValue();
-            ConfigValue byDefault = defaultBlock.get(entry.getKey());
+            ConfigValue defaultValue = defaultBlock.get(entry.getKey());
             boolean isLeftOpen = value.valueType() == ConfigValueType.NULL || OPEN_BLOCKS.contains(inner);
-            if (!isLeftOpen && !value.equals(byDefault)) {
-                setting(inner, value, Optional.ofNullable(byDefault), isPekkos(path, entry.getKey()));
+            if (!isLeftOpen && !value.equals(defaultValue)) {
+                setting(inner, value, Optional.ofNullable(defaultValue), isPekkoSetting(path, entry.getKey()));
             }
         }
     }
 
-    private void setting(String path, ConfigValue value, Optional<ConfigValue> byDefault, boolean isPekkos) {
-        if (byDefault.isEmpty()) {
-            if (!isPekkos) {
-                unknown(path, value);
+    private void setting(String path, ConfigValue value, Optional<ConfigValue> defaultValue, boolean isPekkoSetting) {
+        if (defaultValue.isEmpty()) {
+            if (!isPekkoSetting) {
+                reportUnknown(path, value);
             }
-        } else if (!(byDefault.get() instanceof ConfigObject defaultBlock)) {
-            value(path, value, byDefault.get());
+        } else if (!(defaultValue.get() instanceof ConfigObject defaultBlock)) {
+            value(path, value, defaultValue.get());
         } else if (value instanceof ConfigObject block) {
             block(path, block, defaultBlock);
         } else {
             findings.add(Finding.refused(
                     path,
-                    "it is a block of settings, not a value. Write " + path + " { ... }; in it can be "
+                    "it is a block of settings, not a value. Write " + path + " { ... }; its keys are "
                             + String.join(", ", new TreeSet<>(defaultBlock.keySet())) + "."));
         }
     }
 
-    private boolean isPekkos(String path, String name) {
-        String more = MORE_DEFAULTS.get(path);
+    private boolean isPekkoSetting(String path, String name) {
+        String more = PEKKO_DEFAULTS.get(path);
         return more != null
                 && defaults.hasPath(more)
                 && defaults.getObject(more).containsKey(name);
     }
 
-    private void value(String path, ConfigValue value, ConfigValue byDefault) {
-        if (byDefault.valueType() == ConfigValueType.LIST) {
-            return; // Said where it is read, which takes more than lists.
+    private void value(String path, ConfigValue value, ConfigValue defaultValue) {
+        if (defaultValue.valueType() == ConfigValueType.LIST) {
+            return; // Validated where it is read, because more than lists are accepted.
         }
         if (value.valueType() == ConfigValueType.LIST || value.valueType() == ConfigValueType.OBJECT) {
-            findings.add(Finding.refused(path, "one value is needed here, such as " + text(byDefault) + "."));
+            findings.add(Finding.refused(path, "one value is needed here, such as " + text(defaultValue) + "."));
             return;
         }
-        String example = String.valueOf(byDefault.unwrapped());
+        String example = String.valueOf(defaultValue.unwrapped());
         if (path.endsWith(".directory")) {
             FolderName.problem(path, settings.getString(path)).ifPresent(findings::add);
-        } else if (byDefault.valueType() == ConfigValueType.NUMBER) {
-            read(path, "no number. Write such as " + example + ".", () -> settings.getDouble(path));
-        } else if (byDefault.valueType() == ConfigValueType.BOOLEAN
+        } else if (defaultValue.valueType() == ConfigValueType.NUMBER) {
+            checkReadable(path, "not a number. Write a value such as " + example + ".", () -> settings.getDouble(path));
+        } else if (defaultValue.valueType() == ConfigValueType.BOOLEAN
                 || Set.of("on", "off").contains(example)) {
-            read(path, "neither on nor off.", () -> settings.getBoolean(path));
+            checkReadable(path, "neither on nor off.", () -> settings.getBoolean(path));
         } else if (!settings.getString(path).equals("off")) {
-            SettingUnit.of(example).ifPresent(quantity -> measured(path, quantity));
+            SettingUnit.of(example).ifPresent(unitKind -> checkQuantity(path, unitKind));
         }
     }
 
-    private void measured(String path, SettingUnit quantity) {
-        quantity.problem(settings, defaults, path)
+    private void checkQuantity(String path, SettingUnit unitKind) {
+        unitKind.problem(settings, defaults, path)
                 .map(problem -> Finding.refused(path, problem))
-                .or(() -> quantity.doubt(settings, defaults, path).map(doubt -> Finding.warning(path, doubt)))
+                .or(() -> unitKind.warning(settings, defaults, path).map(warning -> Finding.warning(path, warning)))
                 .ifPresent(findings::add);
     }
 
-    private void read(String path, String problem, Runnable reading) {
+    private void checkReadable(String path, String problem, Runnable reading) {
         try {
             reading.run();
         } catch (ConfigException e) {
@@ -162,44 +165,44 @@ public final class SettingsReview {
         return "\"" + value.unwrapped() + "\"";
     }
 
-    private void unknown(String path, ConfigValue value) {
-        if (value instanceof ConfigObject object && !Collections.disjoint(object.keySet(), MARKS_OF_OTHERS)) {
+    private void reportUnknown(String path, ConfigValue value) {
+        if (value instanceof ConfigObject object && !Collections.disjoint(object.keySet(), APPLICATION_BLOCK_KEYS)) {
             return;
         }
         int before = findings.size();
-        leaves(path, value);
+        reportMisspelled(path, value);
         if (findings.size() == before) {
-            findings.add(Finding.warning(path, "Uitto has no such setting, and does not look at it."));
+            findings.add(Finding.warning(path, "Uitto has no such setting, so it is ignored."));
         }
     }
 
-    private void leaves(String path, ConfigValue value) {
+    private void reportMisspelled(String path, ConfigValue value) {
         if (value instanceof ConfigObject object) {
-            object.forEach((name, inner) -> leaves(inner(path, name), inner));
+            object.forEach((name, inner) -> reportMisspelled(inner(path, name), inner));
         } else {
-            meant(path, value).ifPresent(meant -> findings.add(misspelled(path, meant)));
+            suggestion(path, value).ifPresent(suggestion -> findings.add(misspelled(path, suggestion)));
         }
     }
 
-    private Optional<String> meant(String path, ConfigValue value) {
+    private Optional<String> suggestion(String path, ConfigValue value) {
         String folder = path.substring(0, path.lastIndexOf('.')) + ".directory";
         boolean isFolder =
                 known.contains(folder) && String.valueOf(value.unwrapped()).contains("/");
-        return isFolder ? Optional.of(folder) : NameSuggester.to(path, known);
+        return isFolder ? Optional.of(folder) : NameSuggester.suggest(path, known);
     }
 
-    private Finding misspelled(String path, String meant) {
-        String text = "there is no such setting, so it is not looked at. Is " + meant + " meant?";
-        String folder = SAY_WHERE_DATA_GO.get(meant);
-        if (folder == null || !settings.getValue(meant).equals(defaults.getValue(meant))) {
+    private Finding misspelled(String path, String suggestion) {
+        String text = "there is no such setting, so it is ignored. Did you mean " + suggestion + "?";
+        String folder = DATA_LOCATION_SETTINGS.get(suggestion);
+        if (folder == null || !settings.getValue(suggestion).equals(defaults.getValue(suggestion))) {
             return Finding.warning(path, text);
         }
         String used = settings.getString(folder);
         return hasData(used)
                 ? Finding.warning(
                         path,
-                        text + " The data of this node are in " + used + ": leave this line out, or stop the node, move"
-                                + " the data and write the line anew.")
+                        text + " The data of this node is in " + used
+                                + ": remove this line, or stop the node, move the data and correct the line.")
                 : Finding.refused(path, text + " Without it the data would go to " + used + ".");
     }
 

@@ -1,6 +1,7 @@
 /**
- * Looks over all settings under {@code uitto} for what would be taken without a word and is hardly meant: names that nobody reads,
- * numbers without a unit, folders that no shell would make. Knows no setting by name but those that say where data go.
+ * Validation of the settings under {@code uitto}. It finds likely mistakes that would otherwise be accepted silently:
+ * unknown names, numbers without a unit, and shell syntax in folder names. It is driven by the defaults; only the
+ * settings for data locations are known by name.
  */
 @NullMarked
 package org.uitto.settings;

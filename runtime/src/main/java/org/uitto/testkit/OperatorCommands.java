@@ -43,7 +43,7 @@ import org.uitto.recovery.RecoveryMessage;
 import org.uitto.recovery.RecoveryOutcome;
 import org.uitto.recovery.RecoveryPlan;
 import org.uitto.recovery.internal.RecoveryAgent;
-import org.uitto.recovery.internal.RecoveryAgent.BeginningsSetup;
+import org.uitto.recovery.internal.RecoveryAgent.AgentSetup;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.session.EntryTimes;
@@ -86,7 +86,7 @@ final class OperatorCommands implements BackupCluster, Recovery.Access {
                     node,
                     nodes.spawn(
                             "recoverer-" + node,
-                            RecoveryAgent.create(new BeginningsSetup(
+                            RecoveryAgent.create(new AgentSetup(
                                     node,
                                     (group, change) -> whileStopped(node, change),
                                     group -> askStatus(node)

@@ -19,12 +19,12 @@ import org.apache.pekko.actor.Extension;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificates with which an actor system talks to others over TLS: its own, and those of the nodes that it has connected to.
- * Knows of none over plain TCP, or where {@code pekko.remote.artery.ssl.ssl-engine-provider} is not {@link NodeKeys}. Thread-safe.
+ * The TLS certificates that an actor system has seen: its own, and those of the nodes that it has connected to. Empty
+ * over plain TCP, or if {@code pekko.remote.artery.ssl.ssl-engine-provider} is not {@link NodeKeys}. Thread-safe.
  */
 public final class Certificates implements Extension {
     private static final Id ID = new Id();
-    private static final long FAILURE_COUNTS_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final long FAILURE_RETENTION_NANOS = Duration.ofSeconds(30).toNanos();
 
     private record Failure(String reason, long atNanos) {}
 
@@ -37,65 +37,67 @@ public final class Certificates implements Extension {
         this.isTls = isTls;
     }
 
-    /** Those of {@code system}. */
+    /** Returns the certificates of {@code system}. */
     public static Certificates of(ActorSystem system) {
         return ID.get(system);
     }
 
-    /** When the certificate of this process ends. */
+    /** Returns the expiry time of this process's certificate. */
     public Optional<Instant> end() {
         return Optional.ofNullable(end);
     }
 
-    /** When the certificates end that nodes have shown to this process, by their {@code host:port}. */
+    /** Returns the expiry times of the certificates that nodes have presented to this process, by {@code host:port}. */
     public SortedMap<String, Instant> ends() {
         return new TreeMap<>(ends);
     }
 
-    /** Tells the operator which of all these have ended or will within 30 days. */
+    /** Returns a warning for each certificate that has expired or expires within 30 days. */
     public List<String> notices() {
         List<String> notices = new ArrayList<>(ownNotice());
-        ends().forEach((contact, until) -> Expiry.notice(
-                        "The certificate of the node at " + contact, until, Instant.now())
+        ends().forEach((contact, expiry) -> Expiry.notice(
+                        "The certificate of the node at " + contact, expiry, Instant.now())
                 .ifPresent(notices::add));
         return notices;
     }
 
     List<String> ownNotice() {
-        return end().flatMap(until -> Expiry.notice("The certificate of this process", until, Instant.now())).stream()
+        return end().flatMap(expiry -> Expiry.notice("The certificate of this process", expiry, Instant.now())).stream()
                 .toList();
     }
 
     /**
-     * Why the latest connection to the node at {@code contact} failed, if that was a moment ago and TLS is the reason.
+     * Returns why the TLS handshake with the node at {@code contact} failed, if it did within the last 30 seconds.
      *
      * @param contact {@code host:port}
-     * @return a sentence that begins with {@code it}, without its end
+     * @return a sentence that starts with {@code it} and has no final period
      */
     public Optional<String> refusal(String contact) {
         return Optional.ofNullable(failures.get(contact))
-                .filter(failure -> System.nanoTime() - failure.atNanos() < FAILURE_COUNTS_NANOS)
+                .filter(failure -> System.nanoTime() - failure.atNanos() < FAILURE_RETENTION_NANOS)
                 .map(Failure::reason);
     }
 
-    /** The same as {@link #refusal}, or that TLS is spoken there and not here. Looks there, for a second at most. */
+    /**
+     * Like {@link #refusal}, but also detects that the node uses TLS while this process does not. Probes the node, and
+     * blocks for up to a second.
+     */
     public Optional<String> obstacle(String contact) {
-        return refusal(contact).or(() -> otherLanguage(contact));
+        return refusal(contact).or(() -> tlsMismatch(contact));
     }
 
-    private Optional<String> otherLanguage(String contact) {
-        return !isTls && TlsProbe.answerOf(contact) == TlsProbe.Answer.TLS
+    private Optional<String> tlsMismatch(String contact) {
+        return !isTls && TlsProbe.probe(contact) == TlsProbe.Response.TLS
                 ? Optional.of(
-                        "it speaks TLS, and this process plain TCP: include tls.conf, behind all that is included besides,"
-                                + " and give this process a key store, see docs/operate/security.md")
+                        "it uses TLS, and this process plain TCP: add tls.conf as the last include, and give this process a key store, see docs/operate/security.md")
                 : Optional.empty();
     }
 
-    void show(X509Certificate own) {
+    void setOwn(X509Certificate own) {
         end = own.getNotAfter().toInstant();
     }
 
-    void seen(SSLSession session) {
+    void recordPeer(SSLSession session) {
         try {
             if (session.getPeerCertificates()[0] instanceof X509Certificate certificate) {
                 ends.put(
@@ -103,11 +105,11 @@ public final class Certificates implements Extension {
                         certificate.getNotAfter().toInstant());
             }
         } catch (SSLPeerUnverifiedException e) {
-            // It showed none, which is then not asked for.
+            // The peer presented no certificate, because none is required.
         }
     }
 
-    void failed(String contact, String reason) {
+    void recordFailure(String contact, String reason) {
         failures.put(contact, new Failure(reason, System.nanoTime()));
     }
 

@@ -6,39 +6,39 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/** When certificates end, in words. */
+/** Formats certificate expiry messages. */
 final class Expiry {
-    private static final Duration NOTICE = Duration.ofDays(30);
+    private static final Duration WARNING_PERIOD = Duration.ofDays(30);
 
     private Expiry() {}
 
-    /** Such as {@code 2026-12-24T18:00:00Z}. */
+    /** Formats a time like {@code 2026-12-24T18:00:00Z}. */
     static String text(Instant time) {
         return time.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    /** Whose certificate it is, who has signed it and until when it is valid. */
-    static String inWords(X509Certificate certificate) {
+    /** Describes a certificate by its subject, issuer and expiry time. */
+    static String describe(X509Certificate certificate) {
         return certificate.getSubjectX500Principal() + ", signed by " + certificate.getIssuerX500Principal()
-                + ", until " + text(certificate.getNotAfter().toInstant());
+                + ", valid until " + text(certificate.getNotAfter().toInstant());
     }
 
     /**
-     * That a certificate ends within 30 days, or has ended; empty before.
+     * Returns a warning if the certificate has expired or expires within 30 days.
      *
-     * @param whose begins the sentence, such as {@code The certificate of this process}
+     * @param subject the start of the sentence, such as {@code The certificate of this process}
      */
-    static Optional<String> notice(String whose, Instant end, Instant now) {
-        if (now.plus(NOTICE).isBefore(end)) {
+    static Optional<String> notice(String subject, Instant expiry, Instant now) {
+        if (now.plus(WARNING_PERIOD).isBefore(expiry)) {
             return Optional.empty();
         }
-        String advice = " Renew it: docs/operate/security.md says how, without a stop.";
-        if (!now.isBefore(end)) {
+        String advice = " Renew it; this needs no downtime, see docs/operate/security.md.";
+        if (!now.isBefore(expiry)) {
             return Optional.of(
-                    whose + " has ended on " + text(end) + ": nobody opens a connection with it any more." + advice);
+                    subject + " expired on " + text(expiry) + ": new connections with it are rejected." + advice);
         }
-        long days = Duration.between(now, end).toDays();
+        long days = Duration.between(now, expiry).toDays();
         String left = days == 0 ? "within a day" : days == 1 ? "in a day" : "in " + days + " days";
-        return Optional.of(whose + " ends " + left + ", on " + text(end) + "." + advice);
+        return Optional.of(subject + " expires " + left + ", on " + text(expiry) + "." + advice);
     }
 }

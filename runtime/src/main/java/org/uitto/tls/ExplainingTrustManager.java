@@ -8,14 +8,18 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Java's judgement on the certificates of others, and in plain words why one is not accepted. */
+/** Delegates to Java's trust manager, and explains in the exception why a certificate is rejected. */
 final class ExplainingTrustManager extends X509ExtendedTrustManager {
-    private final X509ExtendedTrustManager judge;
+    private final X509ExtendedTrustManager delegate;
     private final String trustStore;
 
-    /** @param trustStore the file that the authorities are from */
-    ExplainingTrustManager(X509ExtendedTrustManager judge, String trustStore) {
-        this.judge = judge;
+    /**
+     * Wraps {@code delegate}.
+     *
+     * @param trustStore the file that holds the trusted CAs
+     */
+    ExplainingTrustManager(X509ExtendedTrustManager delegate, String trustStore) {
+        this.delegate = delegate;
         this.trustStore = trustStore;
     }
 
@@ -28,65 +32,65 @@ final class ExplainingTrustManager extends X509ExtendedTrustManager {
         try {
             check.run();
         } catch (CertificateException e) {
-            throw chain.length == 0 ? e : new UnacceptedCertificate(inWords(chain[0], e), e);
+            throw chain.length == 0 ? e : new CertificateRejectedException(explain(chain[0], e), e);
         }
     }
 
-    private String inWords(X509Certificate shown, CertificateException reason) {
+    private String explain(X509Certificate presented, CertificateException reason) {
         for (Throwable cause = reason; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateExpiredException) {
-                return "its certificate has ended: " + Expiry.inWords(shown);
+                return "its certificate has expired: " + Expiry.describe(presented);
             } else if (cause instanceof CertificateNotYetValidException) {
-                return "its certificate begins on "
-                        + Expiry.text(shown.getNotBefore().toInstant())
-                        + " only; are the clocks of both machines right? It is of "
-                        + shown.getSubjectX500Principal();
+                return "its certificate is not valid before "
+                        + Expiry.text(presented.getNotBefore().toInstant())
+                        + "; are the clocks of both machines right? Its subject is "
+                        + presented.getSubjectX500Principal();
             }
         }
         String text = String.valueOf(reason.getMessage());
-        boolean isOfAnother = text.contains("unable to find valid certification path")
+        boolean isUntrusted = text.contains("unable to find valid certification path")
                 || text.contains("signature check failed")
                 || text.contains("Path does not chain");
-        return "its certificate is " + (isOfAnother ? "of another authority than those in " : "not accepted with ")
-                + trustStore + (isOfAnother ? "" : " (" + text + ")") + ": " + Expiry.inWords(shown);
+        return "its certificate is " + (isUntrusted ? "not signed by a CA in " : "not accepted with ") + trustStore
+                + (isUntrusted ? "" : " (" + text + ")") + ": " + Expiry.describe(presented);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        checked(chain, () -> judge.checkClientTrusted(chain, authType, engine));
+        checked(chain, () -> delegate.checkClientTrusted(chain, authType, engine));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        checked(chain, () -> judge.checkServerTrusted(chain, authType, engine));
+        checked(chain, () -> delegate.checkServerTrusted(chain, authType, engine));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        checked(chain, () -> judge.checkClientTrusted(chain, authType, socket));
+        checked(chain, () -> delegate.checkClientTrusted(chain, authType, socket));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        checked(chain, () -> judge.checkServerTrusted(chain, authType, socket));
+        checked(chain, () -> delegate.checkServerTrusted(chain, authType, socket));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        checked(chain, () -> judge.checkClientTrusted(chain, authType));
+        checked(chain, () -> delegate.checkClientTrusted(chain, authType));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        checked(chain, () -> judge.checkServerTrusted(chain, authType));
+        checked(chain, () -> delegate.checkServerTrusted(chain, authType));
     }
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return judge.getAcceptedIssuers();
+        return delegate.getAcceptedIssuers();
     }
 }

@@ -2,48 +2,48 @@ package org.uitto.tls;
 
 import java.time.Instant;
 import java.util.Locale;
-import org.uitto.tls.WatchedEngine.SpeaksNoTls;
+import org.uitto.tls.FailureReportingEngine.NotTlsException;
 
-/** Why two processes did not come to talk over TLS, in words for the operator. */
+/** Explains a failed TLS handshake to the operator. */
 final class HandshakeFailure {
     private static final String ALERT = "Received fatal alert: ";
 
     private HandshakeFailure() {}
 
     /**
-     * What the other side did wrong, or did not like: a sentence that begins with {@code it}, without its end.
+     * Describes the failure in a sentence about the peer that starts with {@code it} and has no final period.
      *
-     * @param own what this process showed
+     * @param own the keys that this process presented
      */
-    static String inWords(Exception reason, KeyFiles own) {
-        if (reason instanceof SpeaksNoTls) {
-            return "it speaks plain TCP, not TLS. Its file must include tls.conf, behind all that it includes besides";
+    static String explain(Exception reason, KeyFiles own) {
+        if (reason instanceof NotTlsException) {
+            return "it uses plain TCP, not TLS. Its configuration must have tls.conf as the last include";
         }
         for (Throwable cause = reason; cause != null; cause = cause.getCause()) {
-            if (cause instanceof UnacceptedCertificate unaccepted) {
-                return String.valueOf(unaccepted.getMessage());
+            if (cause instanceof CertificateRejectedException rejected) {
+                return String.valueOf(rejected.getMessage());
             }
         }
         String text = String.valueOf(reason.getMessage());
         if (text.toLowerCase(Locale.ROOT).contains("empty client certificate chain")) {
-            return "it showed no certificate, or has none of an authority that is believed here";
+            return "it presented no certificate, or has none from a CA that is trusted here";
         } else if (!text.startsWith(ALERT)) {
-            return "they do not agree: " + text;
+            return "the TLS handshake failed: " + text;
         }
         String alert = text.substring(ALERT.length());
         return alert.contains("certificate") || alert.equals("unknown_ca")
-                ? "it does not accept the certificate of this process (" + alert + "), " + judged(own)
-                : "it breaks off (" + alert + "). The same protocol and enabled-algorithms must be in"
-                        + " pekko.remote.artery.ssl.config-ssl-engine on both sides";
+                ? "it does not accept the certificate of this process (" + alert + "), " + diagnoseOwnCertificate(own)
+                : "it aborted the TLS handshake (" + alert
+                        + "). Both sides need the same protocol and enabled-algorithms in pekko.remote.artery.ssl.config-ssl-engine";
     }
 
-    private static String judged(KeyFiles own) {
-        String certificate = Expiry.inWords(own.own());
+    private static String diagnoseOwnCertificate(KeyFiles own) {
+        String certificate = Expiry.describe(own.own());
         if (!own.own().getNotAfter().toInstant().isAfter(Instant.now())) {
-            return "which has ended: " + certificate;
+            return "which has expired: " + certificate;
         }
-        return own.isOfATrustedAuthority()
-                ? certificate + ". It must have the same authority in its trust store"
-                : "which is of another authority than those that are believed here: " + certificate;
+        return own.isSignedByTrustedCa()
+                ? certificate + ". It must have the same CA in its trust store"
+                : "which is not signed by a CA that is trusted here: " + certificate;
     }
 }

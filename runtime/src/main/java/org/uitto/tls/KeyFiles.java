@@ -16,14 +16,15 @@ import java.util.Arrays;
 import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 
-/** The key store and the trust store that the settings name, as they were at one moment: found to be usable. */
+/** A validated snapshot of the configured key store and trust store. */
 final class KeyFiles {
     static final String KEY_STORE = "key-store";
     private static final String KEY_STORE_PASSWORD = "key-store-password";
     static final String KEY_PASSWORD = "key-password";
     private static final String TRUST_STORE = "trust-store";
     private static final String TRUST_STORE_PASSWORD = "trust-store-password";
-    private static final String MAKE = " config/make-certificates makes such files, see docs/operate/security.md.";
+    private static final String CREATE_HINT =
+            " config/make-certificates creates these files, see docs/operate/security.md.";
 
     private final byte[] keyBytes;
     private final byte[] trustBytes;
@@ -32,38 +33,38 @@ final class KeyFiles {
     private final String alias;
     private final X509Certificate own;
 
-    private KeyFiles(Config settings) throws UnusableStore {
+    private KeyFiles(Config settings) throws UnusableStoreException {
         this.keyBytes = bytes(settings, KEY_STORE);
         this.trustBytes = bytes(settings, TRUST_STORE);
-        this.keys = opened(settings, KEY_STORE, keyBytes, KEY_STORE_PASSWORD);
-        this.trusted = opened(settings, TRUST_STORE, trustBytes, TRUST_STORE_PASSWORD);
+        this.keys = open(settings, KEY_STORE, keyBytes, KEY_STORE_PASSWORD);
+        this.trusted = open(settings, TRUST_STORE, trustBytes, TRUST_STORE_PASSWORD);
         this.alias = aliasOfKey(settings, keys);
         try {
             this.own = (X509Certificate) keys.getCertificate(alias);
             if (trusted.size() == 0) {
-                throw new UnusableStore(
+                throw new UnusableStoreException(
                         TRUST_STORE,
                         settings.getString(TRUST_STORE)
-                                + " has no certificate in it that Java takes for one to trust. Put the authority's there"
-                                + " with keytool -importcert." + MAKE);
+                                + " contains no trusted certificate. Import the CA's certificate with keytool -importcert."
+                                + CREATE_HINT);
             }
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("A store that was loaded has a size", e);
+            throw new IllegalStateException("Cannot read the size of a loaded key store", e);
         }
     }
 
     /**
-     * Reads both files.
+     * Reads and validates both files.
      *
      * @param settings {@code pekko.remote.artery.ssl.config-ssl-engine}
-     * @throws UnusableStore if one is missing, can't be opened, or lacks what it is for
+     * @throws UnusableStoreException if a file is missing, cannot be opened, or lacks the key or trusted certificate
      */
-    static KeyFiles read(Config settings) throws UnusableStore {
+    static KeyFiles read(Config settings) throws UnusableStoreException {
         return new KeyFiles(settings);
     }
 
-    /** Whether the files hold what was read. */
-    boolean areStillAs(Config settings) throws UnusableStore {
+    /** Returns whether both files are unchanged since they were read. */
+    boolean areUnchanged(Config settings) throws UnusableStoreException {
         return Arrays.equals(keyBytes, bytes(settings, KEY_STORE))
                 && Arrays.equals(trustBytes, bytes(settings, TRUST_STORE));
     }
@@ -81,13 +82,13 @@ final class KeyFiles {
         return alias;
     }
 
-    /** The certificate that this process shows. */
+    /** Returns the certificate that this process presents. */
     X509Certificate own() {
         return own;
     }
 
-    /** Whether whoever has the same trust store would accept the certificate of this process, if it has not ended. */
-    boolean isOfATrustedAuthority() {
+    /** Returns whether this process's certificate is signed by a CA in its own trust store. Ignores expiry. */
+    boolean isSignedByTrustedCa() {
         try {
             for (String authority : Collections.list(trusted.aliases())) {
                 if (isSignedBy(trusted.getCertificate(authority))) {
@@ -96,7 +97,7 @@ final class KeyFiles {
             }
             return false;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("A store that was loaded has entries", e);
+            throw new IllegalStateException("Cannot read the entries of a loaded key store", e);
         }
     }
 
@@ -112,28 +113,28 @@ final class KeyFiles {
         }
     }
 
-    private static byte[] bytes(Config settings, String setting) throws UnusableStore {
+    private static byte[] bytes(Config settings, String setting) throws UnusableStoreException {
         String file = settings.getString(setting);
         try {
             return Files.readAllBytes(Path.of(file));
         } catch (NoSuchFileException e) {
             boolean isUnnamed = setting.equals(KEY_STORE) && file.endsWith("/.p12");
-            throw new UnusableStore(
+            throw new UnusableStoreException(
                     setting,
                     isUnnamed
-                            ? "a client has no node's name, so it must say which key store is its own: set this to"
-                                    + " \"tls/client.p12\" or so."
-                            : "there is no file " + Path.of(file).toAbsolutePath() + "." + MAKE);
+                            ? "a client has no node name, so its key store must be configured explicitly: set this to, for example, \"tls/client.p12\"."
+                            : "there is no file " + Path.of(file).toAbsolutePath() + "." + CREATE_HINT);
         } catch (AccessDeniedException e) {
-            throw new UnusableStore(
-                    setting, "the user that runs this process may not read " + file + ". Give it the right to.");
+            throw new UnusableStoreException(
+                    setting,
+                    "permission denied: the user that runs this process cannot read " + file + ". Grant read access.");
         } catch (IOException | InvalidPathException e) {
-            throw new UnusableStore(setting, file + " can't be read: " + e.getMessage() + "." + MAKE);
+            throw new UnusableStoreException(setting, file + " can't be read: " + e.getMessage() + "." + CREATE_HINT);
         }
     }
 
-    private static KeyStore opened(Config settings, String setting, byte[] bytes, String passwordSetting)
-            throws UnusableStore {
+    private static KeyStore open(Config settings, String setting, byte[] bytes, String passwordSetting)
+            throws UnusableStoreException {
         String file = settings.getString(setting);
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
@@ -143,21 +144,22 @@ final class KeyFiles {
             return store;
         } catch (IOException e) {
             if (e.getCause() instanceof UnrecoverableKeyException) {
-                throw new UnusableStore(passwordSetting, wrongPassword(file));
+                throw new UnusableStoreException(passwordSetting, wrongPassword(file));
             }
-            throw new UnusableStore(setting, file + " is no key store: " + e.getMessage() + "." + MAKE);
+            throw new UnusableStoreException(
+                    setting, file + " is not a key store: " + e.getMessage() + "." + CREATE_HINT);
         } catch (GeneralSecurityException e) {
-            throw new UnusableStore(setting, file + " is no key store that Java can read: " + e.getMessage() + ".");
+            throw new UnusableStoreException(
+                    setting, file + " is not a key store that Java can read: " + e.getMessage() + ".");
         }
     }
 
     private static String wrongPassword(String file) {
         return file
-                + " does not open with this password. config/tls.conf takes it from UITTO_TLS_PASSWORD in the environment"
-                + " of the process: set that to the one with which the file was made.";
+                + " cannot be opened with this password. config/tls.conf reads it from the environment variable UITTO_TLS_PASSWORD: set that to the password that the file was created with.";
     }
 
-    private static String aliasOfKey(Config settings, KeyStore keys) throws UnusableStore {
+    private static String aliasOfKey(Config settings, KeyStore keys) throws UnusableStoreException {
         String file = settings.getString(KEY_STORE);
         try {
             for (String alias : Collections.list(keys.aliases())) {
@@ -168,10 +170,12 @@ final class KeyFiles {
                 }
             }
         } catch (UnrecoverableKeyException e) {
-            throw new UnusableStore(KEY_PASSWORD, "the key in " + wrongPassword(file));
+            throw new UnusableStoreException(KEY_PASSWORD, "the key in " + wrongPassword(file));
         } catch (GeneralSecurityException e) {
-            throw new UnusableStore(KEY_STORE, "the key in " + file + " can't be read: " + e.getMessage() + ".");
+            throw new UnusableStoreException(
+                    KEY_STORE, "the key in " + file + " can't be read: " + e.getMessage() + ".");
         }
-        throw new UnusableStore(KEY_STORE, file + " has no private key with a certificate in it." + MAKE);
+        throw new UnusableStoreException(
+                KEY_STORE, file + " contains no private key with a certificate." + CREATE_HINT);
     }
 }

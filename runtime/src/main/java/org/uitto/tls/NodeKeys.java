@@ -23,39 +23,39 @@ import scala.Option;
 import scala.concurrent.ExecutionContext;
 
 /**
- * Pekko's TLS with the same settings, and with keys that may change while it runs: connections are made with what the key store
- * and the trust store hold at that moment. Says in the log why a connection was refused, and when the certificate ends.
+ * An SSL engine provider that uses Pekko's TLS settings and reloads the key store and trust store at runtime: each new
+ * connection uses the current files. It logs why a handshake failed, and warns before the certificate expires.
  *
- * <p>The key store is that of the node that the actor system runs as. {@code config/tls.conf} names it after {@code uitto.node}
- * when the settings are loaded; a node that is named in code afterwards would look for one without a name.
+ * <p>The key store is that of the node that the actor system runs as. {@code config/tls.conf} derives its name from
+ * {@code uitto.node} at load time, so this class derives it again for a node whose name is set in code later.
  */
 public final class NodeKeys implements SSLEngineProvider {
     static final String SETTINGS = "pekko.remote.artery.ssl.config-ssl-engine";
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeKeys.class);
-    private static final long LOOK_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final Duration LOOK_EVERY = Duration.ofMinutes(1);
-    private static final Duration ANSWER_WITHIN = Duration.ofMillis(500);
+    private static final long MIN_RELOAD_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final Duration RELOAD_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration PROBE_DELAY = Duration.ofMillis(500);
 
     private final ActorSystem system;
     private final Config settings;
     private final MarkerLoggingAdapter log;
     private final Certificates certificates;
     private final boolean isNode;
-    private final HandshakeFailureLog refusals = new HandshakeFailureLog();
+    private final HandshakeFailureLog failureLog = new HandshakeFailureLog();
     private @Nullable SslEngineFactory engines;
-    private long lookedAtNanos = System.nanoTime() - LOOK_AGAIN_NANOS;
-    private String trouble = "";
-    private String notice = "";
+    private long lastReloadNanos = System.nanoTime() - MIN_RELOAD_INTERVAL_NANOS;
+    private String lastError = "";
+    private String lastExpiryWarning = "";
 
-    /** Made by Pekko, where {@code pekko.remote.artery.ssl.ssl-engine-provider} names this class. */
+    /** Called by Pekko if {@code pekko.remote.artery.ssl.ssl-engine-provider} names this class. */
     public NodeKeys(ActorSystem system) {
         this.system = system;
         this.settings = settings(system.settings().config());
         this.isNode = !system.settings().config().getString("uitto.node").isEmpty();
         this.log = logOf(system);
         this.certificates = Certificates.of(system);
-        system.scheduler().scheduleWithFixedDelay(Duration.ZERO, LOOK_EVERY, this::engines, blocking());
+        system.scheduler().scheduleWithFixedDelay(Duration.ZERO, RELOAD_INTERVAL, this::engines, blocking());
     }
 
     static MarkerLoggingAdapter logOf(ActorSystem system) {
@@ -66,61 +66,62 @@ public final class NodeKeys implements SSLEngineProvider {
                 ((ExtendedActorSystem) system).logFilter());
     }
 
-    /** Pekko's settings for TLS, with the key store of {@code uitto.node} unless another was named. */
+    /** Returns Pekko's TLS settings, with the key store of {@code uitto.node} unless another one is configured. */
     static Config settings(Config all) {
         Config settings = all.getConfig(SETTINGS);
-        boolean isByNode = settings.getString(KeyFiles.KEY_STORE).equals(ofNode(all.getString("uitto.as-loaded.node")));
+        boolean isByNode =
+                settings.getString(KeyFiles.KEY_STORE).equals(keyStoreOf(all.getString("uitto.as-loaded.node")));
         return isByNode
                 ? settings.withValue(
                         KeyFiles.KEY_STORE,
-                        ConfigValueFactory.fromAnyRef(ofNode(all.getString("uitto.node")), "uitto.node"))
+                        ConfigValueFactory.fromAnyRef(keyStoreOf(all.getString("uitto.node")), "uitto.node"))
                 : settings;
     }
 
-    private static String ofNode(String node) {
+    private static String keyStoreOf(String node) {
         return "tls/" + node + ".p12";
     }
 
-    /** The engines with the newest keys that could be used; null if there were none yet. */
+    /** Returns the factory for the latest valid keys; null if there have been none yet. */
     private synchronized @Nullable SslEngineFactory engines() {
         long now = System.nanoTime();
-        if (now - lookedAtNanos >= LOOK_AGAIN_NANOS) {
-            lookedAtNanos = now;
+        if (now - lastReloadNanos >= MIN_RELOAD_INTERVAL_NANOS) {
+            lastReloadNanos = now;
             try {
-                renew();
-                trouble = "";
-            } catch (UnusableStore e) {
-                tell(e);
+                reloadIfChanged();
+                lastError = "";
+            } catch (UnusableStoreException e) {
+                logReloadFailure(e);
             }
-            String due = String.join(" ", certificates.ownNotice());
-            if (!due.equals(notice) && !due.isEmpty()) {
-                LOG.warn("{}", due);
+            String expiryWarning = String.join(" ", certificates.ownNotice());
+            if (!expiryWarning.equals(lastExpiryWarning) && !expiryWarning.isEmpty()) {
+                LOG.warn("{}", expiryWarning);
             }
-            notice = due;
+            lastExpiryWarning = expiryWarning;
         }
         return engines;
     }
 
-    private void renew() throws UnusableStore {
+    private void reloadIfChanged() throws UnusableStoreException {
         SslEngineFactory before = engines;
-        if (before == null || !before.files().areStillAs(settings)) {
+        if (before == null || !before.files().areUnchanged(settings)) {
             SslEngineFactory renewed = SslEngineFactory.of(settings, log, KeyFiles.read(settings));
             engines = renewed;
-            certificates.show(renewed.files().own());
+            certificates.setOwn(renewed.files().own());
             if (before != null) {
                 LOG.info(
-                        "Connections are made with new keys from here on: {}",
-                        Expiry.inWords(renewed.files().own()));
+                        "Reloaded the TLS keys; new connections use: {}",
+                        Expiry.describe(renewed.files().own()));
             }
         }
     }
 
-    private void tell(UnusableStore reason) {
+    private void logReloadFailure(UnusableStoreException reason) {
         String text = String.valueOf(reason.getMessage());
-        if (engines != null && !text.equals(trouble)) { // At the start it is refused, see TlsReview.
-            LOG.warn("The files with keys have changed and can't be used, so the earlier keys serve on: {}", text);
+        if (engines != null && !text.equals(lastError)) { // At startup, TlsReview reports the error instead.
+            LOG.warn("The TLS key files have changed and are unusable; the previous keys stay in use: {}", text);
         }
-        trouble = text;
+        lastError = text;
     }
 
     @Override
@@ -128,11 +129,11 @@ public final class NodeKeys implements SSLEngineProvider {
         SslEngineFactory current = engines();
         return current == null
                 ? withoutKeys(false)
-                : new WatchedEngine(
+                : new FailureReportingEngine(
                         current.createServerSSLEngine(hostname, port),
-                        reason -> refusals.log(
-                                "Someone could not connect to this node",
-                                HandshakeFailure.inWords(reason, current.files())));
+                        reason -> failureLog.log(
+                                "An inbound TLS connection to this node failed",
+                                HandshakeFailure.explain(reason, current.files())));
     }
 
     @Override
@@ -141,25 +142,29 @@ public final class NodeKeys implements SSLEngineProvider {
         if (current == null) {
             return withoutKeys(true);
         }
-        String contact = hostname + ":" + port;
+        String address = hostname + ":" + port;
         Consumer<Exception> failed = reason -> {
-            String text = HandshakeFailure.inWords(reason, current.files());
-            certificates.failed(contact, text);
-            if (isNode) { // A client is told by what it asks for, see Lookout.
-                refusals.log("There is no connection to " + contact, text);
+            String text = HandshakeFailure.explain(reason, current.files());
+            certificates.recordFailure(address, text);
+            if (isNode) { // A client gets the reason in the error of its request; see Lookout.
+                failureLog.log("Cannot connect to " + address, text);
             }
         };
-        WatchedEngine engine = new WatchedEngine(current.createClientSSLEngine(hostname, port), failed);
-        if (certificates.refusal(contact).isEmpty()) {
-            system.scheduler().scheduleOnce(ANSWER_WITHIN, () -> lookIfUnheard(engine, contact, failed), blocking());
+        FailureReportingEngine engine =
+                new FailureReportingEngine(current.createClientSSLEngine(hostname, port), failed);
+        if (certificates.refusal(address).isEmpty()) {
+            system.scheduler().scheduleOnce(PROBE_DELAY, () -> probeIfNoResponse(engine, address, failed), blocking());
         }
         return engine;
     }
 
-    /** Who speaks plain TCP hangs up on whoever greets over TLS, and no engine hears of that. */
-    private static void lookIfUnheard(WatchedEngine engine, String contact, Consumer<Exception> failed) {
-        if (!engine.hasHeard() && TlsProbe.answerOf(contact) == TlsProbe.Answer.REFUSAL) {
-            failed.accept(new WatchedEngine.SpeaksNoTls());
+    /**
+     * Probes a peer that has sent nothing. A plain TCP peer closes the connection on a ClientHello, which the engine
+     * never sees.
+     */
+    private static void probeIfNoResponse(FailureReportingEngine engine, String address, Consumer<Exception> failed) {
+        if (!engine.hasReceived() && TlsProbe.probe(address) == TlsProbe.Response.NOT_TLS) {
+            failed.accept(new FailureReportingEngine.NotTlsException());
         }
     }
 
@@ -167,7 +172,7 @@ public final class NodeKeys implements SSLEngineProvider {
         return system.dispatchers().lookup(Dispatchers.DefaultBlockingDispatcherId());
     }
 
-    /** Believes nobody. For the moment until the settings are refused. */
+    /** Returns an engine that trusts no peer, for the short time until the invalid configuration stops the system. */
     private static SSLEngine withoutKeys(boolean isClient) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
@@ -176,13 +181,13 @@ public final class NodeKeys implements SSLEngineProvider {
             engine.setUseClientMode(isClient);
             return engine;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("Java has TLS", e);
+            throw new IllegalStateException("TLS is not available in this JVM", e);
         }
     }
 
     @Override
     public Option<Throwable> verifyClientSession(String hostname, SSLSession session) {
-        certificates.seen(session);
+        certificates.recordPeer(session);
         return Option.empty();
     }
 

@@ -114,11 +114,11 @@ public final class OperatorKeys {
     private synchronized KeyFiles files() throws GeneralSecurityException {
         KeyFiles current = files;
         try {
-            if (current == null || !current.areStillAs(settings)) {
+            if (current == null || !current.areUnchanged(settings)) {
                 current = KeyFiles.read(settings);
                 files = current;
             }
-        } catch (UnusableStore e) {
+        } catch (UnusableStoreException e) {
             if (current == null) {
                 throw new GeneralSecurityException(NodeKeys.SETTINGS + "." + e.setting() + ": " + e.getMessage(), e);
             }

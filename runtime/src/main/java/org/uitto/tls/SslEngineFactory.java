@@ -8,7 +8,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.pekko.event.MarkerLoggingAdapter;
 import org.apache.pekko.remote.artery.tcp.ConfigSSLEngineProvider;
 
-/** Pekko's way of making connections secret, with keys that were read at one moment. */
+/** Pekko's SSL engine provider, bound to one snapshot of the key files. */
 final class SslEngineFactory extends ConfigSSLEngineProvider {
     private final KeyFiles files;
 
@@ -17,8 +17,13 @@ final class SslEngineFactory extends ConfigSSLEngineProvider {
         this.files = files;
     }
 
-    /** @throws UnusableStore if Java has no such protocol or algorithm as the settings name */
-    static SslEngineFactory of(Config settings, MarkerLoggingAdapter log, KeyFiles files) throws UnusableStore {
+    /**
+     * Creates and validates a factory.
+     *
+     * @throws UnusableStoreException if the JVM does not support the configured protocol or cipher suites
+     */
+    static SslEngineFactory of(Config settings, MarkerLoggingAdapter log, KeyFiles files)
+            throws UnusableStoreException {
         SslEngineFactory engines = new SslEngineFactory(settings, log, files);
         try {
             engines.createClientSSLEngine("", 0);
@@ -26,9 +31,9 @@ final class SslEngineFactory extends ConfigSSLEngineProvider {
         } catch (RuntimeException e) {
             Throwable reason = e.getCause() == null ? e : e.getCause();
             boolean isAlgorithm = String.valueOf(reason.getMessage()).contains("CipherSuite");
-            throw new UnusableStore(
+            throw new UnusableStoreException(
                     isAlgorithm ? "enabled-algorithms" : "protocol",
-                    reason.getMessage() + ". Leave it out, for Pekko's default.");
+                    reason.getMessage() + ". Remove the setting to use Pekko's default.");
         }
     }
 
@@ -44,8 +49,8 @@ final class SslEngineFactory extends ConfigSSLEngineProvider {
     @Override
     public TrustManager[] trustManagers() {
         return Arrays.stream(super.trustManagers())
-                .map(manager -> manager instanceof X509ExtendedTrustManager judge
-                        ? new ExplainingTrustManager(judge, SSLTrustStore())
+                .map(manager -> manager instanceof X509ExtendedTrustManager delegate
+                        ? new ExplainingTrustManager(delegate, SSLTrustStore())
                         : manager)
                 .toArray(TrustManager[]::new);
     }

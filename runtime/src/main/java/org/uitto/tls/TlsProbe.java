@@ -10,59 +10,59 @@ import java.util.Arrays;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 
-/** Finds out whether TLS is spoken somewhere. */
+/** Detects whether a port uses TLS. */
 final class TlsProbe {
-    private static final int PATIENCE_MILLIS = 500;
+    private static final int TIMEOUT_MILLIS = 500;
     private static final int HANDSHAKE = 22;
     private static final int ALERT = 21;
 
-    /** What came back for the first words of TLS. */
-    enum Answer {
+    /** The response to a ClientHello. */
+    enum Response {
         TLS,
-        /** Other bytes, or the connection was closed at once, as Pekko does over plain TCP. */
-        REFUSAL,
-        /** Nothing in time, or nobody is there. */
-        SILENCE
+        /** Other bytes, or an immediate close, which is how Pekko responds over plain TCP. */
+        NOT_TLS,
+        /** A timeout, or no connection. */
+        NONE
     }
 
     private TlsProbe() {}
 
-    /** What someone at {@code contact} answers. */
-    static Answer answerOf(String contact) {
-        int colon = contact.lastIndexOf(':');
-        String host = contact.substring(0, colon);
-        int port = Integer.parseInt(contact.substring(colon + 1));
+    /** Sends a ClientHello to {@code address} and classifies the response. */
+    static Response probe(String address) {
+        int colon = address.lastIndexOf(':');
+        String host = address.substring(0, colon);
+        int port = Integer.parseInt(address.substring(colon + 1));
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(host, port), PATIENCE_MILLIS);
-            socket.setSoTimeout(PATIENCE_MILLIS);
-            socket.getOutputStream().write(greeting());
-            return answerOn(socket);
+            socket.connect(new InetSocketAddress(host, port), TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.getOutputStream().write(clientHello());
+            return readResponse(socket);
         } catch (IOException e) {
-            return Answer.SILENCE;
+            return Response.NONE;
         }
     }
 
-    private static Answer answerOn(Socket socket) {
+    private static Response readResponse(Socket socket) {
         try {
             int type = socket.getInputStream().read();
-            return type == HANDSHAKE || type == ALERT ? Answer.TLS : Answer.REFUSAL;
+            return type == HANDSHAKE || type == ALERT ? Response.TLS : Response.NOT_TLS;
         } catch (SocketTimeoutException e) {
-            return Answer.SILENCE;
+            return Response.NONE;
         } catch (IOException e) {
-            return Answer.REFUSAL;
+            return Response.NOT_TLS;
         }
     }
 
-    private static byte[] greeting() throws IOException {
+    private static byte[] clientHello() throws IOException {
         try {
             SSLEngine engine = SSLContext.getDefault().createSSLEngine();
             engine.setUseClientMode(true);
-            byte[] greeting = new byte[engine.getSession().getPacketBufferSize()];
-            int length = engine.wrap(ByteBuffer.allocate(0), ByteBuffer.wrap(greeting))
+            byte[] clientHello = new byte[engine.getSession().getPacketBufferSize()];
+            int length = engine.wrap(ByteBuffer.allocate(0), ByteBuffer.wrap(clientHello))
                     .bytesProduced();
-            return Arrays.copyOf(greeting, length);
+            return Arrays.copyOf(clientHello, length);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Java has TLS", e);
+            throw new IllegalStateException("TLS is not available in this JVM", e);
         }
     }
 }

@@ -12,47 +12,50 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 import org.uitto.settings.Finding;
 import org.uitto.tls.internal.OperatorAccess;
 
-/** Looks at the keys of a system before it is used: without them it could talk to nobody, and would not say why. */
+/**
+ * Checks the TLS configuration at startup. With unusable keys, a system could connect to no peer and would not report
+ * why.
+ */
 public final class TlsReview {
     private static final String PROVIDER = "pekko.remote.artery.ssl.ssl-engine-provider";
 
     private TlsReview() {}
 
-    /** What is wrong with the keys that {@code system} would use; nothing is looked at if it speaks plain TCP. */
+    /** Returns the errors and warnings about the keys that {@code system} would use; none if it uses plain TCP. */
     public static List<Finding> of(ActorSystem system) {
         Config config = system.settings().config();
         String provider = config.getString(PROVIDER);
-        boolean isPekkos = provider.equals(ConfigSSLEngineProvider.class.getName());
-        boolean isByFiles = isPekkos || provider.equals(NodeKeys.class.getName());
+        boolean isPekkoProvider = provider.equals(ConfigSSLEngineProvider.class.getName());
+        boolean isFileBased = isPekkoProvider || provider.equals(NodeKeys.class.getName());
         if (!usesTls(config)) {
             return List.of();
-        } else if (!isByFiles
+        } else if (!isFileBased
                 || system.settings().setup().get(SSLEngineProviderSetup.class).isPresent()) {
             return requiresOperators(config) ? ofOperatorsStores(config) : List.of();
         }
-        Config settings = isPekkos ? config.getConfig(NodeKeys.SETTINGS) : NodeKeys.settings(config);
+        Config settings = isPekkoProvider ? config.getConfig(NodeKeys.SETTINGS) : NodeKeys.settings(config);
         List<Finding> findings = new ArrayList<>();
         try {
             KeyFiles files = KeyFiles.read(settings);
             SslEngineFactory.of(settings, NodeKeys.logOf(system), files);
-            if (!files.isOfATrustedAuthority()) {
+            if (!files.isSignedByTrustedCa()) {
                 findings.add(new Finding(
                         NodeKeys.SETTINGS + "." + KeyFiles.KEY_STORE,
-                        "this certificate is of another authority than those that are believed here, and so is refused by"
-                                + " whoever has the same trust store: " + Expiry.inWords(files.own()) + ".",
+                        "this certificate is not signed by a CA in the trust store, so peers with the same trust store reject it: "
+                                + Expiry.describe(files.own()) + ".",
                         false));
             }
-            if (isPekkos) {
+            if (isPekkoProvider) {
                 findings.add(new Finding(
                         PROVIDER,
-                        "with Pekko's own, new keys are read at a restart only, and nobody is told why a connection was"
-                                + " refused. Set it to \"" + NodeKeys.class.getName() + "\", as config/tls.conf does.",
+                        "Pekko's own provider loads new keys only at a restart, and does not log why a handshake failed. Set it to \""
+                                + NodeKeys.class.getName() + "\", as config/tls.conf does.",
                         false));
                 Expiry.notice("this certificate", files.own().getNotAfter().toInstant(), Instant.now())
-                        .ifPresent(due ->
-                                findings.add(new Finding(NodeKeys.SETTINGS + "." + KeyFiles.KEY_STORE, due, false)));
+                        .ifPresent(warning -> findings.add(
+                                new Finding(NodeKeys.SETTINGS + "." + KeyFiles.KEY_STORE, warning, false)));
             }
-        } catch (UnusableStore e) {
+        } catch (UnusableStoreException e) {
             findings.add(new Finding(NodeKeys.SETTINGS + "." + e.setting(), String.valueOf(e.getMessage()), true));
         }
         return findings;
@@ -83,7 +86,7 @@ public final class TlsReview {
         try {
             KeyFiles.read(NodeKeys.settings(config));
             return List.of();
-        } catch (UnusableStore e) {
+        } catch (UnusableStoreException e) {
             return List.of(new Finding(
                     OperatorAccess.REQUIRED,
                     "operators are verified with the stores in " + NodeKeys.SETTINGS + ", also with another SSL engine"

@@ -1,6 +1,6 @@
 /**
- * TLS between nodes, see {@code config/tls.conf}: keys that may change while a node runs, why a connection was refused, and when
- * certificates end. {@link org.uitto.tls.Certificates} is the door.
+ * TLS between nodes (see {@code config/tls.conf}): key reloading at runtime, diagnosis of handshake failures, and
+ * certificate expiry. The entry point is {@link org.uitto.tls.Certificates}.
  */
 @NullMarked
 package org.uitto.tls;

@@ -9,13 +9,18 @@ import java.util.Optional;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.tracing.CommandTracer.Call;
 
-/** From a caller's ask to its reply. */
+/** The client span, from a caller's ask to its reply. */
 final class CallSpan implements Call {
     private final Span span;
     private final boolean isRead;
     private final byte[] context;
 
-    /** @param isRead reads are followed no further: most are answered by the nearest replica, which does nothing else for them */
+    /**
+     * Wraps {@code span}.
+     *
+     * @param isRead whether the call is a read. Reads are not traced further: most are served by the nearest replica
+     *     with no other work
+     */
     CallSpan(Span span, boolean isRead) {
         this.span = span;
         this.isRead = isRead;
@@ -32,7 +37,7 @@ final class CallSpan implements Call {
     @Override
     public void sent(long term, long session, long number) {
         if (isRead) {
-            return; // It belongs to no session.
+            return; // A read has no session.
         }
         span.setAttribute(Names.SESSION, session);
         span.setAttribute(Names.NUMBER, number);

@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 
-/** Makes the spans of what this node has written to its disk, of each write one for each command that is traced. */
+/** Creates the spans of this node's disk writes: one for each traced command in a write. */
 final class DiskWrites {
-    /** As many links of a span as an SDK keeps by default. */
-    private static final int MOST_LINKS = 128;
+    /** The default limit of links per span in the OpenTelemetry SDK. */
+    private static final int MAX_LINKS = 128;
 
     private record Write(GroupId group, long durableNanos) {}
 
@@ -30,26 +30,26 @@ final class DiskWrites {
         this.times = times;
     }
 
-    /** @param entries are on this node's disk */
+    /** Creates the spans for {@code entries}, which are durable on this node. */
     void trace(List<TracedEntry> entries) {
         Map<Write, List<TracedEntry>> writes = new LinkedHashMap<>();
         for (TracedEntry entry : entries) {
             OptionalLong durable = times.of(entry.group()).durable(entry.position());
-            if (durable.isPresent()) { // Else it is too long ago.
+            if (durable.isPresent()) { // Otherwise the timestamp has already been evicted.
                 writes.computeIfAbsent(new Write(entry.group(), durable.getAsLong()), added -> new ArrayList<>())
                         .add(entry);
             }
         }
         long offsetNanos = times.offsetNanos();
-        writes.forEach((write, together) -> trace(write, together, offsetNanos));
+        writes.forEach((write, batch) -> trace(write, batch, offsetNanos));
     }
 
-    private void trace(Write write, List<TracedEntry> together, long offsetNanos) {
-        List<Context> contexts = together.stream()
+    private void trace(Write write, List<TracedEntry> batch, long offsetNanos) {
+        List<Context> contexts = batch.stream()
                 .map(entry -> TraceContextCarrier.read(entry.context()))
                 .toList();
-        for (int i = 0; i < together.size(); i++) {
-            TracedEntry entry = together.get(i);
+        for (int i = 0; i < batch.size(); i++) {
+            TracedEntry entry = batch.get(i);
             OptionalLong appended = times.of(entry.group()).appended(entry.position());
             if (appended.isPresent()) {
                 SpanBuilder span = tracer.spanBuilder("uitto.write")
@@ -59,9 +59,8 @@ final class DiskWrites {
                         .setAttribute(Names.NODE, self.value())
                         .setAttribute(Names.TERM, entry.term())
                         .setAttribute(Names.INDEX, entry.index());
-                List<Context> others = i == 0
-                        ? contexts.subList(1, Math.min(contexts.size(), MOST_LINKS + 1))
-                        : contexts.subList(0, 1);
+                List<Context> others =
+                        i == 0 ? contexts.subList(1, Math.min(contexts.size(), MAX_LINKS + 1)) : contexts.subList(0, 1);
                 others.forEach(other -> span.addLink(Span.fromContext(other).getSpanContext()));
                 span.startSpan().end(offsetNanos + write.durableNanos(), TimeUnit.NANOSECONDS);
             }

@@ -12,8 +12,8 @@ import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 import org.uitto.replicated.internal.tracing.CommandTracer.Place;
 
 /**
- * From when the leader begins to handle a command to its answer. What happens in between is told in spans of its own, made afterwards:
- * by then it is known which entry was the command's. For one thread.
+ * The leader's span, from the start of handling a command to its reply. The child spans of the phases are created
+ * afterwards, once the command's log index is known. Not thread-safe.
  */
 final class HandlingSpan implements Handling {
     private static final long NO_INDEX = 0;
@@ -22,21 +22,23 @@ final class HandlingSpan implements Handling {
     private final Place place;
     private final Tracer tracer;
     private final LogProgressObserver times;
-    private final Consumer<TracedEntry> toldCommitted;
-    private final long beganNanos;
-    /** What to add to monotonic nanoseconds for those since 1970: the same for all spans of the command, so that they keep their order. */
+    private final Consumer<TracedEntry> onCommitted;
+    private final long startNanos;
+    /**
+     * The offset from monotonic to epoch nanoseconds. All spans of a command use the same one, so that they keep their
+     * order.
+     */
     private final long offsetNanos;
 
     private long index = NO_INDEX;
 
-    HandlingSpan(
-            Span span, Place place, Tracer tracer, LogProgressObserver times, Consumer<TracedEntry> toldCommitted) {
+    HandlingSpan(Span span, Place place, Tracer tracer, LogProgressObserver times, Consumer<TracedEntry> onCommitted) {
         this.span = span;
         this.place = place;
         this.tracer = tracer;
         this.times = times;
-        this.toldCommitted = toldCommitted;
-        this.beganNanos = times.now();
+        this.onCommitted = onCommitted;
+        this.startNanos = times.now();
         this.offsetNanos = times.offsetNanos();
         span.setAttribute(Names.NODE, place.node().value());
         span.setAttribute(Names.TERM, place.term());
@@ -61,19 +63,19 @@ final class HandlingSpan implements Handling {
             LogTimestamps log = times.of(place.group());
             OptionalLong appended = log.appended(new LogPosition(place.term(), index));
             OptionalLong committed = log.committed(index);
-            part("uitto.propose", OptionalLong.of(beganNanos), appended);
-            part("uitto.replicate", appended, committed);
-            part("uitto.apply", committed, OptionalLong.of(endNanos));
+            recordPhase("uitto.propose", OptionalLong.of(startNanos), appended);
+            recordPhase("uitto.replicate", appended, committed);
+            recordPhase("uitto.apply", committed, OptionalLong.of(endNanos));
             if (span.getSpanContext().isSampled()) {
                 String context = TraceContextCarrier.write(Context.root().with(span));
-                toldCommitted.accept(new TracedEntry(place.group(), place.term(), index, context));
+                onCommitted.accept(new TracedEntry(place.group(), place.term(), index, context));
             }
         }
         span.end(offsetNanos + endNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** A part of the way, unless it is too long ago that it began or ended. */
-    private void part(String name, OptionalLong fromNanos, OptionalLong toNanos) {
+    /** Creates the span of one phase, unless one of its timestamps has already been evicted. */
+    private void recordPhase(String name, OptionalLong fromNanos, OptionalLong toNanos) {
         if (fromNanos.isPresent() && toNanos.isPresent()) {
             tracer.spanBuilder(name)
                     .setParent(Context.root().with(span))

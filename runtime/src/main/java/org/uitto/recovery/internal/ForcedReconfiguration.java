@@ -32,34 +32,37 @@ import org.uitto.log.store.LogNotice.Recovered;
 import org.uitto.platform.Platform;
 
 /**
- * What has to be changed in the data of a surviving node for its group to begin again. The group gets another identity, which its lost nodes
- * know for that of its successor: should they ever come back, they end, see {@link GroupIdentity#succeeds}.
+ * Computes the changes to a surviving node's data that recover its group. The group gets a new identity, which the lost
+ * nodes recognize as the successor of theirs: if they ever come back, they stop. See {@link GroupIdentity#succeeds}.
  */
 final class ForcedReconfiguration {
     private final Platform platform;
-    private final Recovered present;
+    private final Recovered current;
     private final NodeId self;
 
-    ForcedReconfiguration(Recovered present, NodeId self, Platform platform) {
+    ForcedReconfiguration(Recovered current, NodeId self, Platform platform) {
         this.platform = platform;
-        this.present = present;
+        this.current = current;
         this.self = self;
     }
 
     private Optional<GroupIdentity> identity() {
-        return present.storage().group().or(() -> present.log().identityAt(Long.MAX_VALUE));
+        return current.storage().group().or(() -> current.log().identityAt(Long.MAX_VALUE));
     }
 
-    /** The group goes on with these data: this node decides alone until the other survivors have them. */
-    GroupIdentity with(
+    /**
+     * Bootstraps the new group from this node's data. This node is the only voter until the other survivors have caught
+     * up.
+     */
+    GroupIdentity bootstrap(
             LogPosition expected,
             long commitIndex,
             SortedMap<NodeId, String> survivors,
             Consumer<List<LogMutation>> disk) {
-        LogWindow log = present.log();
+        LogWindow log = current.log();
         if (!log.last().equals(expected)) {
-            throw new IllegalStateException("The log of " + self + " ends with entry " + log.last()
-                    + " by now, not with " + expected + ": somebody was there in between. Look at it anew");
+            throw new IllegalStateException("The log of " + self + " now ends with entry " + log.last() + ", not with "
+                    + expected + ": it has changed since the plan was made. Plan the recovery again");
         }
         StorageId storage = StorageId.drawn(platform.randomLong());
         GroupIdentity successor = identity()
@@ -73,20 +76,20 @@ final class ForcedReconfiguration {
                 LogRewriter.beginningWith(self, storage, members).speaking(version);
 
         List<LogMutation> changes = new ArrayList<>();
-        LogPosition begin = log.base();
+        LogPosition base = log.base();
         if (log.snapshot().isPresent()) {
             StoredSnapshot snapshot = log.snapshot().get();
-            begin = snapshot.position();
-            changes.add(new PrefixCompacted(decidedBy(configuration, snapshot), begin));
+            base = snapshot.position();
+            changes.add(new PrefixCompacted(withConfiguration(configuration, snapshot), base));
         }
-        cleaned(log, begin).ifPresent(changes::add);
+        cleaned(log, base).ifPresent(changes::add);
         long nowMillis = platform.currentTimeMillis();
         long term = LogRewriter.termBehind(
-                Math.max(log.last().term(), present.saved().term()), nowMillis);
+                Math.max(log.last().term(), current.saved().term()), nowMillis);
         int skippedCount = LogRewriter.indexesToSkip(log.last());
         EntriesAppended start = LogRewriter.starting(
                 log.last(),
-                Math.max(begin.index(), Math.min(commitIndex, log.last().index())),
+                Math.max(base.index(), Math.min(commitIndex, log.last().index())),
                 term,
                 successor,
                 skippedCount,
@@ -104,39 +107,40 @@ final class ForcedReconfiguration {
         return successor;
     }
 
-    /** Where the members had their data: also those that are left have them elsewhere from now on. */
+    /** Returns the storage ids of the former members. The survivors get new ones, so theirs are included. */
     private Set<StorageId> formerStorages() {
-        Set<StorageId> former = present.log()
+        Set<StorageId> former = current.log()
                 .configurations()
                 .flatMap(configuration -> configuration.members().values().stream())
                 .flatMap(member -> member.storage().stream())
                 .collect(Collectors.toSet());
-        former.addAll(present.storage().peers().values()); // Who has always been there is named nowhere else.
+        former.addAll(
+                current.storage().peers().values()); // The storages of the initial members are recorded only here.
         // The cluster from whose backup this group was restored is another group, and may be running.
         former.removeIf(storage ->
-                present.storage().hasGivenUp(storage) && !present.storage().hasFenced(storage));
+                current.storage().hasGivenUp(storage) && !current.storage().hasFenced(storage));
         return former;
     }
 
     /**
-     * Omits a storage that this node knows only from a greeting while its log names another one for that peer. It may be the new storage of
-     * the survivor that has already recovered, which must not be fenced.
+     * Omits a storage that this node knows only from a peer's hello while its log names another one for that peer. It
+     * may be the new storage of the survivor that has already recovered, which must not be fenced.
      */
     private Set<StorageId> formerStoragesOfJoiner() {
         Set<StorageId> former = formerStorages();
-        present.storage().peers().forEach((peer, greeted) -> {
-            List<StorageId> named = present.log()
+        current.storage().peers().forEach((peer, announced) -> {
+            List<StorageId> named = current.log()
                     .configurations()
                     .flatMap(configuration -> configuration.storageOf(peer).stream())
                     .toList();
-            if (!named.isEmpty() && !named.contains(greeted)) {
-                former.remove(greeted);
+            if (!named.isEmpty() && !named.contains(announced)) {
+                former.remove(announced);
             }
         });
         return former;
     }
 
-    private static StoredSnapshot decidedBy(Configuration configuration, StoredSnapshot snapshot) {
+    private static StoredSnapshot withConfiguration(Configuration configuration, StoredSnapshot snapshot) {
         SnapshotInfo info = snapshot.info();
         return new StoredSnapshot(
                 new SnapshotInfo(info.position(), configuration, info.lengthBytes(), info.checksum()),
@@ -144,14 +148,16 @@ final class ForcedReconfiguration {
                 snapshot.partBytes());
     }
 
-    /** The entries from the first on that has something of the former group's own; empty if none has. */
-    private static Optional<EntriesAppended> cleaned(LogWindow log, LogPosition begin) {
-        if (log.last().index() == begin.index()) {
+    /**
+     * Returns the rewritten entries, from the first that carries data specific to the former group; empty if none does.
+     */
+    private static Optional<EntriesAppended> cleaned(LogWindow log, LogPosition base) {
+        if (log.last().index() == base.index()) {
             return Optional.empty();
         }
         List<EntryBatch> clean = new ArrayList<>();
-        LogPosition prev = begin;
-        for (EntryBatch batch : log.read(begin.index() + 1, log.last().index(), Long.MAX_VALUE)) {
+        LogPosition prev = base;
+        for (EntryBatch batch : log.read(base.index() + 1, log.last().index(), Long.MAX_VALUE)) {
             EntryBatch cleaned = LogRewriter.cleaned(batch);
             if (!clean.isEmpty() || !cleaned.equals(batch)) {
                 clean.add(cleaned);
@@ -162,21 +168,23 @@ final class ForcedReconfiguration {
         return clean.isEmpty() ? Optional.empty() : Optional.of(new EntriesAppended(prev, clean));
     }
 
-    /** Of which group the data are; nothing is changed. */
-    GroupIdentity asItIs() {
+    /** Returns the identity of the group that the data belongs to. */
+    GroupIdentity requireIdentity() {
         return identity()
                 .orElseThrow(() -> new IllegalStateException("The group has no identity: it was never recovered"));
     }
 
-    /** These data are given up, for the group has begun again with those of another node, as {@code successor}. */
-    GroupIdentity without(GroupIdentity successor, Consumer<List<LogMutation>> disk) {
-        boolean hasNothing = present.log().last().index() == 0 && identity().isEmpty();
-        if (hasNothing || identity().filter(successor::equals).isPresent()) {
-            return successor; // It gets all from the others anyway, or was told before.
+    /**
+     * Discards this node's data so that it can join {@code successor}, which was bootstrapped from another node's data.
+     */
+    GroupIdentity discardAndJoin(GroupIdentity successor, Consumer<List<LogMutation>> disk) {
+        boolean isEmpty = current.log().last().index() == 0 && identity().isEmpty();
+        if (isEmpty || identity().filter(successor::equals).isPresent()) {
+            return successor; // The node is empty anyway, or has already joined.
         }
         if (identity().filter(successor::succeeds).isEmpty()) {
-            throw new IllegalStateException("The group that has begun again is not that of which " + self
-                    + " has data. They are left as they are");
+            throw new IllegalStateException("The recovered group is not a successor of the group that " + self
+                    + " has data of. The data is left unchanged");
         }
         disk.accept(List.of(
                 new LogDiscarded(),

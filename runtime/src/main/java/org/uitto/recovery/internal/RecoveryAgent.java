@@ -28,31 +28,31 @@ import org.uitto.recovery.RecoveryMessage.Outcome;
 import org.uitto.tls.internal.OperatorAccess;
 
 /**
- * Does on a node what {@link Recovery} has decided for a group of which most nodes are lost. One for each node. The replica is stopped meanwhile, and
- * its data are changed in one write: whatever fails, they are as before or as they are to be.
+ * Applies a {@link Recovery} to this node's data. There is one per node. The replica is stopped meanwhile, and its data
+ * is changed in one atomic write.
  */
 public final class RecoveryAgent {
-    /** Its name on each node. */
+    /** The actor's name on every node. */
     public static final String NAME = "uitto-new-beginnings";
 
-    private static final Duration PATIENCE_WITH_DISK = Duration.ofMinutes(1);
+    private static final Duration DISK_TIMEOUT = Duration.ofMinutes(1);
 
     /**
-     * What it is given.
+     * The agent's dependencies.
      *
      * @param self this node's id
-     * @param whileStopped stops the replica of a group, runs something that may block, and starts the replica again
+     * @param whileStopped stops the replica of a group, runs a task that may block, and restarts the replica
      * @param commitIndex asks the replica of a group for its commit index, which is not stored
      */
-    public record BeginningsSetup(
+    public record AgentSetup(
             NodeId self,
             BiFunction<GroupId, Runnable, CompletionStage<Void>> whileStopped,
             Function<GroupId, CompletionStage<Long>> commitIndex) {}
 
     private RecoveryAgent() {}
 
-    /** The actor that takes orders. */
-    public static Behavior<Order> create(BeginningsSetup setup) {
+    /** Creates the behavior. */
+    public static Behavior<Order> create(AgentSetup setup) {
         return Behaviors.supervise(Behaviors.<Order>setup(context -> Behaviors.receive(Order.class)
                         .onAnyMessage(order -> {
                             OperatorAccess.get(context.getSystem())
@@ -67,57 +67,66 @@ public final class RecoveryAgent {
     }
 
     /** A replica that does not reply counts as knowing of no commit beyond its snapshot. */
-    private static void prepare(ActorSystem<?> system, BeginningsSetup setup, Order order) {
+    private static void prepare(ActorSystem<?> system, AgentSetup setup, Order order) {
         setup.commitIndex()
                 .apply(order.group())
-                .exceptionally(silent -> 0L)
-                .thenAccept(commitIndex -> carryOut(system, setup, order, commitIndex))
+                .exceptionally(noReply -> 0L)
+                .thenAccept(commitIndex -> execute(system, setup, order, commitIndex))
                 .exceptionally(failure -> {
-                    system.log().error("The order {} failed", order, failure);
+                    system.log().error("Recovery request {} failed", order, failure);
                     return null;
                 });
     }
 
-    private static void carryOut(ActorSystem<?> system, BeginningsSetup setup, Order order, long commitIndex) {
-        List<GroupIdentity> identity = new CopyOnWriteArrayList<>(); // One, once it is done.
-        AtomicBoolean isSent = new AtomicBoolean();
+    private static void execute(ActorSystem<?> system, AgentSetup setup, Order order, long commitIndex) {
+        List<GroupIdentity> identity = new CopyOnWriteArrayList<>(); // Holds one element after success.
+        AtomicBoolean isWriteStarted = new AtomicBoolean();
         setup.whileStopped()
                 .apply(order.group(), () -> {
                     try (DataAtRest data = DataAtRest.open(
-                            system, order.group(), setup.self(), Platform.of(system)::randomLong, PATIENCE_WITH_DISK)) {
+                            system, order.group(), setup.self(), Platform.of(system)::randomLong, DISK_TIMEOUT)) {
                         identity.add(change(
                                 new ForcedReconfiguration(data.recovered(), setup.self(), Platform.of(system)),
                                 data,
                                 order,
                                 commitIndex,
-                                isSent));
+                                isWriteStarted));
                     }
                 })
                 .whenComplete((done, failure) -> {
                     Throwable cause = failure != null && failure.getCause() != null ? failure.getCause() : failure;
                     if (cause == null
-                            || !isSent.get()) { // What a disk has been given may still get there: nobody knows.
+                            || !isWriteStarted
+                                    .get()) { // A failed write may still reach the disk, so its outcome is not
+                        // reported.
                         order.replyTo()
                                 .tell(new Outcome(
                                         cause == null ? "" : String.valueOf(cause.getMessage()),
                                         identity.stream().findFirst()));
                     }
                     system.log()
-                            .warn("An operator has ordered {}: {}", order, cause == null ? "done" : cause.toString());
+                            .warn(
+                                    "Recovery request {} from an operator: {}",
+                                    order,
+                                    cause == null ? "done" : cause.toString());
                 });
     }
 
     private static GroupIdentity change(
-            ForcedReconfiguration beginning, DataAtRest data, Order order, long commitIndex, AtomicBoolean isSent) {
+            ForcedReconfiguration reconfiguration,
+            DataAtRest data,
+            Order order,
+            long commitIndex,
+            AtomicBoolean isWriteStarted) {
         Consumer<List<LogMutation>> disk = changes -> {
-            isSent.set(true);
+            isWriteStarted.set(true);
             data.write(changes);
         };
-        if (order instanceof BeginAgain again) {
-            return beginning.with(again.last(), commitIndex, again.survivors(), disk);
+        if (order instanceof BeginAgain bootstrap) {
+            return reconfiguration.bootstrap(bootstrap.last(), commitIndex, bootstrap.survivors(), disk);
         } else if (order instanceof Identify) {
-            return beginning.asItIs();
+            return reconfiguration.requireIdentity();
         }
-        return beginning.without(((JoinAnew) order).successor(), disk);
+        return reconfiguration.discardAndJoin(((JoinAnew) order).successor(), disk);
     }
 }

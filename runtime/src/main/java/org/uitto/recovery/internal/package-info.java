@@ -1,4 +1,4 @@
-/** What a node does to its own data when a group goes on after a loss, for Uitto alone. It may change with every release. */
+/** The node side of disaster recovery. Internal API: may change in any release. */
 @NullMarked
 package org.uitto.recovery.internal;
 

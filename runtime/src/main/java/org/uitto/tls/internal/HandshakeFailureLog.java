@@ -7,21 +7,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.tls.NodeKeys;
 
-/** Logs who was refused and why. Whoever is refused tries again and again: the same is said once in ten minutes. */
+/**
+ * Logs rejected connections and requests. A rejected peer keeps retrying, so each distinct message is logged at most
+ * once in ten minutes.
+ */
 public final class HandshakeFailureLog {
     private static final Logger LOG = LoggerFactory.getLogger(NodeKeys.class);
-    private static final long AGAIN_AFTER_NANOS = Duration.ofMinutes(10).toNanos();
-    private static final int MOST_SENTENCES = 100;
+    private static final long REPEAT_INTERVAL_NANOS = Duration.ofMinutes(10).toNanos();
+    private static final int MAX_MESSAGES = 100;
 
-    private final Map<String, Long> saidAtNanos = new HashMap<>();
+    private final Map<String, Long> loggedAtNanos = new HashMap<>();
 
-    /** Logs the refusal; {@code who} begins the sentence. */
-    public synchronized void log(String who, String why) {
+    /** Logs {@code event} and its {@code reason}, unless they were logged recently. */
+    public synchronized void log(String event, String reason) {
         long now = System.nanoTime();
-        saidAtNanos.values().removeIf(said -> now - said >= AGAIN_AFTER_NANOS);
-        String sentence = who + ": " + why;
-        if (saidAtNanos.size() < MOST_SENTENCES && saidAtNanos.putIfAbsent(sentence, now) == null) {
-            LOG.warn("{}", sentence);
+        loggedAtNanos.values().removeIf(logged -> now - logged >= REPEAT_INTERVAL_NANOS);
+        String message = event + ": " + reason;
+        if (loggedAtNanos.size() < MAX_MESSAGES && loggedAtNanos.putIfAbsent(message, now) == null) {
+            LOG.warn("{}", message);
         }
     }
 }

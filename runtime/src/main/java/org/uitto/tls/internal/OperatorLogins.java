@@ -55,18 +55,16 @@ public final class OperatorLogins {
      *
      * @param path with the address of the node
      * @param timeout for the first reply of the node
-     * @param asking sends the request to the given selection, wrapped by the given function
+     * @param send sends the request to the given selection, wrapped by the given function
      * @return fails with an {@link OperatorRefusedException} if the node refuses the login
      */
     public <T> CompletionStage<T> ask(
-            String path,
-            Duration timeout,
-            BiFunction<ActorSelection, UnaryOperator<Object>, CompletionStage<T>> asking) {
+            String path, Duration timeout, BiFunction<ActorSelection, UnaryOperator<Object>, CompletionStage<T>> send) {
         ActorPath target = ActorPaths.fromString(path);
         return token(target.address(), timeout)
                 .thenCompose(token -> token.isEmpty()
-                        ? asking.apply(Adapter.toClassic(system).actorSelection(path), request -> request)
-                        : asking.apply(
+                        ? send.apply(Adapter.toClassic(system).actorSelection(path), request -> request)
+                        : send.apply(
                                 gateway(target.address()),
                                 request -> new Authorized(token.get(), target.toStringWithoutAddress(), request)));
     }
@@ -105,8 +103,8 @@ public final class OperatorLogins {
                         system,
                         Patterns.askWithReplyTo(
                                 gateway(node), replyTo -> new Login(proof, Adapter.toTyped(replyTo)), LOGIN_TIMEOUT))
-                .thenApply(answer -> {
-                    LoginReply reply = (LoginReply) answer;
+                .thenApply(response -> {
+                    LoginReply reply = (LoginReply) response;
                     if (reply.token().isEmpty()) {
                         throw new OperatorRefusedException(reply.refusal());
                     }

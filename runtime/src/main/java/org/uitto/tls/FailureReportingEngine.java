@@ -11,37 +11,41 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 
-/** One connection's TLS, as another engine does it. Tells why it did not come about, which Pekko keeps to itself. */
-final class WatchedEngine extends SSLEngine {
+/** Delegates to another SSL engine and reports why the handshake failed, which Pekko does not log. */
+final class FailureReportingEngine extends SSLEngine {
     private static final int FIRST_TYPE = 20;
     private static final int LAST_TYPE = 23;
 
     private final SSLEngine engine;
-    private final Consumer<Exception> failed;
-    private volatile boolean heard;
-    private boolean told;
+    private final Consumer<Exception> onFailure;
+    private volatile boolean received;
+    private boolean reported;
 
-    /** @param failed is told once at most, with a {@link SpeaksNoTls} if the other side did not speak TLS */
-    WatchedEngine(SSLEngine engine, Consumer<Exception> failed) {
+    /**
+     * Wraps {@code engine}.
+     *
+     * @param onFailure called at most once; with a {@link NotTlsException} if the peer does not use TLS
+     */
+    FailureReportingEngine(SSLEngine engine, Consumer<Exception> onFailure) {
         super(engine.getPeerHost(), engine.getPeerPort());
         this.engine = engine;
-        this.failed = failed;
+        this.onFailure = onFailure;
     }
 
-    /** The other side said something that is no TLS, or hung up. */
-    static final class SpeaksNoTls extends Exception {
+    /** Signals that the peer sent something other than TLS, or closed the connection. */
+    static final class NotTlsException extends Exception {
         private static final long serialVersionUID = 1;
     }
 
-    /** Whether the other side has said anything yet. */
-    boolean hasHeard() {
-        return heard;
+    /** Returns whether any bytes have been received from the peer. */
+    boolean hasReceived() {
+        return received;
     }
 
-    private void tell(Exception reason) {
-        if (!told) {
-            told = true;
-            failed.accept(reason);
+    private void report(Exception reason) {
+        if (!reported) {
+            reported = true;
+            onFailure.accept(reason);
         }
     }
 
@@ -50,24 +54,24 @@ final class WatchedEngine extends SSLEngine {
         try {
             return engine.wrap(sources, offset, length, target);
         } catch (SSLException e) {
-            tell(e);
+            report(e);
             throw e;
         }
     }
 
     @Override
     public SSLEngineResult unwrap(ByteBuffer source, ByteBuffer[] targets, int offset, int length) throws SSLException {
-        if (!heard && source.hasRemaining()) {
-            heard = true;
+        if (!received && source.hasRemaining()) {
+            received = true;
             int type = source.get(source.position());
             if (type < FIRST_TYPE || type > LAST_TYPE) {
-                tell(new SpeaksNoTls());
+                report(new NotTlsException());
             }
         }
         try {
             return engine.unwrap(source, targets, offset, length);
         } catch (SSLException e) {
-            tell(e);
+            report(e);
             throw e;
         }
     }

@@ -1,0 +1,12 @@
+package org.uitto.tls;
+
+import java.security.cert.CertificateException;
+
+/** Signals that a peer's certificate was rejected, with an explanation for the operator. */
+final class CertificateRejectedException extends CertificateException {
+    private static final long serialVersionUID = 1;
+
+    CertificateRejectedException(String message, CertificateException reason) {
+        super(message, reason.getCause() == null ? reason : reason.getCause());
+    }
+}

@@ -15,12 +15,15 @@ import org.uitto.replicated.Immutable;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
 
-/** The seats of a show: held for ten minutes, and then sold or free again. Whoever prints tickets is told of each that is sold. */
+/**
+ * The seat reservations of a show. A seat is held for ten minutes, and is then sold or released. Each sale is delivered
+ * to a ticket printer at least once.
+ */
 public final class Seats extends ReplicatedBehavior<Seats.Command, Seats.Event, Seats.State> {
     private static final Duration HELD_FOR = Duration.ofMinutes(10);
     private static final Duration REMINDED_AFTER = Duration.ofSeconds(5);
 
-    /** What the actor is told. */
+    /** The commands of the actor. */
     public sealed interface Command extends KryoSerializable {}
 
     /** Holds a free seat for {@code guest}. */
@@ -29,31 +32,31 @@ public final class Seats extends ReplicatedBehavior<Seats.Command, Seats.Event, 
     /** Buys a seat that is held for {@code guest}. */
     public record Buy(String seat, String guest, ActorRef<StatusReply<String>> replyTo) implements Command {}
 
-    /** The ticket for a seat is printed. */
+    /** Confirms that the ticket for a seat was printed. */
     public record ConfirmPrinted(String seat) implements Command {}
 
-    /** From a timer: the time of a hold is over. */
+    /** Sent by a timer when a hold expires. */
     public record EndHold(String seat) implements Command {}
 
-    /** From a timer: there are tickets of which nobody has said that they are printed. */
+    /** Sent by a timer while there are unconfirmed tickets. */
     public record Remind() implements Command {}
 
-    /** What is replicated. */
+    /** The events of the actor. */
     public sealed interface Event extends KryoSerializable {}
 
-    /** A seat is held until then. */
+    /** A seat was put on hold until the given time. */
     public record Held(String seat, String guest, Instant until) implements Event {}
 
-    /** A seat is free again. */
+    /** A seat was released. */
     public record Freed(String seat) implements Event {}
 
-    /** A seat is sold, its ticket not yet printed. */
+    /** A seat was sold; its ticket is not yet printed. */
     public record Sold(String seat, String guest) implements Event {}
 
-    /** A ticket is printed. */
+    /** A ticket was printed. */
     public record Printed(String seat) implements Event {}
 
-    /** What there is to print. */
+    /** A ticket to print. */
     public record Ticket(String seat, String guest) {}
 
     /**
@@ -61,7 +64,7 @@ public final class Seats extends ReplicatedBehavior<Seats.Command, Seats.Event, 
      *
      * @param held by seat
      * @param sold the guests, by seat
-     * @param toPrint the guests whose tickets nobody has confirmed, by seat
+     * @param toPrint the guests whose tickets are unconfirmed, by seat
      */
     @Immutable
     public record State(TreeMap<String, Held> held, TreeMap<String, String> sold, TreeMap<String, String> toPrint)
@@ -87,10 +90,10 @@ public final class Seats extends ReplicatedBehavior<Seats.Command, Seats.Event, 
     private final Consumer<Ticket> printer;
 
     /**
-     * The seats of a show.
+     * Creates the behavior.
      *
-     * @param clock says until when a seat is held
-     * @param printer is told each ticket on the node that leads, and again until {@link ConfirmPrinted} comes
+     * @param clock determines when a hold expires
+     * @param printer called with each ticket on the leader, repeatedly until {@link ConfirmPrinted} arrives
      */
     public Seats(Clock clock, Consumer<Ticket> printer) {
         this.clock = clock;

@@ -1,4 +1,6 @@
-/** The seats of a show as a replicated actor: deadlines, a business "no", and another actor that is told for certain. */
+/**
+ * Seat reservations as a replicated actor: an example of timers, business-level rejections and at-least-once delivery.
+ */
 @NullMarked
 package org.uitto.samples.seats;
 

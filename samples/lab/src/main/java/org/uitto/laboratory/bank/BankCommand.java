@@ -12,15 +12,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code bank}: accounts that send each other money, and a page that shows them. */
+/** {@code bank}: runs transfers between accounts under faults, and shows them on a page. */
 @Command(
         name = "bank",
         description =
-                "Starts three nodes with accounts, each in a process of its own. Tellers carry money between the accounts while"
-                        + " leaders are killed, and each second all money is counted. Serves a page that shows it. Ends with a"
-                        + " verdict: every count must have come to what was paid in.")
+                "Starts three nodes with bank accounts, each in its own process. Tellers transfer money between the accounts while"
+                        + " leaders are killed, and the total is audited every second. Serves a page that shows the run. Ends with a"
+                        + " verdict: every audit must equal the amount deposited.")
 public final class BankCommand implements Callable<Integer> {
-    private static final int MOST_ACCOUNTS = 2_000;
+    private static final int MAX_ACCOUNTS = 2_000;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -28,20 +28,21 @@ public final class BankCommand implements Callable<Integer> {
     @Option(
             names = "--seconds",
             defaultValue = "60",
-            description = "How long leaders are killed. Default: ${DEFAULT-VALUE}.")
+            description = "How long to keep killing leaders. Default: ${DEFAULT-VALUE}.")
     private int seconds = 60;
 
     @Option(
             names = "--kill-every",
             defaultValue = "10",
             paramLabel = "SECONDS",
-            description = "How often; put off while a node is missing. 0 is never. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Interval between kills, postponed while a node is down; 0 for no kills. Default: ${DEFAULT-VALUE}.")
     private int killEvery = 10;
 
     @Option(
             names = "--moves",
             description =
-                    "After that a fourth and a fifth node come, and the first leaves. No command may fail meanwhile.")
+                    "Afterwards, adds a fourth and a fifth node and removes the first. No command may fail meanwhile.")
     private boolean moves;
 
     @Option(
@@ -56,18 +57,18 @@ public final class BankCommand implements Callable<Integer> {
         if (seconds < 1 || killEvery < 0) {
             throw new ParameterException(
                     spec.commandLine(), "--seconds must be 1 or more, and --kill-every 0 or more.");
-        } else if (accounts < 2 || accounts > MOST_ACCOUNTS) {
+        } else if (accounts < 2 || accounts > MAX_ACCOUNTS) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--accounts: " + accounts + " must be from 2 to " + MOST_ACCOUNTS
-                            + ", for all are counted each second. For more, see bench --entities.");
+                    "--accounts: " + accounts + " must be from 2 to " + MAX_ACCOUNTS
+                            + ", because all are audited every second. For more, see bench --entities.");
         }
         PrintWriter out = spec.commandLine().getOut();
-        BankResults books = new BankResults(accounts, line -> {
+        BankResults results = new BankResults(accounts, line -> {
             out.println(line);
             out.flush();
         });
-        try (BankRun run = new BankRun(books, moves)) {
+        try (BankRun run = new BankRun(results, moves)) {
             run.open();
             run.killLeaders(Duration.ofSeconds(seconds), Duration.ofSeconds(killEvery));
             if (moves) {
@@ -78,7 +79,7 @@ public final class BankCommand implements Callable<Integer> {
             out.println("verdict: failed because=\"" + e.getMessage() + "\"");
             return ExitCode.FAILED;
         }
-        out.println(books.verdict());
-        return books.isOk() ? ExitCode.OK : ExitCode.FAILED;
+        out.println(results.verdict());
+        return results.isOk() ? ExitCode.OK : ExitCode.FAILED;
     }
 }

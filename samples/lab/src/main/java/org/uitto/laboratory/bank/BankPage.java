@@ -17,23 +17,23 @@ import org.uitto.tools.web.WebAddress;
 import org.uitto.tools.web.WebFiles;
 import org.uitto.tools.web.WebServer;
 
-/** The page on which one watches the accounts. The command serves it itself, so it remains when a node is gone. */
+/** The page that shows the accounts. The command serves it itself, so it stays available when a node is down. */
 final class BankPage {
     private static final List<String> FILES = List.of("tokens.css", "bank.css", "bank.js", "icon.svg");
 
     private BankPage() {}
 
     /**
-     * Serves it at {@code own} until {@code system} ends.
+     * Serves the page at {@code own} until {@code system} terminates.
      *
-     * @param clusterPage where a node shows the groups
+     * @param clusterPage the URL of a node's cluster page
      */
-    static CompletionStage<?> serve(ActorSystem<?> system, WebAddress own, BankResults books, String clusterPage) {
+    static CompletionStage<?> serve(ActorSystem<?> system, WebAddress own, BankResults results, String clusterPage) {
         Route state = path(
                 "books",
                 () -> get(() -> complete(HttpEntities.create(
                         ContentTypes.APPLICATION_JSON,
-                        books.toJson().put("clusterPage", clusterPage).toString()))));
+                        results.toJson().put("clusterPage", clusterPage).toString()))));
         Route page = concat(state, WebFiles.of("bank", FILES));
         Route all = concat(WebFiles.entrance("/bank/"), pathPrefix("bank", () -> page));
         return WebServer.serve(system, own, own.host(), new SameOriginFilter(own, List.of(own)).around(all));

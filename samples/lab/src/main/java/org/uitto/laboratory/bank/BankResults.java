@@ -14,25 +14,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 
-/** All that was seen in a run of the bank, for its page and for its verdict. Thread-safe. */
+/** The observations of a bank run, for its page and its verdict. Thread-safe. */
 final class BankResults {
-    /** What each account begins with. */
+    /** The initial balance of each account. */
     static final long OPENING_BALANCE = 1_000;
 
     private static final int LINES_KEPT = 12;
 
-    /** What is done to the cluster. */
+    /** The phase of the run. */
     enum Phase {
         KILLS,
         MOVES
     }
 
     private final int accounts;
-    private final Consumer<String> say;
-    private final long begunNanos = System.nanoTime();
-    private final Deque<String> news = new ArrayDeque<>();
+    private final Consumer<String> log;
+    private final long startNanos = System.nanoTime();
+    private final Deque<String> recentLines = new ArrayDeque<>();
     private final List<String> violations = new ArrayList<>();
-    private final Map<Phase, Histogram> waitsMicros = new EnumMap<>(Phase.class);
+    private final Map<Phase, Histogram> latenciesMicros = new EnumMap<>(Phase.class);
     private Phase phase = Phase.KILLS;
     private List<Long> balances = List.of();
     private long counts;
@@ -41,27 +41,27 @@ final class BankResults {
     private int kills;
     private int moves;
 
-    /** @param say is told what happens, line by line */
-    BankResults(int accounts, Consumer<String> say) {
+    /** @param log receives one line per event */
+    BankResults(int accounts, Consumer<String> log) {
         this.accounts = accounts;
-        this.say = say;
+        this.log = log;
     }
 
     int accounts() {
         return accounts;
     }
 
-    synchronized void begin(Phase next) {
+    synchronized void enterPhase(Phase next) {
         phase = next;
     }
 
     synchronized void note(String text) {
-        String line = String.format(Locale.ROOT, "%6.1fs  %s", (System.nanoTime() - begunNanos) / 1e9, text);
-        news.addFirst(line);
-        if (news.size() > LINES_KEPT) {
-            news.removeLast();
+        String line = String.format(Locale.ROOT, "%6.1fs  %s", (System.nanoTime() - startNanos) / 1e9, text);
+        recentLines.addFirst(line);
+        if (recentLines.size() > LINES_KEPT) {
+            recentLines.removeLast();
         }
-        say.accept(line);
+        log.accept(line);
     }
 
     synchronized void killed(String what) {
@@ -78,12 +78,14 @@ final class BankResults {
         transfers++;
     }
 
-    /** An account has answered after so long. */
-    synchronized void waited(long nanos) {
-        waitsMicros.computeIfAbsent(phase, any -> new Histogram(3)).recordValue(TimeUnit.NANOSECONDS.toMicros(nanos));
+    /** Records the latency of a reply. */
+    synchronized void recordLatency(long nanos) {
+        latenciesMicros
+                .computeIfAbsent(phase, any -> new Histogram(3))
+                .recordValue(TimeUnit.NANOSECONDS.toMicros(nanos));
     }
 
-    /** A command got no answer. That may be while a leader is lost, and must not be while nodes come and go. */
+    /** Records a failed command. That is allowed while leaders are killed, but a violation while replicas move. */
     synchronized void failed(Throwable failure) {
         failures++;
         if (phase == Phase.MOVES) {
@@ -91,14 +93,14 @@ final class BankResults {
         }
     }
 
-    /** All accounts were looked at while no money was on its way. */
+    /** Records the balances of all accounts, read while no transfer was in flight. */
     synchronized void counted(List<Long> found) {
         counts++;
         balances = List.copyOf(found);
         if (money() != paidIn()) {
-            violated("count " + counts + " came to " + money() + ", and " + paidIn() + " were paid in");
+            violated("audit " + counts + " found a total of " + money() + ", but " + paidIn() + " were deposited");
         } else if (found.stream().anyMatch(balance -> balance < 0)) {
-            violated("count " + counts + " found an account overdrawn");
+            violated("audit " + counts + " found an account overdrawn");
         }
     }
 
@@ -121,12 +123,12 @@ final class BankResults {
         return violations.isEmpty() && counts > 0;
     }
 
-    /** One line for people and scripts. */
+    /** Returns the verdict line, for people and scripts. */
     synchronized String verdict() {
         StringBuilder line = new StringBuilder("verdict: " + (isOk() ? "ok" : "violated") + " money=" + money()
                 + " counts=" + counts + " transfers=" + transfers + " failed=" + failures + " kills=" + kills
                 + " moves=" + moves);
-        waitsMicros.forEach((during, micros) -> line.append(String.format(
+        latenciesMicros.forEach((during, micros) -> line.append(String.format(
                 Locale.ROOT,
                 " %1$s-p99-ms=%2$d %1$s-max-ms=%3$d",
                 during.name().toLowerCase(Locale.ROOT),
@@ -135,7 +137,7 @@ final class BankResults {
         return violations.isEmpty() ? line.toString() : line + " because=\"" + violations.get(0) + "\"";
     }
 
-    /** What the page shows. */
+    /** Returns the data of the page. */
     synchronized ObjectNode toJson() {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
@@ -149,7 +151,7 @@ final class BankResults {
         ArrayNode all = json.putArray("balances");
         balances.forEach(all::add);
         ArrayNode lines = json.putArray("news");
-        news.forEach(lines::add);
+        recentLines.forEach(lines::add);
         return json;
     }
 }

@@ -21,57 +21,57 @@ import org.uitto.laboratory.cluster.ClosedLoop;
 import org.uitto.samples.accounts.Account;
 import org.uitto.samples.accounts.Teller;
 
-/** What the bank does all day: tellers carry money for a second, then all of it is counted, and so on. */
+/** The bank's workload: alternates between one second of transfers and an audit of all balances. */
 final class BankWorkload {
-    /** For whatever is waited for. */
-    static final Duration PATIENCE = Duration.ofMinutes(2);
+    /** The timeout of every wait. */
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    private static final Duration BETWEEN_COUNTS = Duration.ofSeconds(1);
-    private static final Duration BETWEEN_PROBES = Duration.ofMillis(20);
+    private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration PROBE_INTERVAL = Duration.ofMillis(20);
     private static final int TELLERS = 16;
     private static final int LARGEST_AMOUNT = 400;
 
     private final ActorSystem<?> client;
-    private final BankResults books;
+    private final BankResults results;
     private final Teller teller;
-    private final CompletableFuture<Done> ended = new CompletableFuture<>();
+    private final CompletableFuture<Done> finished = new CompletableFuture<>();
     private volatile boolean isClosing;
 
-    BankWorkload(ActorSystem<?> client, BankResults books) {
+    BankWorkload(ActorSystem<?> client, BankResults results) {
         this.client = client;
-        this.books = books;
+        this.results = results;
         this.teller = new Teller(client);
     }
 
-    /** Pays money into all accounts, and goes on by itself until it is closed. */
+    /** Deposits the opening balances, and runs in the background until closed. */
     void open() throws InterruptedException, ExecutionException, TimeoutException {
-        ofAll(number -> deposit(number, BankResults.OPENING_BALANCE));
-        count();
-        Thread day = new Thread(this::work, "bank");
-        day.setDaemon(true);
-        day.start();
+        askAll(number -> deposit(number, BankResults.OPENING_BALANCE));
+        audit();
+        Thread thread = new Thread(this::work, "bank");
+        thread.setDaemon(true);
+        thread.start();
     }
 
-    /** Ends with a last count. */
+    /** Stops after a final audit. */
     void close() throws InterruptedException, ExecutionException, TimeoutException {
         isClosing = true;
-        ended.get(3 * PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        finished.get(3 * TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private void work() {
         Cancellable probing = client.scheduler()
-                .scheduleAtFixedRate(BETWEEN_PROBES, BETWEEN_PROBES, this::probe, client.executionContext());
+                .scheduleAtFixedRate(PROBE_INTERVAL, PROBE_INTERVAL, this::probe, client.executionContext());
         try {
             do {
                 ClosedLoop<Object, Done> tellers = new ClosedLoop<>(client, this::transfer, new Transfers());
                 tellers.start(TELLERS);
-                TimeUnit.NANOSECONDS.sleep(BETWEEN_COUNTS.toNanos());
-                joined(tellers.stop());
-                count();
+                TimeUnit.NANOSECONDS.sleep(AUDIT_INTERVAL.toNanos());
+                await(tellers.stop());
+                audit();
             } while (!isClosing);
-            ended.complete(Done.getInstance());
+            finished.complete(Done.getInstance());
         } catch (InterruptedException | ExecutionException | TimeoutException | RuntimeException e) {
-            ended.completeExceptionally(e);
+            finished.completeExceptionally(e);
         } finally {
             probing.cancel();
         }
@@ -79,58 +79,58 @@ final class BankWorkload {
 
     private CompletionStage<Done> transfer() {
         long amount = ThreadLocalRandom.current().nextInt(1, LARGEST_AMOUNT);
-        return teller.transfer(nameOf(drawn()), nameOf(drawn()), amount);
+        return teller.transfer(nameOf(randomAccount()), nameOf(randomAccount()), amount);
     }
 
     private final class Transfers implements ClosedLoop.Listener<Done> {
         @Override
         public void onReply(long sentNanos, Done reply) {
-            books.transferred();
+            results.transferred();
         }
 
         @Override
         public void onFailure(long sentNanos, Throwable failure) {
             Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-            if (!(cause instanceof StatusReply.ErrorMessage)) { // There was not as much in the account.
-                books.failed(cause);
+            if (!(cause instanceof StatusReply.ErrorMessage)) { // An ErrorMessage means insufficient funds.
+                results.failed(cause);
             }
         }
     }
 
-    /** Writes by the clock, not when the one before was answered: so a second of silence weighs as much as a second of answers. */
+    /** Measures latency at a fixed rate, independent of replies, to avoid coordinated omission. */
     private void probe() {
         long sentNanos = System.nanoTime();
-        var unused = deposit(drawn(), 0)
+        var unused = deposit(randomAccount(), 0)
                 .whenCompleteAsync(
                         (balance, failure) -> {
                             if (failure == null) {
-                                books.waited(System.nanoTime() - sentNanos);
-                            } else if (!ended.isDone()) {
-                                books.failed(failure);
+                                results.recordLatency(System.nanoTime() - sentNanos);
+                            } else if (!finished.isDone()) {
+                                results.failed(failure);
                             }
                         },
                         client.executionContext());
     }
 
-    /** By what the accounts say of themselves, once all that a teller has left on its way is where it was to go. */
-    private void count() throws InterruptedException, ExecutionException, TimeoutException {
-        joined(teller.finishAll());
-        books.counted(ofAll(number ->
-                account(number).<Account.State>ask(Account.Look::new, PATIENCE).thenApply(Account.State::balance)));
+    /** Completes all pending transfers, then reads every balance. */
+    private void audit() throws InterruptedException, ExecutionException, TimeoutException {
+        await(teller.finishAll());
+        results.counted(askAll(number ->
+                account(number).<Account.State>ask(Account.Look::new, TIMEOUT).thenApply(Account.State::balance)));
     }
 
-    private List<Long> ofAll(IntFunction<CompletionStage<Long>> question)
+    private List<Long> askAll(IntFunction<CompletionStage<Long>> request)
             throws InterruptedException, ExecutionException, TimeoutException {
-        List<Long> answers = new ArrayList<>();
-        for (CompletionStage<Long> asked :
-                IntStream.range(0, books.accounts()).mapToObj(question).toList()) {
-            answers.add(joined(asked));
+        List<Long> replies = new ArrayList<>();
+        for (CompletionStage<Long> pending :
+                IntStream.range(0, results.accounts()).mapToObj(request).toList()) {
+            replies.add(await(pending));
         }
-        return answers;
+        return replies;
     }
 
     private CompletionStage<Long> deposit(int number, long amount) {
-        return account(number).askWithStatus(replyTo -> new Account.Deposit(amount, replyTo), PATIENCE);
+        return account(number).askWithStatus(replyTo -> new Account.Deposit(amount, replyTo), TIMEOUT);
     }
 
     private EntityRef<Account.Command> account(int number) {
@@ -141,11 +141,11 @@ final class BankWorkload {
         return "account-" + (number + 1);
     }
 
-    private int drawn() {
-        return ThreadLocalRandom.current().nextInt(books.accounts());
+    private int randomAccount() {
+        return ThreadLocalRandom.current().nextInt(results.accounts());
     }
 
-    static <T> T joined(CompletionStage<T> stage) throws InterruptedException, ExecutionException, TimeoutException {
-        return stage.toCompletableFuture().get(2 * PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    static <T> T await(CompletionStage<T> stage) throws InterruptedException, ExecutionException, TimeoutException {
+        return stage.toCompletableFuture().get(2 * TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 }

@@ -1,4 +1,7 @@
-/** The accounts of {@link org.uitto.samples.accounts} at work, while leaders are killed and nodes come and go: {@code bank}. */
+/**
+ * The {@code bank} command, which runs the accounts of {@link org.uitto.samples.accounts} while leaders are killed and
+ * nodes join and leave.
+ */
 @NullMarked
 package org.uitto.laboratory.bank;
 

@@ -27,31 +27,31 @@ import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.replicated.Consistency;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** A cluster under load, and one client of it. Used by one thread. */
+/** A local cluster and one client that puts it under load. Used by one thread. */
 final class Bench implements AutoCloseable {
-    /** What the commands are. */
+    /** The type of operation to measure. */
     enum Kind {
         WRITE,
-        /** Writes through a stream that keeps their order. */
+        /** Writes through an order-preserving stream. */
         STREAM,
-        /** Linearizable, by the leader. */
+        /** Linearizable reads from the leader. */
         READ,
-        /** Linearizable, by the first replica, which asks the leader for an index. */
+        /** Linearizable reads from the first replica, which gets a read index from the leader. */
         READ_BY_ANY,
-        /** Linearizable, by the leader's lease if the nodes are set so, and else the same as READ. */
+        /** Linearizable reads using the leader's lease if leases are enabled; otherwise the same as READ. */
         READ_BY_LEASE,
-        /** What the first replica has. */
+        /** Local reads from the first replica. */
         READ_LOCAL,
-        /** No commands: a round trip over Pekko remoting to the leader's node and back, which Pekko itself answers. */
+        /** A baseline without commands: a Pekko remoting round trip to the leader's node. */
         PING;
 
         static final List<Kind> READS = List.of(READ, READ_BY_ANY, READ_BY_LEASE, READ_LOCAL);
     }
 
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(30);
-    private static final Duration READY_WITHIN = Duration.ofMinutes(2);
-    private static final Duration STATUS_WITHIN = Duration.ofSeconds(5);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final LocalCluster cluster;
     private final ActorSystem<Void> client;
@@ -66,7 +66,7 @@ final class Bench implements AutoCloseable {
     /**
      * Starts the nodes and waits until they agree on a leader.
      *
-     * @param leases whether leaders may answer by lease; all else is as by default
+     * @param leases whether to enable lease reads; all other settings are the defaults
      */
     static Bench start(int payloadBytes, boolean leases)
             throws InterruptedException, ExecutionException, TimeoutException {
@@ -94,20 +94,21 @@ final class Bench implements AutoCloseable {
     }
 
     private void awaitLeader() throws InterruptedException, ExecutionException, TimeoutException {
-        long deadlineNanos = System.nanoTime() + READY_WITHIN.toNanos();
+        long deadlineNanos = System.nanoTime() + READY_TIMEOUT.toNanos();
         while (!askReplicas().areComplete()) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                throw new TimeoutException("the nodes did not find a leader within " + READY_WITHIN.toSeconds() + " s");
+                throw new TimeoutException(
+                        "the nodes did not elect a leader within " + READY_TIMEOUT.toSeconds() + " s");
             }
-            TimeUnit.NANOSECONDS.sleep(LOOK_EVERY.toNanos());
+            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
         }
     }
 
     private Replicas askReplicas() throws InterruptedException, ExecutionException {
-        return Replicas.ask(client, cluster, SampleActor.LEDGER, STATUS_WITHIN).get();
+        return Replicas.ask(client, cluster, SampleActor.LEDGER, STATUS_TIMEOUT).get();
     }
 
-    /** Keeps {@code inFlight} commands under way for {@code duration}. */
+    /** Keeps {@code inFlight} commands in flight for {@code duration}. */
     Measurement run(Kind kind, int inFlight, Duration duration)
             throws InterruptedException, ExecutionException, TimeoutException {
         Latencies<AppendLog.Total> latencies = new Latencies<>();
@@ -120,21 +121,21 @@ final class Bench implements AutoCloseable {
         load.start(inFlight);
         TimeUnit.NANOSECONDS.sleep(duration.toNanos());
         while (!latencies
-                .hasBegun()) { // On a busy machine the first answer may take longer, and none is no measurement.
+                .hasBegun()) { // On a busy machine the first reply may come late, and a measurement needs at least one.
             TimeUnit.MILLISECONDS.sleep(1);
         }
         latencies.closed = true;
-        Duration lasted = Duration.ofNanos(System.nanoTime() - startNanos);
+        Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
         Duration serverCpu = cluster.cpuTime().minus(serverCpuBefore);
         Duration clientCpu = ownCpuTime().minus(clientCpuBefore);
         Duration gcPauses = GcPauses.of(cluster).minus(gcBefore);
         long diskWrites = askReplicas().diskWrites() - diskWritesBefore;
-        load.stop().get(ANSWER_WITHIN.toSeconds() * 3, TimeUnit.SECONDS);
+        load.stop().get(REPLY_TIMEOUT.toSeconds() * 3, TimeUnit.SECONDS);
         return new Measurement(
                 kind,
                 inFlight,
                 kind == Kind.WRITE || kind == Kind.STREAM ? payload.length : 0,
-                lasted,
+                elapsed,
                 latencies.nanos.getIntervalHistogram(),
                 serverCpu,
                 clientCpu,
@@ -143,7 +144,7 @@ final class Bench implements AutoCloseable {
                 latencies.errors.sum());
     }
 
-    /** A folder on the disk that the nodes' logs are on. */
+    /** Returns a directory on the disk that holds the nodes' logs. */
     Path folder() {
         return cluster.dataOf(cluster.nodes().get(0));
     }
@@ -152,42 +153,42 @@ final class Bench implements AutoCloseable {
             throws InterruptedException, ExecutionException, TimeoutException {
         ActorRef<AppendLog.Command> ledger = Raft.get(client).ref(AppendLog.Command.class, AppendLog.NAME);
         return switch (kind) {
-            case WRITE -> asking(listener, () -> ask(ledger, replyTo -> new AppendLog.Append(payload, replyTo)));
+            case WRITE -> closedLoop(listener, () -> ask(ledger, replyTo -> new AppendLog.Append(payload, replyTo)));
             case STREAM -> new StreamLoad(client, ledger, payload, listener);
-            case READ -> asking(listener, () -> ask(ledger, AppendLog.Count::new));
-            case READ_BY_ANY -> asking(listener, () -> read(Consistency.linearizable()));
-            case READ_BY_LEASE -> asking(listener, () -> read(Consistency.lease()));
-            case READ_LOCAL -> asking(listener, () -> read(Consistency.local()));
-            case PING -> pinging(listener);
+            case READ -> closedLoop(listener, () -> ask(ledger, AppendLog.Count::new));
+            case READ_BY_ANY -> closedLoop(listener, () -> read(Consistency.linearizable()));
+            case READ_BY_LEASE -> closedLoop(listener, () -> read(Consistency.lease()));
+            case READ_LOCAL -> closedLoop(listener, () -> read(Consistency.local()));
+            case PING -> pingLoad(listener);
         };
     }
 
-    private Load pinging(ClosedLoop.Listener<AppendLog.Total> listener)
+    private Load pingLoad(ClosedLoop.Listener<AppendLog.Total> listener)
             throws InterruptedException, ExecutionException, TimeoutException {
         awaitLeader();
-        String contact = cluster.contact(askReplicas().leader().orElseThrow());
+        String address = cluster.contact(askReplicas().leader().orElseThrow());
         org.apache.pekko.actor.ActorSystem classic = Adapter.toClassic(client);
-        ActorSelection nobodyYet = classic.actorSelection("pekko://" + client.name() + "@" + contact + "/user");
+        ActorSelection selection = classic.actorSelection("pekko://" + client.name() + "@" + address + "/user");
         org.apache.pekko.actor.ActorRef guardian =
-                nobodyYet.resolveOne(ANSWER_WITHIN).toCompletableFuture().get();
+                selection.resolveOne(REPLY_TIMEOUT).toCompletableFuture().get();
         AppendLog.Total nothing = new AppendLog.Total(0, 0);
-        return asking(
+        return closedLoop(
                 listener,
-                () -> Patterns.ask(guardian, new Identify(""), ANSWER_WITHIN).thenApply(identity -> nothing));
+                () -> Patterns.ask(guardian, new Identify(""), REPLY_TIMEOUT).thenApply(identity -> nothing));
     }
 
-    private Load asking(
-            ClosedLoop.Listener<AppendLog.Total> listener, Supplier<CompletionStage<AppendLog.Total>> question) {
-        return new ClosedLoop<AppendLog.Command, AppendLog.Total>(client, question, listener);
+    private Load closedLoop(
+            ClosedLoop.Listener<AppendLog.Total> listener, Supplier<CompletionStage<AppendLog.Total>> request) {
+        return new ClosedLoop<AppendLog.Command, AppendLog.Total>(client, request, listener);
     }
 
     private CompletionStage<AppendLog.Total> ask(
             ActorRef<AppendLog.Command> ledger, Function<ActorRef<AppendLog.Total>, AppendLog.Command> command) {
-        return AskPattern.ask(ledger, command::apply, ANSWER_WITHIN, client.scheduler());
+        return AskPattern.ask(ledger, command::apply, REPLY_TIMEOUT, client.scheduler());
     }
 
     private CompletionStage<AppendLog.Total> read(Consistency consistency) {
-        return Raft.get(client).read(AppendLog.NAME, consistency, AppendLog.Count::new, ANSWER_WITHIN);
+        return Raft.get(client).read(AppendLog.NAME, consistency, AppendLog.Count::new, REPLY_TIMEOUT);
     }
 
     private static Duration ownCpuTime() {

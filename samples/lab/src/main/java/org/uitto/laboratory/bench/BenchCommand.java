@@ -26,56 +26,54 @@ import picocli.CommandLine.Spec;
 /** {@code bench}: measures throughput and latency. */
 @Command(
         name = "bench",
-        description = "Measures three nodes on this machine, each in a process of its own with an fsynced log, and one"
-                + " client process, which keeps a number of commands in flight. First all are warmed up together,"
-                + " three times as long as each configuration, at the largest number in flight.")
+        description = "Benchmarks three nodes on this machine, each in its own process with an fsynced log, from one"
+                + " client process that keeps a fixed number of commands in flight. An initial warm-up runs at the"
+                + " largest number in flight, for three times the warm-up of each configuration.")
 public final class BenchCommand implements Callable<Integer> {
-    /** What else can be measured: one thing at a time. */
-    private static final class Instead {
+    /** The alternative benchmarks, which are mutually exclusive. */
+    private static final class Alternative {
         @Option(
                 names = "--groups",
                 paramLabel = "COUNT",
-                description =
-                        "Measures instead what so many groups on the nodes cost: idle, when a node starts again, and at"
-                                + " work. Each step takes --seconds.")
+                description = "Measures instead the cost of COUNT groups: when idle, when a node restarts, and under"
+                        + " load. Each step lasts --seconds.")
         private int groups;
 
         @Option(
                 names = "--entities",
                 paramLabel = "COUNT",
                 description =
-                        "Measures instead what so many entities of 100 bytes do with 256 writes in flight, beside one replicated"
-                                + " actor, and what they take. For another third of --seconds it measures them with 16 in flight.")
+                        "Measures instead the throughput and resource use of COUNT entities of 100 bytes with 256 writes in flight,"
+                                + " compared with one replicated actor; then, for a third of --seconds, with 16 in flight.")
         private int entities;
 
         @Option(
                 names = "--metrics",
                 paramLabel = "GROUPS",
                 description =
-                        "Measures instead what the meters of so many groups cost: what a node loses of its writes, in eight rounds of"
-                                + " twice --seconds, and how long a scrape takes.")
+                        "Measures instead the overhead of metrics for GROUPS groups: the loss of write throughput, in eight rounds of"
+                                + " twice --seconds, and the duration of a scrape.")
         private int metrics;
 
         @Option(
                 names = "--overload",
                 paramLabel = "SECONDS",
                 description =
-                        "Measures instead what happens when for so long twice as many writes are sent as can be done.")
+                        "Measures instead the behavior under overload: sends writes at twice the capacity for SECONDS.")
         private int overload;
 
         @Option(
                 names = "--state",
                 paramLabel = "MIB",
                 description =
-                        "Measures instead what small writes take while nodes take snapshots of a state of this size, and while a"
-                                + " follower takes one over; --in-flight says how many writes are under way.")
+                        "Measures instead the latency of small writes while nodes snapshot a state of this size, and while a"
+                                + " follower installs a snapshot; --in-flight sets the number of writes in flight.")
         private int state;
 
         @Option(
                 names = "--lone",
-                description =
-                        "Measures instead what one command takes while nothing else is under way, beside two bare round"
-                                + " trips and an fsync, in three rounds of --seconds each.")
+                description = "Measures instead the latency of a single command in flight, compared with two bare round"
+                        + " trips and an fsync, in three rounds of --seconds each.")
         private boolean lone;
     }
 
@@ -90,7 +88,7 @@ public final class BenchCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "1,16,256,1024",
             paramLabel = "COUNT",
-            description = "The configurations: how many commands are in flight. Default: ${DEFAULT-VALUE}.")
+            description = "The number of commands in flight, one value per configuration. Default: ${DEFAULT-VALUE}.")
     private List<Integer> inFlight = List.of();
 
     @Option(
@@ -102,46 +100,47 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Option(
             names = "--seconds",
-            description = "How long to measure each. Default: 10; 30 with --entities, so that snapshots fall into it.")
+            description =
+                    "How long to measure each configuration. Default: 10; 30 with --entities, to include snapshots.")
     private @Nullable Integer seconds;
 
     @Option(
             names = "--warmup",
             paramLabel = "SECONDS",
-            description = "How long to warm each up. Default: 5; 45 with --entities.")
+            description = "How long to warm up each configuration. Default: 5; 45 with --entities.")
     private @Nullable Integer warmup;
 
     @Option(
             names = "--reads",
             description =
-                    "Measures reads as well: linearizable by the leader, by any replica and by the leader's lease (which is on then), and local.")
+                    "Also measures reads: linearizable from the leader, from any replica and by leader lease (which this enables), and local.")
     private boolean reads;
 
     @Option(
             names = "--stream",
-            description = "Measures writes through one stream that keeps their order, instead of single asks.")
+            description = "Sends the writes through one order-preserving stream instead of individual asks.")
     private boolean stream;
 
     @ArgGroup
-    private Instead instead = new Instead();
+    private Alternative alternative = new Alternative();
 
     @Option(
             names = "--entity-groups",
             defaultValue = "1",
             paramLabel = "COUNT",
-            description = "Over how many groups the --entities are spread. Default: ${DEFAULT-VALUE}.")
+            description = "The number of groups over which the --entities are spread. Default: ${DEFAULT-VALUE}.")
     private int entityGroups = 1;
 
     @Option(
             names = "--report",
             paramLabel = "FILE",
-            description = "Writes a page with curves of throughput against latency, which needs no other file.")
+            description = "Writes a self-contained HTML page with charts of latency against throughput.")
     private @Nullable Path report;
 
     @Option(
             names = "--beside",
             paramLabel = "FILE",
-            description = "What other systems did, for the report: the lines of JSON that their harness prints.")
+            description = "Results of other systems to add to the report, as the JSON lines that their harness prints.")
     private @Nullable Path beside;
 
     @Option(names = "--json", description = "Prints one line of JSON per configuration instead of a table.")
@@ -151,7 +150,7 @@ public final class BenchCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException, ExecutionException, TimeoutException, IOException {
         check();
         PrintWriter out = spec.commandLine().getOut();
-        Optional<Map<String, Object>> figures = measureInstead(warming(), measuring());
+        Optional<Map<String, Object>> figures = measureAlternative(warmupTime(), measureTime());
         if (figures.isPresent()) {
             print(out, figures.get());
             return ExitCode.OK;
@@ -167,39 +166,39 @@ public final class BenchCommand implements Callable<Integer> {
         return measured.stream().allMatch(measurement -> measurement.errors() == 0) ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    private Duration measuring() {
-        return Duration.ofSeconds(seconds != null ? seconds : instead.entities > 0 ? 30 : 10);
+    private Duration measureTime() {
+        return Duration.ofSeconds(seconds != null ? seconds : alternative.entities > 0 ? 30 : 10);
     }
 
-    private Duration warming() {
-        return Duration.ofSeconds(warmup != null ? warmup : instead.entities > 0 ? 45 : 5);
+    private Duration warmupTime() {
+        return Duration.ofSeconds(warmup != null ? warmup : alternative.entities > 0 ? 45 : 5);
     }
 
-    private Optional<Map<String, Object>> measureInstead(Duration warming, Duration measuring)
+    private Optional<Map<String, Object>> measureAlternative(Duration warmupTime, Duration measureTime)
             throws InterruptedException, ExecutionException, TimeoutException, IOException {
-        if (instead.groups > 0) {
-            try (GroupsBench bench = new GroupsBench(instead.groups)) {
-                return Optional.of(bench.measure(measuring));
+        if (alternative.groups > 0) {
+            try (GroupsBench bench = new GroupsBench(alternative.groups)) {
+                return Optional.of(bench.measure(measureTime));
             }
-        } else if (instead.entities > 0) {
-            try (EntitiesBench bench = new EntitiesBench(instead.entities, entityGroups)) {
-                return Optional.of(bench.measure(warming, measuring));
+        } else if (alternative.entities > 0) {
+            try (EntitiesBench bench = new EntitiesBench(alternative.entities, entityGroups)) {
+                return Optional.of(bench.measure(warmupTime, measureTime));
             }
-        } else if (instead.metrics > 0) {
-            try (MetricsBench bench = new MetricsBench(instead.metrics)) {
-                return Optional.of(bench.measure(warming, measuring));
+        } else if (alternative.metrics > 0) {
+            try (MetricsBench bench = new MetricsBench(alternative.metrics)) {
+                return Optional.of(bench.measure(warmupTime, measureTime));
             }
-        } else if (instead.overload > 0) {
+        } else if (alternative.overload > 0) {
             try (OverloadBench bench = new OverloadBench()) {
-                return Optional.of(bench.measure(warming, measuring, Duration.ofSeconds(instead.overload)));
+                return Optional.of(bench.measure(warmupTime, measureTime, Duration.ofSeconds(alternative.overload)));
             }
-        } else if (instead.state > 0) {
-            try (StateBench bench = new StateBench(new StateBench.Size(instead.state, inFlight.get(0)))) {
-                return Optional.of(bench.measure(measuring));
+        } else if (alternative.state > 0) {
+            try (StateBench bench = new StateBench(new StateBench.Size(alternative.state, inFlight.get(0)))) {
+                return Optional.of(bench.measure(measureTime));
             }
-        } else if (instead.lone) {
+        } else if (alternative.lone) {
             try (Bench bench = Bench.start(payload, false)) {
-                return Optional.of(new SingleCommandBench(bench, payload).measure(warming, measuring));
+                return Optional.of(new SingleCommandBench(bench, payload).measure(warmupTime, measureTime));
             }
         }
         return Optional.empty();
@@ -225,21 +224,21 @@ public final class BenchCommand implements Callable<Integer> {
     private List<Measurement> measure(PrintWriter out)
             throws InterruptedException, ExecutionException, TimeoutException, JsonProcessingException {
         List<Bench.Kind> kinds = kinds();
-        Duration warming = warming();
+        Duration warmupTime = warmupTime();
         ObjectMapper mapper = new ObjectMapper();
         List<Measurement> all = new ArrayList<>();
         try (Bench bench = Bench.start(payload, reads)) {
             int largest = inFlight.stream().mapToInt(Integer::intValue).max().orElseThrow();
             for (Bench.Kind kind : kinds) {
-                bench.run(kind, largest, warming.multipliedBy(FIRST_WARMUP_FACTOR));
+                bench.run(kind, largest, warmupTime.multipliedBy(FIRST_WARMUP_FACTOR));
             }
             if (!json) {
                 out.println(Measurement.HEADER);
             }
             for (Bench.Kind kind : kinds) {
                 for (int count : inFlight) {
-                    bench.run(kind, count, warming);
-                    Measurement measured = bench.run(kind, count, measuring());
+                    bench.run(kind, count, warmupTime);
+                    Measurement measured = bench.run(kind, count, measureTime());
                     out.println(json ? mapper.writeValueAsString(measured.fields()) : measured.row());
                     out.flush();
                     all.add(measured);
@@ -259,36 +258,36 @@ public final class BenchCommand implements Callable<Integer> {
 
     private void check() {
         if (inFlight.stream().anyMatch(count -> count < 1 || count > 50_000)) {
-            throw refused("--in-flight: each must be from 1 to 50000.");
+            throw invalid("--in-flight: each must be from 1 to 50000.");
         } else if (payload < 0 || payload > MAX_PAYLOAD_BYTES) {
-            throw refused("--payload: must be from 0 to " + MAX_PAYLOAD_BYTES + " bytes.");
-        } else if (instead.groups < 0 || instead.groups > 10_000) {
-            throw refused("--groups must be from 1 to 10000.");
-        } else if (instead.entities < 0 || instead.entities > 5_000_000) {
-            throw refused("--entities must be from 1 to 5000000.");
+            throw invalid("--payload: must be from 0 to " + MAX_PAYLOAD_BYTES + " bytes.");
+        } else if (alternative.groups < 0 || alternative.groups > 10_000) {
+            throw invalid("--groups must be from 1 to 10000.");
+        } else if (alternative.entities < 0 || alternative.entities > 5_000_000) {
+            throw invalid("--entities must be from 1 to 5000000.");
         } else if (entityGroups < 1 || entityGroups > 128) {
-            throw refused("--entity-groups must be from 1 to 128.");
-        } else if (entityGroups > 1 && instead.entities == 0) {
-            throw refused("--entity-groups is for --entities.");
-        } else if (instead.metrics < 0 || instead.metrics > 10_000) {
-            throw refused("--metrics must be from 1 to 10000.");
-        } else if (instead.overload < 0) {
-            throw refused("--overload must be 1 or more.");
-        } else if (instead.state < 0 || instead.state > 8192) {
-            throw refused("--state must be from 1 to 8192.");
-        } else if (instead.state > 0 && inFlight.size() != 1) {
-            throw refused("--state needs one number, such as --in-flight 64.");
-        } else if (measuring().toSeconds() < 1 || warming().isNegative()) {
-            throw refused("--seconds must be 1 or more, and --warmup 0 or more.");
+            throw invalid("--entity-groups must be from 1 to 128.");
+        } else if (entityGroups > 1 && alternative.entities == 0) {
+            throw invalid("--entity-groups is for --entities.");
+        } else if (alternative.metrics < 0 || alternative.metrics > 10_000) {
+            throw invalid("--metrics must be from 1 to 10000.");
+        } else if (alternative.overload < 0) {
+            throw invalid("--overload must be 1 or more.");
+        } else if (alternative.state < 0 || alternative.state > 8192) {
+            throw invalid("--state must be from 1 to 8192.");
+        } else if (alternative.state > 0 && inFlight.size() != 1) {
+            throw invalid("--state needs one number, such as --in-flight 64.");
+        } else if (measureTime().toSeconds() < 1 || warmupTime().isNegative()) {
+            throw invalid("--seconds must be 1 or more, and --warmup 0 or more.");
         } else if (beside != null && report == null) {
-            throw refused("--beside is for a --report.");
+            throw invalid("--beside is for a --report.");
         }
         if (beside != null && !Files.isReadable(beside)) {
-            throw refused("--beside: " + beside + " can't be read.");
+            throw invalid("--beside: " + beside + " can't be read.");
         }
     }
 
-    private ParameterException refused(String problem) {
+    private ParameterException invalid(String problem) {
         return new ParameterException(spec.commandLine(), problem);
     }
 }

@@ -11,17 +11,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
-/** Curves of throughput against latency, and the figures behind them, as a page of HTML that needs nothing beside itself. */
+/** A self-contained HTML page with charts of latency against throughput, and the underlying figures. */
 final class BenchReport {
     /**
-     * What one configuration did.
+     * The result of one configuration.
      *
-     * @param system what was measured
+     * @param system the measured system
      * @param operation such as "write"
-     * @param perSecond how many were answered
-     * @param serverCpuMillis of all nodes together for 1,000 answers
-     * @param clientCpuMillis of the client for 1,000 answers
-     * @param work what the nodes did for it, if that is known
+     * @param perSecond the throughput
+     * @param serverCpuMillis the CPU time of all nodes per 1,000 replies
+     * @param clientCpuMillis the CPU time of the client per 1,000 replies
+     * @param work the nodes' GC and disk activity, if known
      */
     record Point(
             String system,
@@ -41,10 +41,10 @@ final class BenchReport {
     }
 
     /**
-     * What all nodes together did.
+     * The GC and disk activity of all nodes together.
      *
-     * @param gcPauseMillis for how long garbage collection has stopped them, in each second
-     * @param fsyncs for how many their logs have waited, for 1,000 answers
+     * @param gcPauseMillis the GC pause time per second
+     * @param fsyncs the number of log fsyncs per 1,000 replies
      */
     record NodeWork(double gcPauseMillis, double fsyncs) {}
 
@@ -62,7 +62,7 @@ final class BenchReport {
                 .add(point));
     }
 
-    /** The point that a line of the harness for several systems tells of; empty if it tells of something else. */
+    /** Parses a line of the multi-system harness; empty if it is not a throughput result. */
     static Optional<Point> ofPeer(String line) throws JsonProcessingException {
         JsonNode peer = new ObjectMapper().readTree(line);
         if (!peer.hasNonNull("ops_per_s")) {
@@ -84,7 +84,7 @@ final class BenchReport {
                 Optional.empty()));
     }
 
-    /** The page. */
+    /** Renders the page. */
     String html() {
         StringBuilder page = new StringBuilder();
         page.append("<!DOCTYPE html>\n"
@@ -206,19 +206,19 @@ final class BenchReport {
     /** A logarithmic axis between two powers of ten. */
     private record Axis(int from, int to) {
         static Axis over(double[] values) {
-            double least = Double.MAX_VALUE;
-            double most = Double.MIN_NORMAL;
+            double min = Double.MAX_VALUE;
+            double max = Double.MIN_NORMAL;
             for (double value : values) {
                 if (value > 0) {
-                    least = Math.min(least, value);
-                    most = Math.max(most, value);
+                    min = Math.min(min, value);
+                    max = Math.max(max, value);
                 }
             }
-            if (least > most) {
+            if (min > max) {
                 return new Axis(0, 1);
             }
-            int from = (int) Math.floor(Math.log10(least));
-            return new Axis(from, Math.max(from + 1, (int) Math.ceil(Math.log10(most))));
+            int from = (int) Math.floor(Math.log10(min));
+            return new Axis(from, Math.max(from + 1, (int) Math.ceil(Math.log10(max))));
         }
 
         double share(double value) {

@@ -33,7 +33,7 @@ class BooksTest {
         books.failed(new TimeoutException());
         assertTrue(books.isOk(), books::verdict);
 
-        books.begin(BankResults.Phase.MOVES);
+        books.enterPhase(BankResults.Phase.MOVES);
         books.failed(new TimeoutException());
 
         assertFalse(books.isOk());

@@ -59,7 +59,7 @@ final class Bytes implements StringValue, Comparable<Bytes> {
     }
 
     @Override
-    public List<Bytes> pieces() {
+    public List<Bytes> chunks() {
         return List.of(this);
     }
 

@@ -102,7 +102,7 @@ final class ChunkedString implements StringValue {
     }
 
     @Override
-    public List<Bytes> pieces() {
+    public List<Bytes> chunks() {
         List<Bytes> all = new ArrayList<>();
         for (Bytes[] group : groups) {
             all.addAll(Arrays.asList(group));

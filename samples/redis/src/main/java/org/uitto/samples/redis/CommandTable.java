@@ -27,7 +27,7 @@ final class CommandTable {
     /** Returns the table of all commands that run on the {@link Keyspace}. */
     static CommandTable ofKeyspace() {
         CommandTable all = new CommandTable();
-        StoreCommands.addTo(all);
+        InternalCommands.addTo(all);
         BitCommands.addTo(all);
         KeyCommands.addTo(all);
         DumpCommands.addTo(all);
@@ -35,7 +35,7 @@ final class CommandTable {
         StreamCommands.addTo(all);
         HashCommands.addTo(all);
         SetCommands.addTo(all);
-        ScoreCommands.addTo(all);
+        SortedSetCommands.addTo(all);
         ListCommands.addTo(all);
         SortCommands.addTo(all);
         return all;
@@ -72,7 +72,7 @@ final class CommandTable {
     /** Returns the top-level commands that are visible to clients. */
     Collection<Command> all() {
         return byName.values().stream()
-                .filter(each -> !each.isSubcommand() && !each.name().startsWith(StoreCommands.PREFIX))
+                .filter(each -> !each.isSubcommand() && !each.name().startsWith(InternalCommands.PREFIX))
                 .toList();
     }
 

@@ -142,7 +142,7 @@ final class ConnectionCommands {
     }
 
     private Reply reset(Client client, List<Bytes> arguments) {
-        TransactionCommands.forget(client);
+        TransactionCommands.reset(client);
         server.channels().unsubscribeAll(client);
         client.name = "";
         client.isResp3 = false;

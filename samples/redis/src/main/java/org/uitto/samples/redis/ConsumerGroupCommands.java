@@ -19,13 +19,13 @@ final class ConsumerGroupCommands {
     private record Options(boolean isMakingStream, long entriesRead) {
         static Options of(Call call, boolean isCreating) {
             boolean isMakingStream = false;
-            long entriesRead = StreamGroup.UNKNOWN;
+            long entriesRead = ConsumerGroup.UNKNOWN;
             for (int i = 5; i < call.count(); i++) {
                 if (isCreating && call.is(i, "MKSTREAM")) {
                     isMakingStream = true;
                 } else if (call.is(i, "ENTRIESREAD") && i + 1 < call.count()) {
                     entriesRead = call.integer(++i);
-                    if (entriesRead < StreamGroup.UNKNOWN) {
+                    if (entriesRead < ConsumerGroup.UNKNOWN) {
                         throw new RedisError("ERR value for ENTRIESREAD must be positive or -1");
                     }
                 } else {
@@ -49,8 +49,8 @@ final class ConsumerGroupCommands {
         return existing(call.get(call.arg(2), Stream.class));
     }
 
-    private static StreamGroup group(Call call, Stream stream) {
-        StreamGroup group = stream.groups().get(call.arg(3));
+    private static ConsumerGroup group(Call call, Stream stream) {
+        ConsumerGroup group = stream.groups().get(call.arg(3));
         if (group == null) {
             throw noGroup(call);
         }
@@ -71,14 +71,14 @@ final class ConsumerGroupCommands {
         if (stream.groups().contains(call.arg(3))) {
             throw new RedisError("BUSYGROUP Consumer Group name already exists");
         }
-        call.put(call.arg(2), stream.with(call.arg(3), StreamGroup.from(id, options.entriesRead)));
+        call.put(call.arg(2), stream.with(call.arg(3), ConsumerGroup.from(id, options.entriesRead)));
         return Reply.OK;
     }
 
     private static Reply setId(Call call) {
         Options options = Options.of(call, false);
         Stream stream = stream(call);
-        StreamGroup group = group(call, stream);
+        ConsumerGroup group = group(call, stream);
         StreamId id = call.is(4, "$") ? stream.last() : StreamId.of(call.arg(4), 0);
         call.put(call.arg(2), stream.with(call.arg(3), group.at(id, options.entriesRead)));
         return Reply.OK;
@@ -95,7 +95,7 @@ final class ConsumerGroupCommands {
 
     private static Reply createConsumer(Call call) {
         Stream stream = stream(call);
-        StreamGroup group = group(call, stream);
+        ConsumerGroup group = group(call, stream);
         if (group.consumers().contains(call.arg(4))) {
             return Reply.ZERO;
         }
@@ -105,7 +105,7 @@ final class ConsumerGroupCommands {
 
     private static Reply deleteConsumer(Call call) {
         Stream stream = stream(call);
-        StreamGroup group = group(call, stream);
+        ConsumerGroup group = group(call, stream);
         if (group.consumers().contains(call.arg(4))) {
             call.put(call.arg(2), stream.with(call.arg(3), group.without(call.arg(4))));
         }

@@ -137,7 +137,7 @@ final class KeyCommands {
     }
 
     private static Reply randomKey(Call call) {
-        Table<Keyspace.Entry> entries = call.keyspace().entries();
+        HashTrie<Keyspace.Entry> entries = call.keyspace().entries();
         Random random = call.random();
         for (int tries = 0; tries < 100 && !entries.isEmpty(); tries++) {
             Bytes key = entries.from(random.nextInt(entries.size())).next().getKey();

@@ -50,16 +50,20 @@ final class Keyspace implements KryoSerializable {
     private record Metadata(long timeMillis, PubSubBacklog backlog, Map<ReplicatedConfig, Long> settings) {}
 
     static final Keyspace EMPTY = new Keyspace(
-            Table.empty(), Tree.empty(Deadline.ORDER), 0, EMPTY_BYTES, new Metadata(0, PubSubBacklog.EMPTY, Map.of()));
+            HashTrie.empty(),
+            Tree.empty(Deadline.ORDER),
+            0,
+            EMPTY_BYTES,
+            new Metadata(0, PubSubBacklog.EMPTY, Map.of()));
 
-    private final Table<Entry> entries;
+    private final HashTrie<Entry> entries;
     private final Tree<Deadline, Boolean> deadlines;
     private final long changes;
     private final long bytes;
     private final Metadata metadata;
 
     private Keyspace(
-            Table<Entry> entries, Tree<Deadline, Boolean> deadlines, long changes, long bytes, Metadata metadata) {
+            HashTrie<Entry> entries, Tree<Deadline, Boolean> deadlines, long changes, long bytes, Metadata metadata) {
         this.entries = entries;
         this.deadlines = deadlines;
         this.changes = changes;
@@ -68,7 +72,7 @@ final class Keyspace implements KryoSerializable {
     }
 
     /** Returns all entries, including expired ones that are not yet removed, ordered by {@link Bytes#BY_HASH}. */
-    Table<Entry> entries() {
+    HashTrie<Entry> entries() {
         return entries;
     }
 
@@ -224,7 +228,7 @@ final class Keyspace implements KryoSerializable {
         long changes = input.readVarLong(true);
         Metadata metadata =
                 new Metadata(input.readVarLong(true), PubSubBacklog.read(input), ReplicatedConfig.read(input));
-        Table<Entry> entries = Table.empty();
+        HashTrie<Entry> entries = HashTrie.empty();
         TreeMap<Deadline, Boolean> deadlines = new TreeMap<>(Deadline.ORDER);
         long bytes = EMPTY_BYTES;
         for (int left = BytesCodec.readCount(input); left > 0; left--) {

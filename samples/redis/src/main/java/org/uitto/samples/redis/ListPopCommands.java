@@ -57,7 +57,8 @@ final class ListPopCommands {
             throw new RedisError("ERR wrong number of arguments for '" + (isFromEnd ? "rpop" : "lpop") + "' command");
         }
         boolean isSingle = call.count() == 2;
-        List<Bytes> popped = pop(call, call.arg(1), isFromEnd, isSingle ? 1 : ScorePops.notNegative(call.arg(2)));
+        List<Bytes> popped =
+                pop(call, call.arg(1), isFromEnd, isSingle ? 1 : SortedSetPopCommands.notNegative(call.arg(2)));
         if (popped == null) {
             return isSingle ? Reply.NULL : Reply.NULL_ARRAY;
         }
@@ -66,9 +67,10 @@ final class ListPopCommands {
 
     private static Reply popFirst(Call call, int at) {
         List<Bytes> keys = call.countedKeys(at);
-        ScorePops.Portion portion = ScorePops.Portion.of(call, at + keys.size() + 1, "LEFT", "RIGHT");
+        SortedSetPopCommands.PopOptions portion =
+                SortedSetPopCommands.PopOptions.of(call, at + keys.size() + 1, "LEFT", "RIGHT");
         for (Bytes key : keys) {
-            List<Bytes> popped = pop(call, key, portion.isFromEnd(), portion.most());
+            List<Bytes> popped = pop(call, key, portion.isFromEnd(), portion.max());
             if (popped != null) {
                 return Reply.array(Reply.of(key), Reply.bulks(popped));
             }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.uitto.samples.redis.StreamGroup.Delivery;
+import org.uitto.samples.redis.ConsumerGroup.Delivery;
 import org.uitto.samples.redis.StreamNode.Entry;
 
 /**
@@ -26,7 +26,7 @@ final class PendingEntryCommands {
         all.add("xautoclaim", -6, "write fast", PendingEntryCommands::autoClaim);
     }
 
-    private static @Nullable StreamGroup find(Call call, @Nullable Stream stream) {
+    private static @Nullable ConsumerGroup find(Call call, @Nullable Stream stream) {
         return stream == null ? null : stream.groups().get(call.arg(2));
     }
 
@@ -36,11 +36,11 @@ final class PendingEntryCommands {
 
     private static Reply acknowledge(Call call) {
         Stream stream = call.get(call.arg(1), Stream.class);
-        StreamGroup before = find(call, stream);
+        ConsumerGroup before = find(call, stream);
         if (stream == null || before == null) {
             return Reply.ZERO;
         }
-        StreamGroup after = before;
+        ConsumerGroup after = before;
         for (Bytes id : call.args().subList(3, call.count())) {
             after = after.acknowledged(StreamId.exactly(id));
         }
@@ -61,7 +61,7 @@ final class PendingEntryCommands {
         long max = isSummary ? 0 : Math.max(0, call.integer(at + 2));
         StreamId start = isSummary ? StreamId.MIN : StreamId.start(call.arg(at));
         StreamId end = isSummary ? StreamId.MAX : StreamId.end(call.arg(at + 1));
-        StreamGroup group = find(call, call.get(call.arg(1), Stream.class));
+        ConsumerGroup group = find(call, call.get(call.arg(1), Stream.class));
         if (group == null) {
             throw noGroup(call);
         } else if (isSummary) {
@@ -85,13 +85,13 @@ final class PendingEntryCommands {
         return Reply.array(rows);
     }
 
-    private static Reply summary(StreamGroup group) {
+    private static Reply summary(ConsumerGroup group) {
         int size = group.pending().size();
         if (size == 0) {
             return Reply.array(Reply.ZERO, Reply.NULL, Reply.NULL, Reply.NULL_ARRAY);
         }
         List<Reply> owners = new ArrayList<>();
-        for (Map.Entry<Bytes, StreamGroup.Consumer> each : group.consumers()) {
+        for (Map.Entry<Bytes, ConsumerGroup.Consumer> each : group.consumers()) {
             int count = each.getValue().pending().size();
             if (count > 0) {
                 owners.add(Reply.array(Reply.of(each.getKey()), Reply.of(Bytes.of(count))));
@@ -113,13 +113,13 @@ final class PendingEntryCommands {
         private final boolean onlyIds;
         private final List<Reply> claimed = new ArrayList<>();
         private final List<Reply> deleted = new ArrayList<>();
-        private StreamGroup group;
+        private ConsumerGroup group;
         private long atMillis;
         private long count = -1;
 
         Claim(Call call, long minIdle, boolean onlyIds) {
             Stream found = call.get(call.arg(1), Stream.class);
-            StreamGroup before = find(call, found);
+            ConsumerGroup before = find(call, found);
             if (found == null || before == null) {
                 throw noGroup(call);
             }
@@ -146,7 +146,7 @@ final class PendingEntryCommands {
                 if (claimed.isEmpty()) {
                     group = group.seen(consumer, call.nowMillis());
                 }
-                group = group.given(
+                group = group.delivered(
                         id,
                         new Delivery(consumer, atMillis, count >= 0 ? count : onlyIds ? deliveries : deliveries + 1));
                 claimed.add(onlyIds ? id.reply() : entry.reply());

@@ -87,7 +87,7 @@ final class PendingRequests {
     }
 
     private RequestBatcher batcherOf(int group) {
-        return server.store().dispatch(group);
+        return server.store().batcher(group);
     }
 
     void onBatchOutcome(int group, BatchOutcome outcome) {

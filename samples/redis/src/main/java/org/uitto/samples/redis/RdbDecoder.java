@@ -2,7 +2,7 @@ package org.uitto.samples.redis;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.uitto.samples.redis.StreamGroup.Delivery;
+import org.uitto.samples.redis.ConsumerGroup.Delivery;
 
 /** Decodes values from Redis' RDB dump format. */
 final class RdbDecoder {
@@ -110,7 +110,7 @@ final class RdbDecoder {
             Bytes name = dump.string();
             StreamId lastDelivered = id(dump);
             long read = isNewer ? dump.length() : StreamProgress.countUpTo(stream, lastDelivered);
-            stream = stream.with(name, group(dump, StreamGroup.from(lastDelivered, read), type == 21));
+            stream = stream.with(name, group(dump, ConsumerGroup.from(lastDelivered, read), type == 21));
         }
         return stream;
     }
@@ -141,13 +141,13 @@ final class RdbDecoder {
     }
 
     /** @param hasActivity whether the dump includes each consumer's active time, as from Redis 7.2 */
-    private static StreamGroup group(DumpReader dump, StreamGroup empty, boolean hasActivity) {
+    private static ConsumerGroup group(DumpReader dump, ConsumerGroup empty, boolean hasActivity) {
         Tree<StreamId, Delivery> deliveries = empty.pending();
         for (int left = dump.count(); left > 0; left--) {
             StreamId id = rawId(dump);
             deliveries = deliveries.plus(id, new Delivery(Bytes.EMPTY, dump.fixed(), dump.length()));
         }
-        StreamGroup group = empty;
+        ConsumerGroup group = empty;
         for (int left = dump.count(); left > 0; left--) {
             Bytes consumer = dump.string();
             group = group.seen(consumer, dump.fixed());
@@ -160,7 +160,7 @@ final class RdbDecoder {
                 if (delivery == null) {
                     throw new IllegalArgumentException("Entry " + id + " is not in the group's pending list");
                 }
-                group = group.given(id, new Delivery(consumer, delivery.atMillis(), delivery.count()));
+                group = group.delivered(id, new Delivery(consumer, delivery.atMillis(), delivery.count()));
             }
         }
         return group;

@@ -69,7 +69,7 @@ final class RedisNode extends AbstractBehavior<Object> {
                         .mapToObj(Slots::nameOf)
                         .toList(),
                 serving,
-                server.store()::answers);
+                server.store()::pingLeaders);
     }
 
     @Override
@@ -105,7 +105,7 @@ final class RedisNode extends AbstractBehavior<Object> {
         getContext().scheduleOnce(RETRY_DELAY, getContext().getSelf(), new QueryGroupCount());
         return onServer(
                 () -> server.store()
-                        .refuse(
+                        .failUnsent(
                                 new ReplicationException.NotLeader(
                                         "no leader has replied to this node since it started. Check that a majority of the nodes is running.")));
     }

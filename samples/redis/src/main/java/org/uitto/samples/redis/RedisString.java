@@ -71,7 +71,7 @@ record RedisString(StringValue parts, boolean isPatched) implements Value {
     private void write(Output output) {
         output.writeBoolean(isPatched);
         output.writeVarInt(parts.length(), true);
-        parts.pieces().forEach(each -> output.writeBytes(each.shared()));
+        parts.chunks().forEach(each -> output.writeBytes(each.shared()));
     }
 
     private static RedisString read(Input input) {

@@ -206,7 +206,7 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
     private Effect<CommandsExecuted, Keyspace> removeExpired(Keyspace state) {
         long seed = 0;
         BatchExecution batch = new BatchExecution(begin(state, seed), true);
-        batch.context.run(StoreCommands.EXPIRE);
+        batch.context.run(InternalCommands.EXPIRE);
         batch.serve();
         return batch.context.changes().isEmpty() ? Effect().none() : batch.persist(state, seed);
     }

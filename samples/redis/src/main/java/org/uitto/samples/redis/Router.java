@@ -40,7 +40,7 @@ final class Router {
         client.skippedReplies = Math.max(0, client.skippedReplies - 1);
         try {
             Command command = commands.of(arguments);
-            if (command.name().startsWith(StoreCommands.PREFIX)) {
+            if (command.name().startsWith(InternalCommands.PREFIX)) {
                 throw new RedisError("ERR unknown command '" + command.name() + "'");
             }
             client.lastCommand = command.name();
@@ -88,10 +88,10 @@ final class Router {
     private void queue(Client.Transaction transaction, Command command, List<Bytes> arguments, int slot) {
         if (command.has(Command.Flag.DENYOOM) && store.bytes() > store.maxBytes()) {
             throw RedisError.outOfMemory();
-        } else if (scatterGather.isFor(command)) {
+        } else if (scatterGather.handles(command)) {
             throw new RedisError("ERR Command not allowed inside a transaction: it spans several groups");
         }
-        transaction.slot = store.slots().together(transaction.slot, slot);
+        transaction.slot = store.slots().common(transaction.slot, slot);
         transaction.add(arguments);
     }
 
@@ -106,10 +106,10 @@ final class Router {
             } else if (reply != null) {
                 client.reply(reply);
             }
-        } else if (stored != null && scatterGather.isFor(command)) {
-            scatterGather.ask(client, command, stored);
+        } else if (stored != null && scatterGather.handles(command)) {
+            scatterGather.execute(client, command, stored);
             calls.executed(command.name(), Bytes.EMPTY);
-        } else if (stored != null && command.name().equals(StoreCommands.PUBLISH)) {
+        } else if (stored != null && command.name().equals(InternalCommands.PUBLISH)) {
             requests.sendInOrder(client, stored).command =
                     command.name(); // In order, so that subscribers can see the client's earlier writes.
         } else if (stored != null) {
@@ -128,11 +128,11 @@ final class Router {
 
     /** Returns the command that the store must run; null for a local command. */
     private @Nullable List<Bytes> forStore(Client client, Command command, List<Bytes> arguments) {
-        if (command.name().equals(StoreCommands.PUBLISH)) {
-            return StoreCommands.publish(arguments, channels.receivers(arguments.get(1)));
-        } else if (command.name().equals(StoreCommands.CONFIG_SET)) {
-            List<Bytes> replicated = StoreCommands.config(arguments, true);
-            List<Bytes> rest = replicated == null ? null : StoreCommands.config(arguments, false);
+        if (command.name().equals(InternalCommands.PUBLISH)) {
+            return InternalCommands.publish(arguments, channels.receivers(arguments.get(1)));
+        } else if (command.name().equals(InternalCommands.CONFIG_SET)) {
+            List<Bytes> replicated = InternalCommands.config(arguments, true);
+            List<Bytes> rest = replicated == null ? null : InternalCommands.config(arguments, false);
             LocalCommands.Body body = local.find(command);
             if (rest != null && body != null) {
                 body.run(client, rest); // If the local part is rejected, the whole command is.
@@ -159,6 +159,6 @@ final class Router {
         } catch (RedisError refusal) {
             reply = refusal.reply();
         }
-        return StoreCommands.answer(ReplyWriter.write(reply == null ? Reply.NULL : reply, client.isResp3));
+        return InternalCommands.fixedReply(ReplyWriter.write(reply == null ? Reply.NULL : reply, client.isResp3));
     }
 }

@@ -10,34 +10,34 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * The commands about all keys, where these are in several groups: each group is asked, and the replies are put together. Clients of a
- * cluster send those that read to every master, so a node answers for the groups that it is the master of.
+ * Executes keyspace-wide commands when there are several groups, by querying each group and merging the replies.
+ * Cluster clients send such reads to every master, so a node covers only the groups that it is the master of.
  *
- * <p>Belongs to the {@link RedisServer}.
+ * <p>Confined to the {@link RedisServer}'s thread.
  */
 final class ScatterGather {
     static final Set<String> COMMANDS =
-            Set.of("dbsize", "keys", "scan", "randomkey", "flushall", "flushdb", StoreCommands.CONFIG_SET);
+            Set.of("dbsize", "keys", "scan", "randomkey", "flushall", "flushdb", InternalCommands.CONFIG_SET);
 
-    /** A cursor within a group is a hash of so many bits; above them is the group. */
+    /** The low bits of a cursor are the hash within a group; the high bits are the group. */
     private static final int CURSOR_BITS = 32;
 
     private final Slots slots;
     private final ClusterView cluster;
-    private final PendingRequests questions;
+    private final PendingRequests requests;
 
-    ScatterGather(Slots slots, ClusterView cluster, PendingRequests questions) {
+    ScatterGather(Slots slots, ClusterView cluster, PendingRequests requests) {
         this.slots = slots;
         this.cluster = cluster;
-        this.questions = questions;
+        this.requests = requests;
     }
 
-    boolean isFor(Command command) {
+    boolean handles(Command command) {
         return slots.groups() > 1 && COMMANDS.contains(command.name());
     }
 
-    /** @param arguments what each group is to run */
-    void ask(Client client, Command command, List<Bytes> arguments) {
+    /** @param arguments the command that each group runs */
+    void execute(Client client, Command command, List<Bytes> arguments) {
         switch (command.name()) {
             case "dbsize" -> gather(client, cluster.localGroups(), arguments, true, ScatterGather::sum);
             case "keys" -> gather(client, cluster.localGroups(), arguments, true, ScatterGather::join);
@@ -48,31 +48,31 @@ final class ScatterGather {
         }
     }
 
-    /** @param whole makes the reply of those of the groups, unless one is an error: then that is it */
+    /** @param merge combines the groups' replies; if one is an error, that error is the reply instead */
     private void gather(
             Client client,
             List<Integer> groups,
             List<Bytes> arguments,
             boolean isReading,
-            Function<List<Bytes>, Reply> whole) {
+            Function<List<Bytes>, Reply> merge) {
         List<PendingRequest> parts = new ArrayList<>();
         for (int group : groups) {
             PendingRequest part =
-                    questions.send(client, group, Request.Kind.COMMAND, List.of(arguments), List.of(), isReading);
+                    requests.send(client, group, Request.Kind.COMMAND, List.of(arguments), List.of(), isReading);
             part.isSilent = true;
             parts.add(part);
         }
-        PendingRequest question = new PendingRequest(client);
-        question.whenFirst = () -> {
+        PendingRequest merged = new PendingRequest(client);
+        merged.whenFirst = () -> {
             List<Bytes> replies = parts.stream()
                     .map(part -> Objects.requireNonNull(part.reply))
                     .toList();
-            question.reply = replies.stream()
+            merged.reply = replies.stream()
                     .filter(EncodedReplies::isError)
                     .findFirst()
-                    .orElseGet(() -> ReplyWriter.write(whole.apply(replies), client.isResp3));
+                    .orElseGet(() -> ReplyWriter.write(merge.apply(replies), client.isResp3));
         };
-        client.pending.add(question);
+        client.pending.add(merged);
     }
 
     private static Reply sum(List<Bytes> numbers) {
@@ -95,7 +95,7 @@ final class ScatterGather {
                 : new Reply.Encoded(found.get(ThreadLocalRandom.current().nextInt(found.size())));
     }
 
-    /** One group after another. One that another node has come to lead meanwhile is still scanned to its end. */
+    /** Scans the groups in order. A group whose leader changes during the scan is still scanned to its end. */
     private void scan(Client client, List<Bytes> arguments) {
         long cursor = Scan.cursor(arguments.get(1));
         long group = cursor == 0 ? cluster.localGroups().get(0) : cursor >>> CURSOR_BITS;
@@ -108,12 +108,12 @@ final class ScatterGather {
             Bytes cursorAndKeys = EncodedReplies.rest(EncodedReplies.rest(replies.get(0)));
             long next = Scan.cursor(EncodedReplies.line(cursorAndKeys));
             return Reply.array(
-                    Reply.of(Bytes.of(next == 0 ? cursorBehind(group) : group << CURSOR_BITS | next)),
+                    Reply.of(Bytes.of(next == 0 ? nextGroupCursor(group) : group << CURSOR_BITS | next)),
                     new Reply.Encoded(EncodedReplies.rest(cursorAndKeys)));
         });
     }
 
-    private long cursorBehind(long group) {
+    private long nextGroupCursor(long group) {
         return cluster.localGroups().stream()
                 .filter(other -> other > group)
                 .mapToLong(other -> (long) other << CURSOR_BITS)

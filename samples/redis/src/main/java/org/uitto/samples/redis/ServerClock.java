@@ -4,9 +4,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The time of day in milliseconds, as a leader gives it to the keyspace. It never goes back, and never jumps while this node runs: where
- * the machine's clock says something else, this one goes faster or slower until both agree. So no lock ends because somebody has set a
- * clock, and none stays because an earlier leader's was ahead. Thread-safe.
+ * The wall clock, in milliseconds, that a leader uses for the keyspace. It is monotonic, and slews toward the system
+ * clock instead of jumping. So a lock neither expires early because the system clock was set, nor lingers because an
+ * earlier leader's clock was ahead. Thread-safe.
  */
 final class ServerClock implements LongUnaryOperator {
     private final long startNanos = System.nanoTime();
@@ -17,14 +17,14 @@ final class ServerClock implements LongUnaryOperator {
         return TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
     }
 
-    /** The time, which is not before {@code leastMillis}: that of an earlier leader. */
+    /** Returns the time, which is at least {@code minMillis}, the time of an earlier leader. */
     @Override
-    public synchronized long applyAsLong(long leastMillis) {
+    public synchronized long applyAsLong(long minMillis) {
         long nanos = System.nanoTime();
         long passed = nanos - lastNanos;
         long behind = machineNanos() - nowNanos - passed;
         nowNanos += passed + Math.max(-passed / 2, Math.min(passed / 10, behind));
-        nowNanos = Math.max(nowNanos, TimeUnit.MILLISECONDS.toNanos(leastMillis));
+        nowNanos = Math.max(nowNanos, TimeUnit.MILLISECONDS.toNanos(minMillis));
         lastNanos = nanos;
         return TimeUnit.NANOSECONDS.toMillis(nowNanos);
     }

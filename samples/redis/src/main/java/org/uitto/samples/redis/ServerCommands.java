@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The commands about a node, the cluster and the commands themselves. */
+/** The server, cluster and introspection commands. */
 final class ServerCommands {
-    private static final int DIGEST_LETTERS = 40;
+    private static final int DIGEST_LENGTH = 40;
 
     private final RedisServer server;
     private final ServerClock clock;
@@ -30,23 +30,24 @@ final class ServerCommands {
         Info info = new Info(server, clock, settings);
         all.add("info", -1, "loading stale", (client, arguments) -> info.of(arguments.subList(1, arguments.size())));
         String saving = "admin noscript no_multi";
-        all.add("save", 1, saving, (client, arguments) -> Reply.OK); // All is on disk already.
+        all.add("save", 1, saving, (client, arguments) -> Reply.OK); // Everything is already durable.
         all.add("bgsave", -1, saving, (client, arguments) -> new Reply.Simple("Background saving started"));
         all.add("lastsave", 1, "loading stale fast", (client, arguments) -> Reply.of(clock.nowMillis() / 1000));
         all.add(
                 "bgrewriteaof",
                 1,
                 "admin noscript",
-                (client, arguments) ->
-                        new Reply.Simple("Background append only file rewriting started")); // The log is cut by itself.
+                (client, arguments) -> new Reply.Simple(
+                        "Background append only file rewriting started")); // The log is compacted automatically.
         all.add("shutdown", -1, saving, (client, arguments) -> {
-            throw new RedisError("ERR Errors trying to SHUTDOWN. Nodes are ended by whoever has started them.");
+            throw new RedisError(
+                    "ERR Errors trying to SHUTDOWN. SHUTDOWN is not supported: stop the node's process instead.");
         });
         all.add("time", 1, "loading stale fast", (client, arguments) -> commands.time());
         all.add("wait", 3, "noscript", (client, arguments) -> commands.awaitReplicas(arguments));
         all.add("role", 1, "noscript loading stale fast", (client, arguments) -> commands.role());
         all.addContainer("function", "noscript");
-        all.addSubcommand("function", "flush", -2, (client, arguments) -> Reply.OK); // There are none.
+        all.addSubcommand("function", "flush", -2, (client, arguments) -> Reply.OK); // Functions are not supported.
         all.addSubcommand("function", "list", -2, (client, arguments) -> Reply.EMPTY_ARRAY);
         commands.addConfig(all);
         commands.addCommand(all);
@@ -78,7 +79,7 @@ final class ServerCommands {
         return Reply.array(Reply.of(Bytes.of(now / 1000)), Reply.of(Bytes.of(now % 1000 * 1000)));
     }
 
-    /** Whatever has been answered is on the disks of a majority: of the leader, and of half of the others at least. */
+    /** Every acknowledged write is already durable on a majority: the leader and at least half of the other nodes. */
     private Reply awaitReplicas(List<Bytes> arguments) {
         Numbers.integer(arguments.get(1));
         if (Numbers.integer(arguments.get(2)) < 0) {
@@ -95,21 +96,23 @@ final class ServerCommands {
         ClusterView cluster = server.cluster();
         all.addContainer("cluster", "loading stale");
         all.addSubcommand("cluster", "keyslot", 3, (client, arguments) -> Reply.of(Slots.of(arguments.get(2))));
-        Map<String, Supplier<Reply>> answers = Map.of(
+        Map<String, Supplier<Reply>> replies = Map.of(
                 "slots", cluster::slots,
                 "shards", cluster::shards,
                 "nodes", () -> new Reply.Verbatim(cluster.lines()),
                 "info", () -> new Reply.Verbatim(cluster.info()),
                 "myid", () -> Reply.of(cluster.ownId()));
-        answers.forEach((name, answer) -> all.addSubcommand("cluster", name, 2, (client, arguments) -> {
+        replies.forEach((name, reply) -> all.addSubcommand("cluster", name, 2, (client, arguments) -> {
             if (!cluster.isCluster()) {
                 throw new RedisError("ERR This instance has cluster support disabled");
             }
-            return answer.get();
+            return reply.get();
         }));
     }
 
-    /** There is no {@code COMMAND DOCS}: so {@code redis-cli} shows its own, which are complete. */
+    /**
+     * {@code COMMAND DOCS} is omitted, so that {@code redis-cli} uses its built-in documentation, which is complete.
+     */
     private void addCommand(LocalCommands all) {
         CommandTable known = server.commands();
         all.add("command", -1, "loading stale", (client, arguments) -> describe(known.all()));
@@ -129,8 +132,8 @@ final class ServerCommands {
                                 arguments.stream().skip(2).map(this::describe).toList()));
         all.addSubcommand("command", "list", -2, (client, arguments) -> list(arguments));
         all.addSubcommand("command", "getkeys", -3, (client, arguments) -> {
-            List<Bytes> asked = arguments.subList(2, arguments.size());
-            List<Bytes> keys = known.of(asked).keys(asked);
+            List<Bytes> target = arguments.subList(2, arguments.size());
+            List<Bytes> keys = known.of(target).keys(target);
             if (keys.isEmpty()) {
                 throw new RedisError("ERR The command has no key arguments");
             }
@@ -179,7 +182,7 @@ final class ServerCommands {
                 describe(server.commands().subcommands(command.name())));
     }
 
-    /** What Redis' own tests ask for, as far as it can do no harm. */
+    /** Adds the harmless {@code DEBUG} subcommands that Redis' test suite uses. */
     private void addDebug(LocalCommands all) {
         all.addContainer("debug", "admin noscript loading stale");
         all.addSubcommand("debug", "digest", 2, (client, arguments) -> {
@@ -190,7 +193,7 @@ final class ServerCommands {
                     hasher.putBytes(digest(each.getValue()).getBytes(StandardCharsets.US_ASCII));
                 });
             }
-            return new Reply.Simple(hasher.hash().toString().substring(0, DIGEST_LETTERS));
+            return new Reply.Simple(hasher.hash().toString().substring(0, DIGEST_LENGTH));
         });
         all.addSubcommand("debug", "digest-value", -2, (client, arguments) -> {
             List<Reply> digests = new ArrayList<>();
@@ -208,7 +211,7 @@ final class ServerCommands {
                     "Value at:0x0 refcount:1 encoding:" + entry.value().encoding() + " serializedlength:"
                             + entry.value().bytes() + " lru:0 lru_seconds_idle:0");
         });
-        // All is on disk already, and there are no such lists.
+        // No-ops: everything is already durable, and there are no quicklists.
         for (String name : List.of("reload", "loadaof", "set-active-expire", "quicklist-packed-threshold", "jmap")) {
             all.addSubcommand("debug", name, -2, (client, arguments) -> Reply.OK);
         }
@@ -219,6 +222,6 @@ final class ServerCommands {
         if (entry != null) {
             entry.value().kind().write(output, entry.value());
         }
-        return Hashing.sha256().hashBytes(output.toBytes()).toString().substring(0, DIGEST_LETTERS);
+        return Hashing.sha256().hashBytes(output.toBytes()).toString().substring(0, DIGEST_LENGTH);
     }
 }

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The commands of Redis' sets. */
-@SuppressWarnings("ReferenceEquality") // What has changed is another object.
+/** The set commands. */
+@SuppressWarnings("ReferenceEquality") // A changed value is a different instance.
 final class SetCommands {
     private SetCommands() {}
 
-    /** What becomes of several sets. */
-    private enum Joining {
+    /** An operation on several sets. */
+    private enum SetOperation {
         UNION,
         INTERSECTION,
         DIFFERENCE
@@ -37,7 +37,7 @@ final class SetCommands {
                 "smembers",
                 2,
                 "readonly",
-                call -> shown(members(call, call.arg(1)).listed()));
+                call -> toReply(members(call, call.arg(1)).listed()));
         all.add("sismember", 3, "readonly fast", call -> contains(members(call, call.arg(1)), call.arg(2)));
         all.add("smismember", -3, "readonly fast", call -> {
             RedisSet members = members(call, call.arg(1));
@@ -60,12 +60,12 @@ final class SetCommands {
                 call -> new Scan(call, 2)
                         .of(members(call, call.arg(1)).all(), (member, isThere) -> List.of(Reply.of(member))));
         all.add("sintercard", -3, "readonly movablekeys", 0, 0, 0, SetCommands::countCommon);
-        add(all, "sunion", Joining.UNION);
-        add(all, "sinter", Joining.INTERSECTION);
-        add(all, "sdiff", Joining.DIFFERENCE);
+        add(all, "sunion", SetOperation.UNION);
+        add(all, "sinter", SetOperation.INTERSECTION);
+        add(all, "sdiff", SetOperation.DIFFERENCE);
     }
 
-    private static void add(CommandTable all, String name, Joining joining) {
+    private static void add(CommandTable all, String name, SetOperation operation) {
         all.add(
                 name,
                 -2,
@@ -73,10 +73,10 @@ final class SetCommands {
                 1,
                 -1,
                 1,
-                call -> shown(join(call, joining, call.args().subList(1, call.count()))
+                call -> toReply(join(call, operation, call.args().subList(1, call.count()))
                         .listed()));
         all.add(name + "store", -3, "write denyoom", 1, -1, 1, call -> {
-            RedisSet joined = join(call, joining, call.args().subList(2, call.count()));
+            RedisSet joined = join(call, operation, call.args().subList(2, call.count()));
             store(call, call.arg(1), joined);
             return Reply.of(joined.size());
         });
@@ -87,7 +87,7 @@ final class SetCommands {
         return members == null ? RedisSet.NONE : members;
     }
 
-    private static Reply shown(List<Bytes> members) {
+    private static Reply toReply(List<Bytes> members) {
         return new Reply.Set(members.stream().map(Reply::of).toList());
     }
 
@@ -126,7 +126,7 @@ final class SetCommands {
         }
     }
 
-    /** In the place of what was there, of whatever type. */
+    /** Stores the set, replacing a value of any type. */
     private static void store(Call call, Bytes key, RedisSet members) {
         if (members.size() == 0) {
             call.remove(key);
@@ -155,32 +155,32 @@ final class SetCommands {
         if (call.count() > 3) {
             throw RedisError.syntax();
         }
-        long count = call.count() == 3 ? ScorePops.notNegative(call.arg(2)) : 1;
+        long count = call.count() == 3 ? SortedSetPopCommands.notNegative(call.arg(2)) : 1;
         RedisSet before = members(call, call.arg(1));
         List<Bytes> popped = RandomElements.of(before.all(), count, call.random()).stream()
                 .map(Map.Entry::getKey)
                 .toList();
         change(call, before, without(before, popped));
         if (call.count() == 3) {
-            return shown(popped);
+            return toReply(popped);
         }
         return popped.isEmpty() ? Reply.NULL : Reply.of(popped.get(0));
     }
 
-    private static RedisSet join(Call call, Joining joining, List<Bytes> keys) {
+    private static RedisSet join(Call call, SetOperation operation, List<Bytes> keys) {
         List<RedisSet> sets = new ArrayList<>();
         for (Bytes key : keys) {
             sets.add(members(call, key));
         }
         RedisSet first = sets.remove(0);
         Set<Bytes> joined = new HashSet<>();
-        if (joining == Joining.INTERSECTION) {
+        if (operation == SetOperation.INTERSECTION) {
             joined.addAll(common(first, sets, Long.MAX_VALUE));
             return RedisSet.of(joined);
         }
         first.all().forEach(each -> joined.add(each.getKey()));
         for (RedisSet set : sets) {
-            if (joining == Joining.UNION) {
+            if (operation == SetOperation.UNION) {
                 set.all().forEach(each -> joined.add(each.getKey()));
             } else {
                 joined.removeIf(set::contains);
@@ -189,13 +189,13 @@ final class SetCommands {
         return RedisSet.of(joined);
     }
 
-    private static List<Bytes> common(RedisSet first, List<RedisSet> others, long most) {
+    private static List<Bytes> common(RedisSet first, List<RedisSet> others, long max) {
         List<RedisSet> sets = new ArrayList<>(others);
         sets.add(first);
         sets.sort(Comparator.comparingInt(RedisSet::size));
         return sets.remove(0).listed().stream()
                 .filter(member -> sets.stream().allMatch(each -> each.contains(member)))
-                .limit(most)
+                .limit(max)
                 .toList();
     }
 
@@ -203,9 +203,9 @@ final class SetCommands {
         if (Numbers.isInteger(call.arg(1)) && call.integer(1) > call.count() - 2) {
             throw new RedisError("ERR Number of keys can't be greater than number of args");
         }
-        int behind = 2 + call.countedKeys(1).size();
+        int optionsAt = 2 + call.countedKeys(1).size();
         long limit = 0;
-        for (int i = behind; i < call.count(); i += 2) {
+        for (int i = optionsAt; i < call.count(); i += 2) {
             if (!call.is(i, "LIMIT") || i + 1 == call.count()) {
                 throw RedisError.syntax();
             } else if (!Numbers.isInteger(call.arg(i + 1)) || call.integer(i + 1) < 0) {
@@ -214,7 +214,7 @@ final class SetCommands {
             limit = call.integer(i + 1);
         }
         List<RedisSet> sets = new ArrayList<>();
-        for (Bytes key : call.args().subList(2, behind)) {
+        for (Bytes key : call.args().subList(2, optionsAt)) {
             sets.add(members(call, key));
         }
         return Reply.of(common(sets.remove(0), sets, limit == 0 ? Long.MAX_VALUE : limit)

@@ -3,18 +3,18 @@ package org.uitto.samples.redis;
 import java.util.List;
 
 /**
- * Where keys are: each in one of the slots of a Redis Cluster, and those in equal runs in the groups of the store. Stored data depend on
- * it.
+ * Maps keys to Redis Cluster hash slots, and equal ranges of slots to the store's groups. Stored data depends on this
+ * mapping.
  *
- * @param groups how many there are
+ * @param groups the number of groups
  */
 record Slots(int groups) {
     static final int COUNT = 16_384;
 
-    /** The slot of what has no key. */
+    /** The slot of a command without keys. */
     static final int NONE = -1;
 
-    /** The slot of a key: of what is in its first pair of braces, if that is not empty. */
+    /** Returns the slot of a key, or of its hash tag if it has a non-empty one. */
     static int of(Bytes key) {
         int start = 0;
         int end = key.length();
@@ -42,16 +42,16 @@ record Slots(int groups) {
     }
 
     /**
-     * The slot of a command: that of its first key.
+     * Returns the slot of a command's first key.
      *
-     * @throws RedisError if it may need keys of several groups
+     * @throws RedisError if the command may need keys of several groups
      */
     int of(Command command, List<Bytes> arguments) {
         List<Bytes> keys = command.keys(arguments);
         int slot = keys.isEmpty() ? NONE : of(keys.get(0));
         if (groups > 1) {
             for (int i = 1; i < keys.size(); i++) {
-                slot = together(slot, of(keys.get(i)));
+                slot = common(slot, of(keys.get(i)));
             }
             SortCommands.checkNamesAllKeys(command, arguments);
         }
@@ -59,19 +59,19 @@ record Slots(int groups) {
     }
 
     /**
-     * The slot of two things that are done at once. As in Redis two slots are refused also where one group happens to have both: else a
-     * program would work or not by the chance of its keys.
+     * Returns the common slot of two keys or commands. As in Redis, different slots are rejected even if they belong to
+     * one group; otherwise a program would work or fail depending on how its keys hash.
      *
-     * @throws RedisError if there are several groups, and the two have different slots
+     * @throws RedisError if there are several groups and the slots differ
      */
-    int together(int one, int other) {
+    int common(int one, int other) {
         if (groups > 1 && one != other && one != NONE && other != NONE) {
             throw new RedisError("CROSSSLOT Keys in request don't hash to the same slot");
         }
         return one == NONE ? other : one;
     }
 
-    /** The group that has a slot, from 0; the first has what has no key. */
+    /** Returns the 0-based group of a slot; commands without keys go to group 0. */
     int groupOf(int slot) {
         return slot == NONE ? 0 : slot * groups / COUNT;
     }
@@ -84,7 +84,7 @@ record Slots(int groups) {
         return first(group + 1) - 1;
     }
 
-    /** What operators call a group. */
+    /** Returns the group name that operators see. */
     static String nameOf(int group) {
         return group == 0 ? ReplicatedRedis.NAME : ReplicatedRedis.NAME + "-" + (group + 1);
     }

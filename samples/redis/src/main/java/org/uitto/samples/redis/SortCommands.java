@@ -6,20 +6,23 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code SORT}: the elements of a list, a set or a sorted set in another order, or what other keys say of them. */
+/**
+ * {@code SORT}: sorts the elements of a list, set or sorted set, optionally looking up weights and values in other
+ * keys.
+ */
 final class SortCommands {
     private static final Bytes ITSELF = Bytes.of("#");
 
     private final Call call;
-    private final List<Bytes> shown = new ArrayList<>();
+    private final List<Bytes> getPatterns = new ArrayList<>();
     private @Nullable Bytes by;
     private @Nullable Bytes target;
     private boolean isBackwards;
     private boolean isByText;
     private long skipped;
-    private long most = -1;
+    private long max = -1;
 
-    /** What an element is sorted by: one of the two. */
+    /** An element and its sort key, which is numeric or textual. */
     private record Weighted(
             Bytes element, double number, @Nullable Bytes text) {}
 
@@ -28,13 +31,15 @@ final class SortCommands {
         all.add("sort_ro", -2, "readonly movablekeys", call -> new SortCommands(call, false).run());
     }
 
-    /** @throws RedisError if it is a {@code SORT} that finds further keys by a pattern: they may be in any slot */
+    /**
+     * @throws RedisError if the command is a {@code SORT} that looks up keys by pattern, since those may be in any slot
+     */
     static void checkNamesAllKeys(Command command, List<Bytes> arguments) {
         for (int i = 2; command.name().startsWith("sort") && i + 1 < arguments.size(); i++) {
             Bytes option = arguments.get(i);
             if (option.is("STORE")) {
                 i++;
-            } else if ((option.is("BY") || option.is("GET")) && placeOf(arguments.get(++i)) >= 0) {
+            } else if ((option.is("BY") || option.is("GET")) && starIndex(arguments.get(++i)) >= 0) {
                 throw new RedisError(
                         "ERR " + (option.is("BY") ? "BY" : "GET") + " option of SORT denied in Cluster mode.");
             }
@@ -51,13 +56,13 @@ final class SortCommands {
                 isByText = true;
             } else if (call.is(i, "LIMIT") && i + 2 < call.count()) {
                 skipped = Math.max(0, call.integer(++i));
-                most = call.integer(++i);
+                max = call.integer(++i);
             } else if (call.is(i, "STORE") && isMore && canStore) {
                 target = call.arg(++i);
             } else if (call.is(i, "BY") && isMore) {
                 by = call.arg(++i);
             } else if (call.is(i, "GET") && isMore) {
-                shown.add(call.arg(++i));
+                getPatterns.add(call.arg(++i));
             } else {
                 throw RedisError.syntax();
             }
@@ -67,25 +72,25 @@ final class SortCommands {
     private Reply run() {
         Keyspace.Entry entry = call.entry(call.arg(1));
         List<Bytes> elements = entry == null ? new ArrayList<>() : elements(entry.value());
-        boolean isAsItIs = by != null && placeOf(by) < 0;
-        if (isAsItIs && target != null && entry != null && entry.value() instanceof RedisSet) {
-            isAsItIs = false; // What is stored has an order that can be told.
+        boolean isUnsorted = by != null && starIndex(by) < 0;
+        if (isUnsorted && target != null && entry != null && entry.value() instanceof RedisSet) {
+            isUnsorted = false; // A stored result must have a deterministic order.
             isByText = true;
             by = null;
         }
-        if (!isAsItIs) {
+        if (!isUnsorted) {
             sort(elements);
         } else if (isBackwards && entry != null && entry.value() instanceof RedisSortedSet) {
             Collections.reverse(elements);
         }
         int start = (int) Math.min(skipped, elements.size());
-        int end = (int) (most < 0 ? elements.size() : start + Math.min(most, elements.size() - start));
+        int end = (int) (max < 0 ? elements.size() : start + Math.min(max, elements.size() - start));
         List<@Nullable Bytes> found = new ArrayList<>();
         for (Bytes element : elements.subList(start, end)) {
-            if (shown.isEmpty()) {
+            if (getPatterns.isEmpty()) {
                 found.add(element);
             }
-            shown.forEach(pattern -> found.add(pattern.equals(ITSELF) ? element : find(pattern, element)));
+            getPatterns.forEach(pattern -> found.add(pattern.equals(ITSELF) ? element : find(pattern, element)));
         }
         if (target == null) {
             return Reply.array(found.stream()
@@ -124,13 +129,13 @@ final class SortCommands {
 
     private static double number(@Nullable Bytes text) {
         try {
-            return text == null || text.isEmpty() ? 0 : Numbers.real(text) + 0.0; // There is one zero only.
+            return text == null || text.isEmpty() ? 0 : Numbers.real(text) + 0.0; // Normalizes -0.0 to 0.0.
         } catch (RedisError notFloat) {
             throw new RedisError("ERR One or more scores can't be converted into double");
         }
     }
 
-    private static int placeOf(Bytes pattern) {
+    private static int starIndex(Bytes pattern) {
         for (int i = 0; i < pattern.length(); i++) {
             if (pattern.at(i) == '*') {
                 return i;
@@ -139,19 +144,19 @@ final class SortCommands {
         return -1;
     }
 
-    /** What is under the key, or in the field of the hash, that {@code pattern} means with {@code element} in the place of its star. */
+    /** Returns the string or hash field that {@code pattern} names after its star is replaced by {@code element}. */
     private @Nullable Bytes find(Bytes pattern, Bytes element) {
-        int place = placeOf(pattern);
-        if (place < 0) {
+        int star = starIndex(pattern);
+        if (star < 0) {
             return null;
         }
-        int arrow = place + 1;
+        int arrow = star + 1;
         while (arrow + 2 < pattern.length() && !(pattern.at(arrow) == '-' && pattern.at(arrow + 1) == '>')) {
             arrow++;
         }
         boolean hasField = arrow + 2 < pattern.length();
-        Bytes behind = pattern.slice(place + 1, hasField ? arrow : pattern.length());
-        Keyspace.Entry entry = call.entry(pattern.slice(0, place).plus(element).plus(behind));
+        Bytes suffix = pattern.slice(star + 1, hasField ? arrow : pattern.length());
+        Keyspace.Entry entry = call.entry(pattern.slice(0, star).plus(element).plus(suffix));
         if (entry == null) {
             return null;
         } else if (hasField) {

@@ -1,6 +1,6 @@
 package org.uitto.samples.redis;
 
-/** What {@code INFO} counts. Belongs to the {@link RedisServer}. */
+/** The counters shown by {@code INFO}. Confined to the {@link RedisServer}'s thread. */
 final class Statistics {
     long connections;
     long refusedConnections;
@@ -10,14 +10,14 @@ final class Statistics {
     private long inThisSecond;
     private long inLastSecond;
 
-    /** A command has come. */
+    /** Counts a command. */
     void count(long nowMillis) {
         commands++;
-        goOn(nowMillis / 1000);
+        advanceTo(nowMillis / 1000);
         inThisSecond++;
     }
 
-    private void goOn(long now) {
+    private void advanceTo(long now) {
         if (now != second) {
             inLastSecond = now == second + 1 ? inThisSecond : 0;
             inThisSecond = 0;
@@ -25,9 +25,9 @@ final class Statistics {
         }
     }
 
-    /** How many commands came in the second before this one. */
+    /** Returns the number of commands in the previous second. */
     long perSecond(long nowMillis) {
-        goOn(nowMillis / 1000);
+        advanceTo(nowMillis / 1000);
         return inLastSecond;
     }
 }

@@ -17,10 +17,13 @@ import org.uitto.concurrent.internal.Stages;
 import org.uitto.samples.redis.ReplicatedRedis.Answers;
 import org.uitto.samples.redis.ReplicatedRedis.Task;
 
-/** The replicated actors that have the keys, as one node sees them: it has a replica of each, and a way to its leader. */
+/**
+ * One node's access to the replicated actors that hold the keys: a local replica of each, and a reference that reaches
+ * its leader.
+ */
 final class Store {
-    /** How long a command waits for a leader, as in etcd's sample: two elections, and some time more. */
-    private static final Duration PATIENCE = Duration.ofSeconds(7);
+    /** The time that a command waits for a leader. As in the etcd server, it covers two elections and a margin. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
 
     private final ActorSystem<?> system;
     private final RedisServer server;
@@ -37,7 +40,7 @@ final class Store {
         this.groups = IntStream.range(0, slots().groups()).mapToObj(Group::new).toList();
     }
 
-    /** Starts this node's replicas. Several are led by the nodes in turn. */
+    /** Starts this node's replicas. With several groups, preferred leaders are assigned round-robin. */
     void start(ServerClock clock) {
         List<String> nodes = List.copyOf(settings.addresses().keySet());
         for (Group group : groups) {
@@ -50,17 +53,19 @@ final class Store {
         }
     }
 
-    /** Asks in how many groups the keys are. In a new store they are in as many as this node has, from then on. */
+    /**
+     * Queries the number of groups over which the keys are spread. A new store adopts this node's number permanently.
+     */
     CompletionStage<Long> countGroups() {
-        return ask(0, "", List.of(Request.command(0, false, StoreCommands.groups(groups.size()))))
+        return ask(0, "", List.of(Request.command(0, false, InternalCommands.groups(groups.size()))))
                 .thenApply(all -> all.answers().get(0).reply())
                 .thenApply(reply -> EncodedReplies.isError(reply)
                         ? 1
-                        : EncodedReplies.number(reply)); // A leader that knows of no groups has one.
+                        : EncodedReplies.number(reply)); // A leader of an older version has one group.
     }
 
-    /** Done if each group has a leader that answers. */
-    CompletionStage<?> answers() {
+    /** Completes when the leader of every group has replied. */
+    CompletionStage<?> pingLeaders() {
         return CompletableFuture.allOf(groups.stream()
                 .map(group -> ask(group.number, "", List.of()).toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new));
@@ -70,39 +75,39 @@ final class Store {
         return Stages.direct(AskPattern.ask(
                 actors.get(group),
                 replyTo -> new ReplicatedRedis.Execute(from, requests, replyTo),
-                PATIENCE,
+                REQUEST_TIMEOUT,
                 system.scheduler()));
     }
 
-    /** Lets clients' requests through: the keys are where this node looks for them. */
+    /** Starts sending client requests, once the number of groups is confirmed. */
     void open() {
-        groups.forEach(group -> group.dispatch.open(requests -> ask(group.number, node, requests)));
+        groups.forEach(group -> group.batcher.open(requests -> ask(group.number, node, requests)));
     }
 
-    /** Gives up the requests that wait for that. */
-    void refuse(Throwable reason) {
-        groups.forEach(group -> group.dispatch.failUnsent(reason));
+    /** Fails the requests that are waiting for {@link #open}. */
+    void failUnsent(Throwable reason) {
+        groups.forEach(group -> group.batcher.failUnsent(reason));
     }
 
     Slots slots() {
         return settings.slots();
     }
 
-    RequestBatcher dispatch(int group) {
-        return groups.get(group).dispatch;
+    RequestBatcher batcher(int group) {
+        return groups.get(group).batcher;
     }
 
-    /** The state of a group as this node has it. */
+    /** Returns the local replica's state of a group. */
     Keyspace latest(int group) {
         return groups.get(group).latest;
     }
 
-    /** That of all. */
+    /** Returns the local states of all groups. */
     List<Keyspace> latest() {
         return groups.stream().map(group -> group.latest).toList();
     }
 
-    /** How much all groups hold together. */
+    /** Returns the total size of all groups. */
     long bytes() {
         long bytes = 0;
         for (Group group : groups) {
@@ -111,12 +116,12 @@ final class Store {
         return bytes;
     }
 
-    /** How many keys have been changed in all. */
+    /** Returns the total number of key changes in all groups. */
     long changes() {
         return latest().stream().mapToLong(Keyspace::changes).sum();
     }
 
-    /** What is under {@code key} as this node has it, expired or not. */
+    /** Returns the local entry of {@code key}, even if it has expired. */
     Keyspace.@Nullable Entry entry(Bytes key) {
         return latest(slots().groupOf(Slots.of(key))).entries().get(key);
     }
@@ -125,7 +130,7 @@ final class Store {
         return latest(0).maxBytes(settings.storeBytes());
     }
 
-    /** Whether nothing more can be stored in {@code group}, which has come to {@code state}: all share the node's memory. */
+    /** Returns whether the memory limit, which all groups share, is exceeded if {@code group} has {@code state}. */
     private boolean isFull(Group group, Keyspace state) {
         long bytes = 0;
         for (Group each : groups) {
@@ -134,17 +139,17 @@ final class Store {
         return bytes > state.maxBytes(settings.storeBytes());
     }
 
-    /** One of them. Hands on what its replica says. */
+    /** One group; forwards its replica's notifications to the server. */
     private final class Group implements ReplicatedRedis.Listener {
         private final int number;
-        private final RequestBatcher dispatch;
+        private final RequestBatcher batcher;
         private volatile Keyspace latest = Keyspace.EMPTY;
 
         Group(int number) {
             this.number = number;
-            this.dispatch = new RequestBatcher(
+            this.batcher = new RequestBatcher(
                     server::execute,
-                    answered -> server.requests().onBatchOutcome(number, answered),
+                    outcome -> server.requests().onBatchOutcome(number, outcome),
                     () -> server.cluster().of(number).isRemote());
         }
 

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.StreamNode.Entry;
 
 /**
- * Entries in the order of their ids, and the groups that read them. Immutable: a changed one shares all but a node or two with the one
- * before.
+ * A Redis stream: entries in id order, and its consumer groups. Immutable; each version shares all but one or two nodes
+ * with the previous one.
  *
- * @param length how many entries there are
- * @param last the highest id that was ever given
- * @param lastDeleted the highest id that {@code XDEL} has taken out; {@link StreamId#MIN} if there is none
- * @param added how many entries there have ever been
+ * @param length the number of entries
+ * @param last the highest id ever generated
+ * @param lastDeleted the highest id removed by {@code XDEL}; {@link StreamId#MIN} if there is none
+ * @param added the number of entries ever added
  */
 record Stream(
         Tree<StreamId, StreamNode> nodes,
@@ -26,7 +26,7 @@ record Stream(
         StreamId lastDeleted,
         long added,
         long bytes,
-        Tree<Bytes, StreamGroup> groups)
+        Tree<Bytes, ConsumerGroup> groups)
         implements Value {
     static final RedisType<Stream> KIND =
             new RedisType<>(6, "stream", Stream.class, (output, stream) -> stream.write(output), Stream::read);
@@ -60,7 +60,7 @@ record Stream(
                 : nodes.at(0).getValue().entries().get(0).id();
     }
 
-    /** The id of the last entry that is still there; {@link StreamId#MIN} if there is none. */
+    /** The id of the last remaining entry; {@link StreamId#MIN} if there is none. */
     StreamId lastPresent() {
         if (nodes.isEmpty()) {
             return StreamId.MIN;
@@ -69,7 +69,7 @@ record Stream(
         return entries.get(entries.size() - 1).id();
     }
 
-    /** With one more, whose id is higher than all before. */
+    /** Appends an entry, whose id must be higher than all earlier ones. */
     Stream plus(Entry entry, long maxNodeEntries, long maxNodeBytes) {
         Map.Entry<StreamId, StreamNode> tail = nodes.isEmpty() ? null : nodes.at(nodes.size() - 1);
         Tree<StreamId, StreamNode> next;
@@ -94,8 +94,8 @@ record Stream(
         return bytes;
     }
 
-    /** With a group that is new, or in the place of what it was. */
-    Stream with(Bytes name, StreamGroup group) {
+    /** Returns this stream with the group added or replaced. */
+    Stream with(Bytes name, ConsumerGroup group) {
         return new Stream(
                 nodes,
                 length,
@@ -111,16 +111,16 @@ record Stream(
     }
 
     private long bytesOfGroup(Bytes name) {
-        StreamGroup group = groups.get(name);
+        ConsumerGroup group = groups.get(name);
         return group == null ? 0 : group.bytes();
     }
 
-    /** The same with other counters, see {@code XSETID}. */
+    /** Returns this stream with different counters, for {@code XSETID}. */
     Stream at(StreamId newLast, StreamId newLastDeleted, long newAdded) {
         return new Stream(nodes, length, newLast, newLastDeleted, newAdded, bytes, groups);
     }
 
-    /** The position of the node in which {@code id} is, if it is anywhere. */
+    /** Returns the position of the node that would contain {@code id}. */
     private int nodeOf(StreamId id) {
         int position = nodes.rank(id);
         return position < nodes.size() && nodes.at(position).getKey().equals(id) ? position : Math.max(0, position - 1);
@@ -132,14 +132,14 @@ record Stream(
         return found.isEmpty() ? null : found.get(0);
     }
 
-    /** The first entries from {@code start} to {@code end}, both inclusive, at most {@code most}. */
-    List<Entry> between(StreamId start, StreamId end, long most) {
+    /** Returns the first {@code max} entries from {@code start} to {@code end}, both inclusive. */
+    List<Entry> between(StreamId start, StreamId end, long max) {
         List<Entry> found = new ArrayList<>();
         for (Iterator<Map.Entry<StreamId, StreamNode>> rest = nodes.from(nodeOf(start)); rest.hasNext(); ) {
             StreamNode node = rest.next().getValue();
             for (int i = node.firstFrom(start); i < node.entries().size(); i++) {
                 Entry entry = node.entries().get(i);
-                if (found.size() >= most || end.isBefore(entry.id())) {
+                if (found.size() >= max || end.isBefore(entry.id())) {
                     return found;
                 }
                 found.add(entry);
@@ -148,18 +148,18 @@ record Stream(
         return found;
     }
 
-    /** The last ones, the latest first. */
-    List<Entry> backBetween(StreamId start, StreamId end, long most) {
+    /** Returns the last {@code max} entries of the range, newest first. */
+    List<Entry> backBetween(StreamId start, StreamId end, long max) {
         List<Entry> found = new ArrayList<>();
         if (nodes.isEmpty()) {
             return found;
         }
         for (Iterator<Map.Entry<StreamId, StreamNode>> rest = nodes.backFrom(nodeOf(end)); rest.hasNext(); ) {
             StreamNode node = rest.next().getValue();
-            int behind = end.equals(StreamId.MAX) ? node.entries().size() : node.firstFrom(end.next());
-            for (int i = behind - 1; i >= 0; i--) {
+            int limit = end.equals(StreamId.MAX) ? node.entries().size() : node.firstFrom(end.next());
+            for (int i = limit - 1; i >= 0; i--) {
                 Entry entry = node.entries().get(i);
-                if (found.size() >= most || entry.id().isBefore(start)) {
+                if (found.size() >= max || entry.id().isBefore(start)) {
                     return found;
                 }
                 found.add(entry);
@@ -168,7 +168,7 @@ record Stream(
         return found;
     }
 
-    /** The same if there is no such entry. */
+    /** Returns this stream without the entry; the same instance if it is absent. */
     Stream without(StreamId id) {
         Entry entry = find(id);
         if (entry == null) {
@@ -188,7 +188,7 @@ record Stream(
                 groups);
     }
 
-    /** Without the first {@code count} entries of its first node. */
+    /** Removes the first {@code count} entries of the first node. */
     Stream withoutFirst(int count) {
         Map.Entry<StreamId, StreamNode> first = nodes.at(0);
         StreamNode node = first.getValue();
@@ -218,7 +218,7 @@ record Stream(
             each.getValue().write(output);
         }
         output.writeVarInt(groups.size(), true);
-        for (Map.Entry<Bytes, StreamGroup> each : groups) {
+        for (Map.Entry<Bytes, ConsumerGroup> each : groups) {
             BytesCodec.write(output, each.getKey());
             each.getValue().write(output);
         }
@@ -242,21 +242,23 @@ record Stream(
         Stream stream = new Stream(
                 Tree.ofSorted(Comparator.naturalOrder(), nodes), length, last, lastDeleted, added, bytes, EMPTY.groups);
         for (int left = BytesCodec.readCount(input); left > 0; left--) {
-            stream = stream.with(BytesCodec.read(input), StreamGroup.read(input));
+            stream = stream.with(BytesCodec.read(input), ConsumerGroup.read(input));
         }
         return stream;
     }
 
-    /** @throws IllegalArgumentException if some could never be found, as in a dump that is none of ours */
+    /**
+     * @throws IllegalArgumentException if entries are out of order and so could never be found, as in a corrupt dump
+     */
     private static void checkOrder(List<Map.Entry<StreamId, StreamNode>> nodes, StreamId last) {
         StreamId latest = StreamId.MIN;
         for (Map.Entry<StreamId, StreamNode> node : nodes) {
-            boolean isBehind = latest.isBefore(node.getKey());
+            boolean isOrdered = latest.isBefore(node.getKey());
             for (Entry entry : node.getValue().entries()) {
-                isBehind &= latest.isBefore(entry.id()) && !entry.id().isBefore(node.getKey());
+                isOrdered &= latest.isBefore(entry.id()) && !entry.id().isBefore(node.getKey());
                 latest = entry.id();
             }
-            if (!isBehind || last.isBefore(latest)) {
+            if (!isOrdered || last.isBefore(latest)) {
                 throw new IllegalArgumentException("Entries are out of order at " + latest);
             }
         }

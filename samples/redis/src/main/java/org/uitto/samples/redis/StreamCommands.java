@@ -3,8 +3,8 @@ package org.uitto.samples.redis;
 import java.util.List;
 import org.uitto.samples.redis.StreamNode.Entry;
 
-/** The commands that put entries into streams, take them out and show them. */
-@SuppressWarnings("ReferenceEquality") // What has changed is another object.
+/** The stream commands that add, remove and read entries. */
+@SuppressWarnings("ReferenceEquality") // A changed value is a different instance.
 final class StreamCommands {
     private static final Bytes ANY = Bytes.of("*");
 
@@ -21,7 +21,7 @@ final class StreamCommands {
         all.add("xtrim", -4, "write", StreamCommands::trim);
         all.add("xdel", -3, "write fast", StreamCommands::delete);
         all.add("xsetid", -3, "write denyoom fast", StreamCommands::setLast);
-        StreamReads.addTo(all);
+        StreamReadCommands.addTo(all);
         ConsumerGroupCommands.addTo(all);
         PendingEntryCommands.addTo(all);
         StreamInfo.addTo(all);
@@ -57,7 +57,7 @@ final class StreamCommands {
         return id.reply();
     }
 
-    /** An id without the star that leaves its number open. */
+    /** Strips the {@code -*} suffix that requests an automatic sequence number. */
     private static Bytes timeOf(Bytes text) {
         int length = text.length();
         return length > 2 && text.at(length - 2) == '-' && text.at(length - 1) == '*'
@@ -71,27 +71,27 @@ final class StreamCommands {
             return last.isBefore(now) ? now : last.next();
         }
         StreamId given = StreamId.exactly(timeOf(text));
-        boolean isOpen = !timeOf(text).equals(text);
-        return isOpen && given.millis() == last.millis() && last.sequence() != -1 ? last.next() : given;
+        boolean isAutoSequence = !timeOf(text).equals(text);
+        return isAutoSequence && given.millis() == last.millis() && last.sequence() != -1 ? last.next() : given;
     }
 
     private static Reply range(Call call, Bytes from, Bytes to, boolean isBackwards) {
         StreamId start = StreamId.start(from);
         StreamId end = StreamId.end(to);
-        long most = Long.MAX_VALUE;
+        long max = Long.MAX_VALUE;
         for (int i = 4; i < call.count(); i += 2) {
             if (!call.is(i, "COUNT") || i + 1 == call.count()) {
                 throw RedisError.syntax();
             }
-            most = Math.max(0, call.integer(i + 1));
+            max = Math.max(0, call.integer(i + 1));
         }
         Stream stream = call.get(call.arg(1), Stream.class);
         if (stream == null) {
             return Reply.EMPTY_ARRAY;
-        } else if (most == 0) {
+        } else if (max == 0) {
             return Reply.NULL_ARRAY;
         }
-        return entries(isBackwards ? stream.backBetween(start, end, most) : stream.between(start, end, most));
+        return entries(isBackwards ? stream.backBetween(start, end, max) : stream.between(start, end, max));
     }
 
     static Reply entries(List<Entry> entries) {

@@ -3,7 +3,7 @@ package org.uitto.samples.redis;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 
-/** Where an entry is in a stream: a time in milliseconds and a number for those of one millisecond, both of 64 bits without a sign. */
+/** A stream entry id: a time in milliseconds and a sequence number, both unsigned 64-bit. */
 record StreamId(long millis, long sequence) implements Comparable<StreamId> {
     static final StreamId MIN = new StreamId(0, 0);
     static final StreamId MAX = new StreamId(-1, -1);
@@ -11,10 +11,10 @@ record StreamId(long millis, long sequence) implements Comparable<StreamId> {
     private static final int MAX_LENGTH = 127;
 
     /**
-     * Reads an id whose second part may be missing, or {@code -} and {@code +} for the first and the last there can be.
+     * Parses an id whose sequence number is optional, or {@code -} or {@code +} for the minimum or maximum id.
      *
-     * @param missing what the second part is then
-     * @throws RedisError if it is none
+     * @param missing the default sequence number
+     * @throws RedisError if the id is invalid
      */
     static StreamId of(Bytes text, long missing) {
         if (text.is("-")) {
@@ -23,7 +23,7 @@ record StreamId(long millis, long sequence) implements Comparable<StreamId> {
         return text.is("+") ? MAX : exactly(text, missing);
     }
 
-    /** The same without {@code -} and {@code +}. */
+    /** Parses an id, without accepting {@code -} and {@code +}. */
     static StreamId exactly(Bytes text, long missing) {
         String word = text.toString();
         int dash = word.indexOf('-');
@@ -39,7 +39,7 @@ record StreamId(long millis, long sequence) implements Comparable<StreamId> {
         return exactly(text, 0);
     }
 
-    /** Where a range begins: behind the id if there is a bracket before it. */
+    /** Parses the start of a range; a leading parenthesis makes it exclusive. */
     static StreamId start(Bytes text) {
         if (!isExclusive(text)) {
             return of(text, 0);
@@ -51,7 +51,7 @@ record StreamId(long millis, long sequence) implements Comparable<StreamId> {
         return id.next();
     }
 
-    /** Where a range ends, inclusive: before the id if there is a bracket before it. */
+    /** Parses the end of a range and returns it as an inclusive bound; a leading parenthesis makes it exclusive. */
     static StreamId end(Bytes text) {
         if (!isExclusive(text)) {
             return of(text, -1);
@@ -79,7 +79,7 @@ record StreamId(long millis, long sequence) implements Comparable<StreamId> {
         return new RedisError("ERR Invalid stream ID specified as stream command argument");
     }
 
-    /** The one that follows; {@link #MIN} behind {@link #MAX}. */
+    /** Returns the next id; {@link #MAX} wraps to {@link #MIN}. */
     StreamId next() {
         return sequence == -1 ? new StreamId(millis + 1, 0) : new StreamId(millis, sequence + 1);
     }

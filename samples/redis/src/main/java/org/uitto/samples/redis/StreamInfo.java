@@ -3,11 +3,11 @@ package org.uitto.samples.redis;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.uitto.samples.redis.StreamGroup.Consumer;
-import org.uitto.samples.redis.StreamGroup.Delivery;
+import org.uitto.samples.redis.ConsumerGroup.Consumer;
+import org.uitto.samples.redis.ConsumerGroup.Delivery;
 import org.uitto.samples.redis.StreamNode.Entry;
 
-/** {@code XINFO}: what there is to know of a stream, its groups and their consumers. */
+/** {@code XINFO}: information about a stream, its groups and their consumers. */
 final class StreamInfo {
     private static final long DEFAULT_COUNT = 10;
 
@@ -20,17 +20,17 @@ final class StreamInfo {
         all.addSubcommand("xinfo", "stream", -3, StreamInfo::stream);
     }
 
-    /** Names with their values. */
-    private static final class Facts {
+    /** Builds a map reply. */
+    private static final class MapBuilder {
         private final List<Reply> all = new ArrayList<>();
 
-        Facts with(String name, Reply value) {
+        MapBuilder with(String name, Reply value) {
             all.add(Reply.of(name));
             all.add(value);
             return this;
         }
 
-        Facts with(String name, long value) {
+        MapBuilder with(String name, long value) {
             return with(name, Reply.of(value));
         }
 
@@ -48,40 +48,40 @@ final class StreamInfo {
     }
 
     private static Reply consumers(Call call) {
-        StreamGroup group = existing(call).groups().get(call.arg(3));
+        ConsumerGroup group = existing(call).groups().get(call.arg(3));
         if (group == null) {
             throw ConsumerGroupCommands.noGroup(call);
         }
-        List<Reply> shown = new ArrayList<>();
+        List<Reply> rows = new ArrayList<>();
         for (Map.Entry<Bytes, Consumer> each : group.consumers()) {
-            shown.add(new Facts()
+            rows.add(new MapBuilder()
                     .with("name", Reply.of(each.getKey()))
                     .with("pending", each.getValue().pending().size())
                     .with("idle", Math.max(0, call.nowMillis() - each.getValue().seenAtMillis()))
                     .reply());
         }
-        return Reply.array(shown);
+        return Reply.array(rows);
     }
 
     private static Reply groups(Call call) {
         Stream stream = existing(call);
-        List<Reply> shown = new ArrayList<>();
-        for (Map.Entry<Bytes, StreamGroup> each : stream.groups()) {
-            StreamGroup group = each.getValue();
-            Facts facts = new Facts()
+        List<Reply> rows = new ArrayList<>();
+        for (Map.Entry<Bytes, ConsumerGroup> each : stream.groups()) {
+            ConsumerGroup group = each.getValue();
+            MapBuilder fields = new MapBuilder()
                     .with("name", Reply.of(each.getKey()))
                     .with("consumers", group.consumers().size())
                     .with("pending", group.pending().size());
-            shown.add(progress(facts, stream, group).reply());
+            rows.add(progress(fields, stream, group).reply());
         }
-        return Reply.array(shown);
+        return Reply.array(rows);
     }
 
-    private static Facts progress(Facts facts, Stream stream, StreamGroup group) {
-        return facts.with("last-delivered-id", group.last().reply())
+    private static MapBuilder progress(MapBuilder fields, Stream stream, ConsumerGroup group) {
+        return fields.with("last-delivered-id", group.last().reply())
                 .with(
                         "entries-read",
-                        group.entriesRead() == StreamGroup.UNKNOWN ? Reply.NULL : Reply.of(group.entriesRead()))
+                        group.entriesRead() == ConsumerGroup.UNKNOWN ? Reply.NULL : Reply.of(group.entriesRead()))
                 .with("lag", StreamProgress.lag(stream, group));
     }
 
@@ -92,7 +92,7 @@ final class StreamInfo {
         if (call.count() > 3 && !(isFull && (call.count() == 4 || hasCount))) {
             throw RedisError.subcommandSyntax(call);
         }
-        Facts facts = new Facts()
+        MapBuilder fields = new MapBuilder()
                 .with("length", stream.length())
                 .with("radix-tree-keys", stream.nodes().size())
                 .with("radix-tree-nodes", stream.nodes().size() + 1L)
@@ -101,18 +101,18 @@ final class StreamInfo {
                 .with("entries-added", stream.added())
                 .with("recorded-first-entry-id", stream.first().reply());
         if (!isFull) {
-            return facts.with("groups", stream.groups().size())
+            return fields.with("groups", stream.groups().size())
                     .with("first-entry", only(stream.between(StreamId.MIN, StreamId.MAX, 1)))
                     .with("last-entry", only(stream.backBetween(StreamId.MIN, StreamId.MAX, 1)))
                     .reply();
         }
         long count = hasCount ? call.integer(5) : DEFAULT_COUNT;
-        long most = count == 0 ? Long.MAX_VALUE : count < 0 ? DEFAULT_COUNT : count;
+        long max = count == 0 ? Long.MAX_VALUE : count < 0 ? DEFAULT_COUNT : count;
         List<Reply> groups = new ArrayList<>();
-        for (Map.Entry<Bytes, StreamGroup> each : stream.groups()) {
-            groups.add(inFull(each.getKey(), stream, each.getValue(), most));
+        for (Map.Entry<Bytes, ConsumerGroup> each : stream.groups()) {
+            groups.add(inFull(each.getKey(), stream, each.getValue(), max));
         }
-        return facts.with("entries", StreamCommands.entries(stream.between(StreamId.MIN, StreamId.MAX, most)))
+        return fields.with("entries", StreamCommands.entries(stream.between(StreamId.MIN, StreamId.MAX, max)))
                 .with("groups", Reply.array(groups))
                 .reply();
     }
@@ -121,36 +121,36 @@ final class StreamInfo {
         return entries.isEmpty() ? Reply.NULL : entries.get(0).reply();
     }
 
-    private static Reply inFull(Bytes name, Stream stream, StreamGroup group, long most) {
+    private static Reply inFull(Bytes name, Stream stream, ConsumerGroup group, long max) {
         List<Reply> consumers = new ArrayList<>();
         for (Map.Entry<Bytes, Consumer> each : group.consumers()) {
-            consumers.add(new Facts()
+            consumers.add(new MapBuilder()
                     .with("name", Reply.of(each.getKey()))
                     .with("seen-time", each.getValue().seenAtMillis())
                     .with("pel-count", each.getValue().pending().size())
-                    .with("pending", pending(group, each.getValue().pending(), most, false))
+                    .with("pending", pending(group, each.getValue().pending(), max, false))
                     .reply());
         }
-        return progress(new Facts().with("name", Reply.of(name)), stream, group)
+        return progress(new MapBuilder().with("name", Reply.of(name)), stream, group)
                 .with("pel-count", group.pending().size())
-                .with("pending", pending(group, group.pending(), most, true))
+                .with("pending", pending(group, group.pending(), max, true))
                 .with("consumers", Reply.array(consumers))
                 .reply();
     }
 
-    private static <V> Reply pending(StreamGroup group, Tree<StreamId, V> ids, long most, boolean isWithOwner) {
-        List<Reply> shown = new ArrayList<>();
-        for (Map.Entry<StreamId, V> each : StreamGroup.between(ids, StreamId.MIN, StreamId.MAX, most)) {
+    private static <V> Reply pending(ConsumerGroup group, Tree<StreamId, V> ids, long max, boolean isWithOwner) {
+        List<Reply> rows = new ArrayList<>();
+        for (Map.Entry<StreamId, V> each : ConsumerGroup.between(ids, StreamId.MIN, StreamId.MAX, max)) {
             Delivery delivery = group.pending().get(each.getKey());
             if (delivery != null) {
-                List<Reply> facts = new ArrayList<>(
+                List<Reply> fields = new ArrayList<>(
                         List.of(each.getKey().reply(), Reply.of(delivery.atMillis()), Reply.of(delivery.count())));
                 if (isWithOwner) {
-                    facts.add(1, Reply.of(delivery.consumer()));
+                    fields.add(1, Reply.of(delivery.consumer()));
                 }
-                shown.add(Reply.array(facts));
+                rows.add(Reply.array(fields));
             }
         }
-        return Reply.array(shown);
+        return Reply.array(rows);
     }
 }

@@ -6,12 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Some entries of a stream that follow each other. Redis keeps them together too, and {@code XTRIM ~} removes only whole nodes.
+ * A block of consecutive stream entries. It mirrors Redis' nodes, because {@code XTRIM ~} removes only whole nodes.
  *
  * @param entries never empty
- * @param last the last one that was ever in it
- * @param deleted how many have been taken out
- * @param bytes about how long it is
+ * @param last the id of the last entry ever added to it
+ * @param deleted the number of removed entries
+ * @param bytes its approximate size
  */
 record StreamNode(List<Entry> entries, StreamId last, int deleted, long bytes) {
     private static final int ENTRY_BYTES = 8;
@@ -36,7 +36,7 @@ record StreamNode(List<Entry> entries, StreamId last, int deleted, long bytes) {
         return bytes;
     }
 
-    /** How many bytes it would have with these fields too. */
+    /** Returns the node's size if these fields were added. */
     long bytesWith(List<Bytes> fields) {
         long more = 0;
         for (Bytes each : fields) {
@@ -45,19 +45,19 @@ record StreamNode(List<Entry> entries, StreamId last, int deleted, long bytes) {
         return bytes + more;
     }
 
-    /** The names of the fields are kept once if they are those of the first entry. */
+    /** Appends an entry. Field names equal to those of the first entry are shared. */
     StreamNode plus(Entry entry) {
         List<Bytes> first = entries.get(0).fields;
         List<Bytes> fields = new ArrayList<>(entry.fields);
-        boolean isAlike = first.size() == fields.size();
-        for (int i = 0; isAlike && i < fields.size(); i += 2) {
-            isAlike = first.get(i).equals(fields.get(i));
-            fields.set(i, isAlike ? first.get(i) : fields.get(i));
+        boolean hasSameFields = first.size() == fields.size();
+        for (int i = 0; hasSameFields && i < fields.size(); i += 2) {
+            hasSameFields = first.get(i).equals(fields.get(i));
+            fields.set(i, hasSameFields ? first.get(i) : fields.get(i));
         }
         List<Entry> all = new ArrayList<>(entries.size() + 1);
         all.addAll(entries);
         all.add(new Entry(entry.id, fields));
-        return new StreamNode(all, entry.id, deleted, bytes + bytesOf(fields, isAlike ? 2 : 1));
+        return new StreamNode(all, entry.id, deleted, bytes + bytesOf(fields, hasSameFields ? 2 : 1));
     }
 
     StreamNode without(int index) {
@@ -70,7 +70,7 @@ record StreamNode(List<Entry> entries, StreamId last, int deleted, long bytes) {
         return new StreamNode(new ArrayList<>(entries.subList(count, entries.size())), last, deleted + count, bytes);
     }
 
-    /** Where the first entry is that has this id or a later one; the number of entries if there is none. */
+    /** Returns the index of the first entry at or after {@code id}; the entry count if there is none. */
     int firstFrom(StreamId id) {
         int low = 0;
         int high = entries.size();

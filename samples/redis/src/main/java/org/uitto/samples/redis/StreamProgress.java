@@ -1,30 +1,33 @@
 package org.uitto.samples.redis;
 
-/** How far groups are in a stream, as far as Redis can tell: what was deleted in the middle leaves no number behind. */
+/**
+ * Computes a consumer group's read counter and lag as Redis does. A deletion in the middle of a stream can make them
+ * unknown.
+ */
 final class StreamProgress {
     private StreamProgress() {}
 
-    /** The group after it has been given the entry {@code id}. */
-    static StreamGroup after(Stream stream, StreamGroup group, StreamId id) {
+    /** Returns the group after the delivery of entry {@code id}. */
+    static ConsumerGroup after(Stream stream, ConsumerGroup group, StreamId id) {
         if (!group.last().isBefore(id)) {
             return group;
-        } else if (group.entriesRead() != StreamGroup.UNKNOWN && !hasGapFrom(stream, id)) {
+        } else if (group.entriesRead() != ConsumerGroup.UNKNOWN && !hasGapFrom(stream, id)) {
             return group.at(id, group.entriesRead() + 1);
         }
         return group.at(id, stream.added() == 0 ? group.entriesRead() : countUpTo(stream, id));
     }
 
-    /** How many entries are yet to be given to the group. */
-    static Reply lag(Stream stream, StreamGroup group) {
+    /** Returns the number of entries not yet delivered to the group. */
+    static Reply lag(Stream stream, ConsumerGroup group) {
         long read = stream.added() == 0
                 ? 0
-                : group.entriesRead() != StreamGroup.UNKNOWN && !hasGapFrom(stream, group.last())
+                : group.entriesRead() != ConsumerGroup.UNKNOWN && !hasGapFrom(stream, group.last())
                         ? group.entriesRead()
                         : countUpTo(stream, group.last());
-        return read == StreamGroup.UNKNOWN ? Reply.NULL : Reply.of(stream.added() - read);
+        return read == ConsumerGroup.UNKNOWN ? Reply.NULL : Reply.of(stream.added() - read);
     }
 
-    /** Whether an entry behind {@code id}, or itself, was deleted while older ones stayed. */
+    /** Returns whether an entry at or after {@code id} was deleted while older ones remain. */
     private static boolean hasGapFrom(Stream stream, StreamId id) {
         return stream.length() > 0
                 && !stream.lastDeleted().equals(StreamId.MIN)
@@ -32,7 +35,7 @@ final class StreamProgress {
                 && !stream.lastDeleted().isBefore(id);
     }
 
-    /** How many entries there have ever been up to {@code id}; {@link StreamGroup#UNKNOWN} if nobody knows. */
+    /** Returns the number of entries ever added up to {@code id}, or {@link ConsumerGroup#UNKNOWN}. */
     static long countUpTo(Stream stream, StreamId id) {
         int toLast = id.compareTo(stream.last());
         if (stream.added() == 0 || toLast == 0 || (stream.length() == 0 && toLast < 0)) {
@@ -43,6 +46,6 @@ final class StreamProgress {
                 || stream.lastDeleted().isBefore(stream.first());
         return toLast < 0 && toFirst <= 0 && isWhole
                 ? stream.added() - stream.length() + (toFirst == 0 ? 1 : 0)
-                : StreamGroup.UNKNOWN;
+                : ConsumerGroup.UNKNOWN;
     }
 }

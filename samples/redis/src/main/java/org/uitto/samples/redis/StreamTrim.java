@@ -3,28 +3,28 @@ package org.uitto.samples.redis;
 import java.util.List;
 
 /**
- * What {@code XADD} and {@code XTRIM} are to leave of a stream.
+ * The trimming options of {@code XADD} and {@code XTRIM}.
  *
- * @param maxLength how many entries at most; -1 if it goes by {@code minId}
- * @param minId no entry before this one
- * @param isRough whether only whole nodes go
- * @param limit how many entries may go at most; 0 for any number
+ * @param maxLength the maximum number of entries; -1 to trim by {@code minId}
+ * @param minId the lowest id to keep
+ * @param isApproximate whether only whole nodes are removed
+ * @param limit the maximum number of entries to remove; 0 for no limit
  */
-@SuppressWarnings("ReferenceEquality") // What has changed is another object.
-record StreamTrim(long maxLength, StreamId minId, boolean isRough, long limit) {
+@SuppressWarnings("ReferenceEquality") // A changed value is a different instance.
+record StreamTrim(long maxLength, StreamId minId, boolean isApproximate, long limit) {
     static final StreamTrim NONE = new StreamTrim(Long.MAX_VALUE, StreamId.MIN, false, 0);
 
-    private static final long NODES_AT_A_TIME = 100;
-    private static final long MOST_AT_A_TIME = 1_000_000;
+    private static final long DEFAULT_LIMIT_NODES = 100;
+    private static final long MAX_DEFAULT_LIMIT = 1_000_000;
 
     /**
-     * Options in front of an id or of the end.
+     * The options before the id, or before the end of the command.
      *
-     * @param next the argument behind them
+     * @param next the index of the first argument after them
      */
     record Options(StreamTrim trim, boolean onlyExisting, int next) {}
 
-    /** @param isAdding whether an id may follow, and the option of {@code XADD} */
+    /** @param isAdding whether the command is {@code XADD}, which has an id and one more option */
     static Options parse(Call call, boolean isAdding) {
         StreamTrim trim = NONE;
         long limit = -1;
@@ -38,11 +38,11 @@ record StreamTrim(long maxLength, StreamId minId, boolean isRough, long limit) {
                             "ERR syntax error, MAXLEN and MINID options at the same time are not compatible");
                 }
                 boolean isByLength = call.is(i, "MAXLEN");
-                boolean isRough = i + 2 < call.count() && call.is(i + 1, "~");
-                i += isRough || (i + 2 < call.count() && call.is(i + 1, "=")) ? 2 : 1;
+                boolean isApproximate = i + 2 < call.count() && call.is(i + 1, "~");
+                i += isApproximate || (i + 2 < call.count() && call.is(i + 1, "=")) ? 2 : 1;
                 trim = isByLength
-                        ? new StreamTrim(notNegative(call, i, "MAXLEN"), StreamId.MIN, isRough, 0)
-                        : new StreamTrim(-1, StreamId.exactly(call.arg(i)), isRough, 0);
+                        ? new StreamTrim(notNegative(call, i, "MAXLEN"), StreamId.MIN, isApproximate, 0)
+                        : new StreamTrim(-1, StreamId.exactly(call.arg(i)), isApproximate, 0);
             } else if (isMore && call.is(i, "LIMIT")) {
                 limit = notNegative(call, ++i, "LIMIT");
             } else if (isAdding && call.is(i, "NOMKSTREAM")) {
@@ -65,20 +65,20 @@ record StreamTrim(long maxLength, StreamId minId, boolean isRough, long limit) {
         return value;
     }
 
-    private StreamTrim with(long wanted, boolean isAdding, long nodeEntries) {
-        if (this == NONE && wanted > 0) {
+    private StreamTrim with(long requested, boolean isAdding, long nodeEntries) {
+        if (this == NONE && requested > 0) {
             throw new RedisError("ERR syntax error, LIMIT cannot be used without specifying a trimming strategy");
         } else if (this == NONE && !isAdding) {
             throw new RedisError("ERR syntax error, XTRIM must be called with a trimming strategy");
-        } else if (wanted >= 0 && !isRough) {
+        } else if (requested >= 0 && !isApproximate) {
             throw new RedisError("ERR syntax error, LIMIT cannot be used without the special ~ option");
-        } else if (!isRough) {
+        } else if (!isApproximate) {
             return this;
         }
-        long usual = nodeEntries <= 0
-                ? MOST_AT_A_TIME / NODES_AT_A_TIME
-                : Math.min(MOST_AT_A_TIME / NODES_AT_A_TIME, nodeEntries) * NODES_AT_A_TIME;
-        return new StreamTrim(maxLength, minId, true, wanted >= 0 ? wanted : usual);
+        long defaultLimit = nodeEntries <= 0
+                ? MAX_DEFAULT_LIMIT / DEFAULT_LIMIT_NODES
+                : Math.min(MAX_DEFAULT_LIMIT / DEFAULT_LIMIT_NODES, nodeEntries) * DEFAULT_LIMIT_NODES;
+        return new StreamTrim(maxLength, minId, true, requested >= 0 ? requested : defaultLimit);
     }
 
     Stream apply(Stream stream) {
@@ -92,7 +92,7 @@ record StreamTrim(long maxLength, StreamId minId, boolean isRough, long limit) {
             boolean isWhole = maxLength < 0 ? node.last().isBefore(minId) : rest.length() - entries.size() >= maxLength;
             if (!isWhole) {
                 int some = maxLength < 0 ? node.firstFrom(minId) : (int) (rest.length() - maxLength);
-                return isRough || some == 0 ? rest : rest.withoutFirst(some);
+                return isApproximate || some == 0 ? rest : rest.withoutFirst(some);
             }
             rest = rest.withoutFirst(entries.size());
         }

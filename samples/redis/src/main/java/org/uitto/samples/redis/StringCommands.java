@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The commands of Redis' strings. */
+/** The string commands. */
 final class StringCommands {
-    /** The longest string: each replica holds all of it, and a snapshot all of them. */
+    /** The maximum string size; every replica and snapshot holds each string in full. */
     static final int MAX_BYTES = 64 * 1024 * 1024;
 
     private StringCommands() {}
@@ -80,7 +80,7 @@ final class StringCommands {
         return text == null ? Reply.NULL : Reply.of(text.content());
     }
 
-    /** @throws RedisError if a string can't be so long */
+    /** @throws RedisError if the length exceeds the maximum */
     static void checkLength(long length) {
         if (length > MAX_BYTES) {
             throw new RedisError("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
@@ -91,8 +91,8 @@ final class StringCommands {
         Bytes key = call.arg(1);
         boolean onlyNew = false;
         boolean onlyOld = false;
-        boolean isAsking = false;
-        boolean keepsTime = false;
+        boolean returnsOld = false;
+        boolean keepsTtl = false;
         long expiresAt = 0;
         for (int i = 3; i < call.count(); i++) {
             if (call.is(i, "NX") && !onlyOld) {
@@ -100,21 +100,21 @@ final class StringCommands {
             } else if (call.is(i, "XX") && !onlyNew) {
                 onlyOld = true;
             } else if (call.is(i, "GET")) {
-                isAsking = true;
+                returnsOld = true;
             } else if (call.is(i, "KEEPTTL") && expiresAt == 0) {
-                keepsTime = true;
-            } else if (Expiry.isAt(call, i) && expiresAt == 0 && !keepsTime) {
+                keepsTtl = true;
+            } else if (Expiry.isAt(call, i) && expiresAt == 0 && !keepsTtl) {
                 expiresAt = Expiry.of(call, i++);
             } else {
                 throw RedisError.syntax();
             }
         }
-        Reply before = isAsking ? content(call.get(key, RedisString.class)) : Reply.OK;
+        Reply before = returnsOld ? content(call.get(key, RedisString.class)) : Reply.OK;
         Keyspace.Entry entry = call.entry(key);
         if (entry == null ? onlyOld : onlyNew) {
-            return isAsking ? before : Reply.NULL;
+            return returnsOld ? before : Reply.NULL;
         }
-        if (keepsTime && entry != null) {
+        if (keepsTtl && entry != null) {
             expiresAt = entry.expiresAtMillis();
         }
         call.put(key, new RedisString(call.arg(2)), expiresAt == 0 ? Keyspace.NEVER : expiresAt);

@@ -2,7 +2,7 @@ package org.uitto.samples.redis;
 
 import java.util.List;
 
-/** What a string holds: {@link Bytes}, or {@link ChunkedString} of them if it is long and is changed in parts. */
+/** The contents of a string: {@link Bytes}, or a {@link ChunkedString} if it is long and modified in place. */
 sealed interface StringValue permits Bytes, ChunkedString {
     int length();
 
@@ -12,8 +12,8 @@ sealed interface StringValue permits Bytes, ChunkedString {
     /** The bytes from {@code start}, inclusive, to {@code end}, exclusive. */
     Bytes slice(int start, int end);
 
-    /** All that it consists of, in order. */
-    List<Bytes> pieces();
+    /** Returns the chunks, in order. */
+    List<Bytes> chunks();
 
     default Bytes whole() {
         return slice(0, length());

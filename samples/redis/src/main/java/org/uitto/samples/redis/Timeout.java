@@ -1,12 +1,12 @@
 package org.uitto.samples.redis;
 
-/** How long a client would wait, as commands name it; 0 is for ever. */
+/** Parses the timeout argument of blocking commands; 0 means no timeout. */
 final class Timeout {
     private static final double MILLIS_PER_SECOND = 1000;
 
     private Timeout() {}
 
-    /** @throws RedisError if it's no number of milliseconds */
+    /** @throws RedisError if it is not a valid number of milliseconds */
     static long millis(Bytes text) {
         if (!Numbers.isInteger(text)) {
             throw new RedisError("ERR timeout is not an integer or out of range");
@@ -15,9 +15,9 @@ final class Timeout {
     }
 
     /**
-     * Seconds, which may have decimals, in milliseconds.
+     * Parses seconds, possibly fractional, and returns milliseconds.
      *
-     * @throws RedisError if it's no such number
+     * @throws RedisError if it is not a valid timeout
      */
     static long seconds(Bytes text) {
         double millis;

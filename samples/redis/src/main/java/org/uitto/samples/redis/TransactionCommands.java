@@ -8,8 +8,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code MULTI} and what belongs to it. A transaction waits here until {@code EXEC}; then it goes to the store as one request, with the
- * versions of the keys that it depends on.
+ * {@code MULTI} and related commands. A transaction is queued on this node until {@code EXEC}, then sent to the store
+ * as one request, with the versions of its watched keys.
  */
 final class TransactionCommands {
     private final RedisServer server;
@@ -26,7 +26,7 @@ final class TransactionCommands {
             if (client.transaction == null) {
                 throw new RedisError("ERR DISCARD without MULTI");
             }
-            forget(client);
+            reset(client);
             return Reply.OK;
         });
         all.add("watch", -2, "noscript loading stale fast", true, transactions::watch);
@@ -36,7 +36,7 @@ final class TransactionCommands {
         });
     }
 
-    static void forget(Client client) {
+    static void reset(Client client) {
         client.transaction = null;
         client.watched = List.of();
     }
@@ -55,7 +55,7 @@ final class TransactionCommands {
         if (transaction == null) {
             throw new RedisError("ERR EXEC without MULTI");
         }
-        forget(client);
+        reset(client);
         if (transaction.isAborted()) {
             throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
         }
@@ -82,16 +82,16 @@ final class TransactionCommands {
         }
         List<Bytes> keys = arguments.subList(1, arguments.size());
         Slots slots = server.store().slots();
-        int group = slots.groupOf(slots.together(client.watchedSlot(), Slots.of(keys.get(0))));
-        // Its answer is for EXEC, which must not be read before.
+        int group = slots.groupOf(slots.common(client.watchedSlot(), Slots.of(keys.get(0))));
+        // EXEC needs the result, so reading stalls until it arrives.
         client.stalledOn = server.requests().send(client, group, Request.Kind.WATCH, List.of(keys), List.of(), true);
         return null;
     }
 
-    /** Notes which versions the keys had, and gives what the client is told. */
+    /** Records the versions of the watched keys, and returns the client's reply. */
     static Reply watched(Client client, Request request, Bytes versions) {
         if (EncodedReplies.isError(versions)) {
-            return new Reply.Encoded(versions); // The store has refused to tell.
+            return new Reply.Encoded(versions); // The store rejected the request.
         }
         List<Request.Watched> all = new ArrayList<>(client.watched);
         Set<Bytes> known = new HashSet<>();

@@ -10,8 +10,8 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable sorted map that knows positions: a changed one shares all but a few nodes with the one before. Redis asks what is at a
- * position, and for any at random, which the maps of PCollections can't say.
+ * An immutable order-statistic tree; each version shares all but a few nodes with the previous one. Redis needs access
+ * by rank and at random, which the maps of PCollections do not offer.
  *
  * <p>Balanced by weight, as in S. Adams, <i>Efficient sets: a balancing act</i>.
  */
@@ -39,9 +39,9 @@ final class Tree<K, V> implements Iterable<Map.Entry<K, V>> {
     }
 
     /**
-     * One with these: quicker than one by one.
+     * Builds a tree in bulk, which is faster than adding entries one by one.
      *
-     * @throws IllegalArgumentException if they are not in order, or one is there twice
+     * @throws IllegalArgumentException if the entries are not strictly ascending
      */
     static <K, V> Tree<K, V> ofSorted(Comparator<? super K> order, List<? extends Map.Entry<K, V>> entries) {
         for (int i = 1; i < entries.size(); i++) {
@@ -86,7 +86,7 @@ final class Tree<K, V> implements Iterable<Map.Entry<K, V>> {
         return get(key) != null;
     }
 
-    /** With {@code value} under {@code key}, in the place of what was there. */
+    /** Returns this map with {@code key} added or replaced. */
     Tree<K, V> plus(K key, V value) {
         return new Tree<>(order, plus(root, key, value));
     }
@@ -95,7 +95,7 @@ final class Tree<K, V> implements Iterable<Map.Entry<K, V>> {
         return contains(key) ? new Tree<>(order, minus(root, key)) : this;
     }
 
-    /** How many come before {@code key}, which need not be there. */
+    /** Returns the number of keys before {@code key}, which need not be present. */
     int rank(K key) {
         int before = 0;
         Node<K, V> node = root;
@@ -114,7 +114,7 @@ final class Tree<K, V> implements Iterable<Map.Entry<K, V>> {
         return before;
     }
 
-    /** What is at {@code position}, from 0 to less than the size. */
+    /** Returns the entry at the 0-based {@code position}. */
     Map.Entry<K, V> at(int position) {
         return from(position).next();
     }
@@ -124,23 +124,23 @@ final class Tree<K, V> implements Iterable<Map.Entry<K, V>> {
         return from(0);
     }
 
-    /** All from {@code position} on, in order. */
+    /** Iterates in order, starting at {@code position}. */
     Iterator<Map.Entry<K, V>> from(int position) {
-        return new Walk<>(root, position, true);
+        return new TreeIterator<>(root, position, true);
     }
 
-    /** What is at {@code position} and all before it, backwards. */
+    /** Iterates backwards, starting at {@code position}. */
     Iterator<Map.Entry<K, V>> backFrom(int position) {
-        return new Walk<>(root, size() - 1 - position, false);
+        return new TreeIterator<>(root, size() - 1 - position, false);
     }
 
-    /** Goes through a tree from one end to the other. */
-    private static final class Walk<K, V> implements Iterator<Map.Entry<K, V>> {
+    /** An in-order iterator, in either direction. */
+    private static final class TreeIterator<K, V> implements Iterator<Map.Entry<K, V>> {
         private final Deque<Node<K, V>> path = new ArrayDeque<>();
         private final boolean isForward;
 
-        /** @param skipped how many are left out at its beginning */
-        Walk(@Nullable Node<K, V> root, int skipped, boolean isForward) {
+        /** @param skipped the number of entries to skip */
+        TreeIterator(@Nullable Node<K, V> root, int skipped, boolean isForward) {
             this.isForward = isForward;
             int toSkip = skipped;
             Node<K, V> node = root;
@@ -179,7 +179,7 @@ final class Tree<K, V> implements Iterable<Map.Entry<K, V>> {
         }
     }
 
-    /** Equal ones have equal entries in the same order. */
+    /** Two trees are equal if they have equal entries in the same order. */
     @Override
     public boolean equals(@Nullable Object other) {
         if (!(other instanceof Tree<?, ?> tree) || size() != tree.size()) {
@@ -256,12 +256,12 @@ final class Tree<K, V> implements Iterable<Map.Entry<K, V>> {
         return node.left == null ? node.right : balanced(node, minusFirst(node.left), node.right);
     }
 
-    /** What {@code middle} has, between two trees that were in balance before one of them changed by one. */
+    /** Joins two subtrees under the entry of {@code middle}, rebalancing after one of them changed in size by one. */
     private static <K, V> Node<K, V> balanced(
             Node<K, V> middle, @Nullable Node<K, V> left, @Nullable Node<K, V> right) {
         int before = size(left);
-        int behind = size(right);
-        if (before + behind > 1 && right != null && behind > DELTA * before) {
+        int after = size(right);
+        if (before + after > 1 && right != null && after > DELTA * before) {
             Node<K, V> inner = right.left;
             if (inner == null || inner.size < RATIO * size(right.right)) {
                 return node(right.key, right.value, node(middle.key, middle.value, left, inner), right.right);
@@ -271,7 +271,7 @@ final class Tree<K, V> implements Iterable<Map.Entry<K, V>> {
                     inner.value,
                     node(middle.key, middle.value, left, inner.left),
                     node(right.key, right.value, inner.right, right.right));
-        } else if (before + behind > 1 && left != null && before > DELTA * behind) {
+        } else if (before + after > 1 && left != null && before > DELTA * after) {
             Node<K, V> inner = left.right;
             if (inner == null || inner.size < RATIO * size(left.left)) {
                 return node(left.key, left.value, left.left, node(middle.key, middle.value, inner, right));

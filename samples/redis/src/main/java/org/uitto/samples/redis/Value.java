@@ -1,12 +1,12 @@
 package org.uitto.samples.redis;
 
-/** What is under a key: immutable, equal by its content. */
+/** The value of a key: immutable, and compared by content. */
 interface Value {
     RedisType<?> kind();
 
-    /** What {@link Keyspace#bytes} counts for it. Known without looking at all of it. */
+    /** Returns the size that {@link Keyspace#bytes} counts, without traversing the value. */
     long bytes();
 
-    /** What {@code OBJECT ENCODING} says: how Redis would hold such a value. */
+    /** Returns the reply to {@code OBJECT ENCODING}: the encoding that Redis would use. */
     String encoding();
 }

@@ -14,66 +14,65 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Those whose command has found nothing yet, in the order in which they came. The leader has them; what is delivered to one is a
- * change like any other.
+ * The blocked requests, in arrival order. Only the leader has them; serving one is an ordinary state change.
  *
- * @param <W> who waits
+ * @param <W> identifies a blocked request
  */
 final class Waiters<W> {
     private final Map<W, Reply.Waiting> waiting = new LinkedHashMap<>();
     private final Map<Bytes, Set<W>> byKey = new HashMap<>();
 
-    /** Who has come, and who was taken out, since it was last certain that what was done holds. */
+    /** The requests added and removed since the last {@link #settle}. */
     private final Set<W> added = new LinkedHashSet<>();
 
-    private final Map<W, Reply.Waiting> taken = new LinkedHashMap<>();
+    private final Map<W, Reply.Waiting> removed = new LinkedHashMap<>();
 
-    void add(W who, Reply.Waiting question) {
-        waiting.put(who, question);
-        added.add(who);
-        question.keys()
+    void add(W waiter, Reply.Waiting blocked) {
+        waiting.put(waiter, blocked);
+        added.add(waiter);
+        blocked.keys()
                 .forEach(key ->
-                        byKey.computeIfAbsent(key, k -> new LinkedHashSet<>()).add(who));
+                        byKey.computeIfAbsent(key, k -> new LinkedHashSet<>()).add(waiter));
     }
 
-    /** Takes somebody out; null if he does not wait. */
-    Reply.@Nullable Waiting remove(W who) {
-        Reply.Waiting question = waiting.remove(who);
-        if (question != null) {
-            taken.put(who, question);
-            for (Bytes key : question.keys()) {
-                byKey.computeIfPresent(key, (k, all) -> all.remove(who) && all.isEmpty() ? null : all);
+    /** Removes a request; returns null if it is not blocked. */
+    Reply.@Nullable Waiting remove(W waiter) {
+        Reply.Waiting blocked = waiting.remove(waiter);
+        if (blocked != null) {
+            removed.put(waiter, blocked);
+            for (Bytes key : blocked.keys()) {
+                byKey.computeIfPresent(key, (k, all) -> all.remove(waiter) && all.isEmpty() ? null : all);
             }
         }
-        return question;
+        return blocked;
     }
 
-    /** All who wait. */
+    /** Returns all blocked requests. */
     List<W> all() {
         return List.copyOf(waiting.keySet());
     }
 
-    /** What was done since the last call holds, or has never been: then all is as it was, but for the order. */
-    void settle(boolean holds) {
-        if (!holds) {
-            Map<W, Reply.Waiting> before = new LinkedHashMap<>(taken);
+    /** Confirms the changes since the last call, or rolls them back; a rollback does not restore the order. */
+    void settle(boolean isConfirmed) {
+        if (!isConfirmed) {
+            Map<W, Reply.Waiting> before = new LinkedHashMap<>(removed);
             before.keySet().removeAll(added);
             List.copyOf(added).forEach(this::remove);
             before.forEach(this::add);
         }
         added.clear();
-        taken.clear();
+        removed.clear();
     }
 
-    /** Who reads a stream wants to know also that it has gone. */
-    private static boolean readsStream(Reply.Waiting question) {
-        return question.again().get(0).at(0) == 'x' || question.again().get(0).at(0) == 'X';
+    /** A stream reader must also be retried when its key is deleted. */
+    private static boolean readsStream(Reply.Waiting blocked) {
+        return blocked.again().get(0).at(0) == 'x' || blocked.again().get(0).at(0) == 'X';
     }
 
-    /** After a command has run: serves those for whom there is something in the keys that it has touched, and so on. */
-    void serve(ExecutionContext turn, BiConsumer<W, Reply> served) {
-        Collection<Bytes> touched = turn.takeTouched();
-        boolean isCleared = turn.takeCleared();
+    /** Serves the requests blocked on keys that the last command touched, and then those that they unblock in turn. */
+    void serve(ExecutionContext context, BiConsumer<W, Reply> served) {
+        Collection<Bytes> touched = context.takeTouched();
+        boolean isCleared = context.takeCleared();
         if (waiting.isEmpty()) {
             return;
         }
@@ -84,15 +83,15 @@ final class Waiters<W> {
         Deque<Bytes> ready = new ArrayDeque<>(toServe);
         while (!ready.isEmpty()) {
             Bytes key = ready.remove();
-            for (W who : new ArrayList<>(byKey.getOrDefault(key, Set.of()))) {
-                Reply.Waiting question = waiting.get(who);
-                boolean isVain = turn.entry(key) == null && question != null && !readsStream(question);
-                Reply reply = question == null || isVain ? null : turn.retry(question.again());
+            for (W waiter : new ArrayList<>(byKey.getOrDefault(key, Set.of()))) {
+                Reply.Waiting blocked = waiting.get(waiter);
+                boolean isStillEmpty = context.entry(key) == null && blocked != null && !readsStream(blocked);
+                Reply reply = blocked == null || isStillEmpty ? null : context.retry(blocked.again());
                 if (reply != null && !(reply instanceof Reply.Waiting)) {
-                    remove(who);
-                    served.accept(who, reply);
+                    remove(waiter);
+                    served.accept(waiter, reply);
                 }
-                ready.addAll(new LinkedHashSet<>(turn.takeTouched()));
+                ready.addAll(new LinkedHashSet<>(context.takeTouched()));
             }
         }
     }

@@ -1,7 +1,7 @@
 /**
- * A store and a queue that Redis' own clients talk to: {@link org.uitto.samples.redis.ReplicatedRedis} is the replicated actor, whose
- * state is a {@link org.uitto.samples.redis.Keyspace}; the commands of each type are in a class of their own; the rest serves them on
- * each node.
+ * A Redis-compatible server. {@link org.uitto.samples.redis.ReplicatedRedis} is the replicated actor, and its state is
+ * a {@link org.uitto.samples.redis.Keyspace}. Each data type has its own command classes; the other classes serve
+ * clients on each node.
  */
 @NullMarked
 package org.uitto.samples.redis;

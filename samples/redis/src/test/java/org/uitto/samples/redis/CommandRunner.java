@@ -67,7 +67,7 @@ final class CommandRunner {
             Command command = commands.of(arguments);
             SortCommands.checkNamesAllKeys(command, arguments);
             if (ScatterGather.COMMANDS.contains(command.name())
-                    || command.name().startsWith(StoreCommands.PREFIX)) {
+                    || command.name().startsWith(InternalCommands.PREFIX)) {
                 return;
             }
             keys = command.keys(arguments);

@@ -56,7 +56,7 @@ class QuestionsTest {
                         system,
                         List.of(ReplicatedRedis.NAME),
                         CompletableFuture.completedFuture(address),
-                        server.store()::answers)
+                        server.store()::pingLeaders)
                 .ready()
                 .join();
         server.execute(server.store()::open);

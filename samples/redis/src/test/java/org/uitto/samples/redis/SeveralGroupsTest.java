@@ -224,7 +224,7 @@ class SeveralGroupsTest {
         CommandRunner older = new CommandRunner();
         older.run("SET", LAST, "kept");
 
-        assertEquals(Reply.ONE, older.run(StoreCommands.groups(3)));
+        assertEquals(Reply.ONE, older.run(InternalCommands.groups(3)));
     }
 
     @Test

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class TableTest {
-    private static void assertHolds(Map<Bytes, Integer> expected, Table<Integer> table, Random random) {
+    private static void assertHolds(Map<Bytes, Integer> expected, HashTrie<Integer> table, Random random) {
         List<Map.Entry<Bytes, Integer>> all = List.copyOf(expected.entrySet());
         int position = random.nextInt(all.size() + 1);
         assertEquals(all.size(), table.size());
@@ -24,11 +24,11 @@ class TableTest {
     private static void checkGrowsAndShrinks(List<Bytes> keys) {
         Random random = new Random(1);
         TreeMap<Bytes, Integer> expected = new TreeMap<>(Bytes.BY_HASH);
-        Table<Integer> table = Table.empty();
+        HashTrie<Integer> table = HashTrie.empty();
         int steps = keys.size() * 12;
         for (int step = 0; step < steps; step++) {
             Bytes key = keys.get(random.nextInt(keys.size()));
-            Table<Integer> before = table;
+            HashTrie<Integer> before = table;
             Integer old = expected.get(key);
             if (random.nextInt(steps * 2 / 3) >= step) {
                 expected.put(key, step);

@@ -8,16 +8,16 @@ import java.util.Map;
 import java.util.function.DoubleBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** What several sorted sets have together, in common, or only the first of them; sets take part with a score of 1 for each member. */
-final class ScoreJoins {
-    private enum Joining {
+/** The union, intersection and difference of sorted sets. Members of plain sets have a score of 1. */
+final class SortedSetOperations {
+    private enum SetOperation {
         UNION,
         INTER,
         DIFF
     }
 
     private final Call call;
-    private final Joining joining;
+    private final SetOperation operation;
     private final List<Tree<Bytes, Double>> inputs = new ArrayList<>();
     private final List<Double> weights = new ArrayList<>();
     private DoubleBinaryOperator aggregate = (one, other) -> Double.isNaN(one + other) ? 0 : one + other;
@@ -25,14 +25,14 @@ final class ScoreJoins {
     private long limit;
 
     static void addTo(CommandTable all) {
-        for (Joining each : Joining.values()) {
+        for (SetOperation each : SetOperation.values()) {
             String name = "z" + each.name().toLowerCase(java.util.Locale.ROOT);
             all.add(name, -3, "readonly movablekeys", 0, 0, 0, call -> {
-                ScoreJoins joins = new ScoreJoins(call, 1, each, false);
+                SortedSetOperations joins = new SortedSetOperations(call, 1, each, false);
                 RedisSortedSet joined = joins.join();
                 List<RedisSortedSet.Scored> members = new RankRange(0, joined.size()).of(joined);
                 return joins.isWithScores
-                        ? ScoreCommands.withScores(members)
+                        ? SortedSetCommands.withScores(members)
                         : Reply.bulks(members.stream()
                                 .map(RedisSortedSet.Scored::member)
                                 .toList());
@@ -41,16 +41,16 @@ final class ScoreJoins {
                     name + "store",
                     -4,
                     "write denyoom movablekeys",
-                    call -> store(call, new ScoreJoins(call, 2, each, false).join()));
+                    call -> store(call, new SortedSetOperations(call, 2, each, false).join()));
         }
         all.add("zintercard", -3, "readonly movablekeys", 0, 0, 0, call -> {
-            ScoreJoins joins = new ScoreJoins(call, 1, Joining.INTER, true);
+            SortedSetOperations joins = new SortedSetOperations(call, 1, SetOperation.INTER, true);
             int size = joins.join().size();
             return Reply.of(joins.limit == 0 ? size : Math.min(size, joins.limit));
         });
     }
 
-    /** Puts it in the place of what was under the first key, of whatever type. */
+    /** Stores the result under the first key, replacing a value of any type. */
     static Reply store(Call call, RedisSortedSet scores) {
         if (scores.size() == 0) {
             call.remove(call.arg(1));
@@ -60,10 +60,10 @@ final class ScoreJoins {
         return Reply.of(scores.size());
     }
 
-    /** @param at which argument says how many keys there are */
-    private ScoreJoins(Call call, int at, Joining joining, boolean isCounting) {
+    /** @param at the index of the {@code numkeys} argument */
+    private SortedSetOperations(Call call, int at, SetOperation operation, boolean isCounting) {
         this.call = call;
-        this.joining = joining;
+        this.operation = operation;
         long count = call.integer(at);
         if (count < 1) {
             throw new RedisError("ERR at least 1 input key is needed for '"
@@ -76,7 +76,7 @@ final class ScoreJoins {
             weights.add(1.0);
         }
         for (int i = at + 1 + inputs.size(); i < call.count(); i++) {
-            boolean isScoring = joining != Joining.DIFF && !isCounting;
+            boolean isScoring = operation != SetOperation.DIFF && !isCounting;
             if (isScoring && call.is(i, "WEIGHTS") && i + inputs.size() < call.count()) {
                 for (int j = 0; j < inputs.size(); j++) {
                     weights.set(j, weight(call.arg(++i)));
@@ -135,7 +135,7 @@ final class ScoreJoins {
 
     private RedisSortedSet join() {
         Map<Bytes, Double> joined = new HashMap<>();
-        if (joining == Joining.UNION) {
+        if (operation == SetOperation.UNION) {
             for (int i = 0; i < inputs.size(); i++) {
                 for (Map.Entry<Bytes, Double> each : inputs.get(i)) {
                     joined.merge(each.getKey(), weighted(i, each.getValue()), aggregate::applyAsDouble);
@@ -143,11 +143,11 @@ final class ScoreJoins {
             }
             return RedisSortedSet.of(joined, call);
         }
-        Tree<Bytes, Double> fewest = joining == Joining.DIFF
+        Tree<Bytes, Double> fewest = operation == SetOperation.DIFF
                 ? inputs.get(0)
                 : inputs.stream().min(Comparator.comparingInt(Tree::size)).orElseThrow();
         for (Map.Entry<Bytes, Double> each : fewest) {
-            Double score = joining == Joining.DIFF ? scoreOfOnly(each) : scoreOfCommon(each.getKey());
+            Double score = operation == SetOperation.DIFF ? scoreOfOnly(each) : scoreOfCommon(each.getKey());
             if (score != null) {
                 joined.put(each.getKey(), score);
             }

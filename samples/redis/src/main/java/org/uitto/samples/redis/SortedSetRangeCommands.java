@@ -4,18 +4,18 @@ import java.util.List;
 import org.uitto.samples.redis.RankRange.By;
 import org.uitto.samples.redis.RedisSortedSet.Scored;
 
-/** {@code ZRANGE} and all its older forms: members of a sorted set that follow each other are shown, counted, stored or removed. */
-final class ScoreRanges {
+/** {@code ZRANGE} and its older forms, which read, count, store or remove a range of a sorted set. */
+final class SortedSetRangeCommands {
     private final Call call;
     private final int at;
     private By by;
     private boolean isBackwards;
     private boolean isWithScores;
     private long skipped;
-    private long most = -1;
+    private long max = -1;
 
     static void addTo(CommandTable all) {
-        all.add("zrange", -4, "readonly", call -> new ScoreRanges(call, 1, By.RANK, false, true).show());
+        all.add("zrange", -4, "readonly", call -> new SortedSetRangeCommands(call, 1, By.RANK, false, true).read());
         all.add(
                 "zrangestore",
                 -5,
@@ -23,7 +23,7 @@ final class ScoreRanges {
                 1,
                 2,
                 1,
-                call -> new ScoreRanges(call, 2, By.RANK, false, true).store());
+                call -> new SortedSetRangeCommands(call, 2, By.RANK, false, true).store());
         add(all, "zrevrange", By.RANK, true);
         add(all, "zrangebyscore", By.SCORE, false);
         add(all, "zrevrangebyscore", By.SCORE, true);
@@ -37,27 +37,29 @@ final class ScoreRanges {
     }
 
     private static void add(CommandTable all, String name, By by, boolean isBackwards) {
-        all.add(name, -4, "readonly", call -> new ScoreRanges(call, 1, by, isBackwards, false).show());
+        all.add(name, -4, "readonly", call -> new SortedSetRangeCommands(call, 1, by, isBackwards, false).read());
     }
 
     private static void addBounded(CommandTable all, String name, By by, boolean isRemoving) {
         all.add("z" + name, 4, isRemoving ? "write" : "readonly fast", call -> {
             RankRange.Bounds bounds = RankRange.of(by, call.arg(2), call.arg(3));
-            RedisSortedSet scores = ScoreCommands.scores(call, call.arg(1));
-            RankRange span = bounds.in(scores);
+            RedisSortedSet scores = SortedSetCommands.scores(call, call.arg(1));
+            RankRange range = bounds.in(scores);
             return Reply.of(
                     isRemoving
-                            ? ScoreCommands.remove(
+                            ? SortedSetCommands.remove(
                                     call,
                                     call.arg(1),
                                     scores,
-                                    span.of(scores).stream().map(Scored::member).toList())
-                            : span.size());
+                                    range.of(scores).stream()
+                                            .map(Scored::member)
+                                            .toList())
+                            : range.size());
         });
     }
 
-    /** @param at which argument is the key that is read; the bounds follow */
-    private ScoreRanges(Call call, int at, By by, boolean isBackwards, boolean isOpen) {
+    /** @param at the index of the source key; the bounds follow it */
+    private SortedSetRangeCommands(Call call, int at, By by, boolean isBackwards, boolean isOpen) {
         this.call = call;
         this.at = at;
         this.by = by;
@@ -68,7 +70,7 @@ final class ScoreRanges {
                 isWithScores = true;
             } else if (call.is(i, "LIMIT") && i + 2 < call.count()) {
                 skipped = call.integer(++i);
-                most = call.integer(++i);
+                max = call.integer(++i);
                 isLimited = true;
             } else if (isOpen && call.is(i, "REV")) {
                 this.isBackwards = true;
@@ -92,16 +94,16 @@ final class ScoreRanges {
         boolean isHighestFirst = isBackwards && by != By.RANK;
         RankRange.Bounds bounds = RankRange.of(
                 by, call.arg(isHighestFirst ? at + 2 : at + 1), call.arg(isHighestFirst ? at + 1 : at + 2));
-        RedisSortedSet scores = ScoreCommands.scores(call, call.arg(at));
-        RankRange span = bounds.in(scores);
-        return (isBackwards && by == By.RANK ? span.reversed(scores.size()) : span)
-                .of(scores, isBackwards, skipped, most);
+        RedisSortedSet scores = SortedSetCommands.scores(call, call.arg(at));
+        RankRange range = bounds.in(scores);
+        return (isBackwards && by == By.RANK ? range.reversed(scores.size()) : range)
+                .of(scores, isBackwards, skipped, max);
     }
 
-    private Reply show() {
+    private Reply read() {
         List<Scored> found = find();
         return isWithScores
-                ? ScoreCommands.withScores(found)
+                ? SortedSetCommands.withScores(found)
                 : Reply.bulks(found.stream().map(Scored::member).toList());
     }
 
@@ -110,6 +112,6 @@ final class ScoreRanges {
         for (Scored each : find()) {
             stored = stored.plus(each.member(), each.score(), call);
         }
-        return ScoreJoins.store(call, stored);
+        return SortedSetOperations.store(call, stored);
     }
 }

@@ -8,14 +8,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Consumers that share the entries of a stream. Immutable: who has been given what, when and how often is as durable as the entries.
+ * A consumer group of a stream. Immutable; its delivery records are as durable as the entries.
  *
- * @param last the latest entry that one of them was given
- * @param entriesRead how many entries of the stream up to that one there have ever been; {@link #UNKNOWN} if that can't be told
- * @param pending what was given to somebody who has not acknowledged it yet
+ * @param last the id of the last delivered entry
+ * @param entriesRead the number of entries ever added up to that id, or {@link #UNKNOWN}
+ * @param pending the entries that are delivered but not yet acknowledged
  */
-@SuppressWarnings("ReferenceEquality") // What has changed is another object.
-record StreamGroup(StreamId last, long entriesRead, Tree<StreamId, Delivery> pending, Tree<Bytes, Consumer> consumers) {
+@SuppressWarnings("ReferenceEquality") // A changed value is a different instance.
+record ConsumerGroup(
+        StreamId last, long entriesRead, Tree<StreamId, Delivery> pending, Tree<Bytes, Consumer> consumers) {
     static final long UNKNOWN = -1;
 
     private static final int ENTRY_BYTES = 40;
@@ -25,41 +26,41 @@ record StreamGroup(StreamId last, long entriesRead, Tree<StreamId, Delivery> pen
     private static final Tree<StreamId, Boolean> NO_IDS = Tree.empty(Comparator.naturalOrder());
     private static final Tree<Bytes, Consumer> NO_CONSUMERS = Tree.empty(Comparator.naturalOrder());
 
-    /** An entry in somebody's hands, since {@code atMillis}, for the {@code count}th time. */
+    /** The delivery of an entry to a consumer at {@code atMillis}; {@code count} is the number of deliveries so far. */
     record Delivery(Bytes consumer, long atMillis, long count) {}
 
-    /** @param pending the ids of the entries that it has and has not acknowledged */
+    /** @param pending the ids of the consumer's unacknowledged entries */
     record Consumer(long seenAtMillis, Tree<StreamId, Boolean> pending) {}
 
-    static StreamGroup from(StreamId last, long entriesRead) {
-        return new StreamGroup(last, entriesRead, NOTHING_PENDING, NO_CONSUMERS);
+    static ConsumerGroup from(StreamId last, long entriesRead) {
+        return new ConsumerGroup(last, entriesRead, NOTHING_PENDING, NO_CONSUMERS);
     }
 
-    /** About how much it holds. */
+    /** Returns the approximate size. */
     long bytes() {
         return CONSUMER_BYTES + (long) ENTRY_BYTES * pending.size() + (long) CONSUMER_BYTES * consumers.size();
     }
 
-    StreamGroup at(StreamId newLast, long newEntriesRead) {
-        return new StreamGroup(newLast, newEntriesRead, pending, consumers);
+    ConsumerGroup at(StreamId newLast, long newEntriesRead) {
+        return new ConsumerGroup(newLast, newEntriesRead, pending, consumers);
     }
 
-    private StreamGroup with(Tree<StreamId, Delivery> newPending, Tree<Bytes, Consumer> newConsumers) {
-        return new StreamGroup(last, entriesRead, newPending, newConsumers);
+    private ConsumerGroup with(Tree<StreamId, Delivery> newPending, Tree<Bytes, Consumer> newConsumers) {
+        return new ConsumerGroup(last, entriesRead, newPending, newConsumers);
     }
 
-    /** The consumer has shown up; it comes into being if there is none. */
-    StreamGroup seen(Bytes consumer, long nowMillis) {
+    /** Updates the consumer's seen time, creating the consumer if necessary. */
+    ConsumerGroup seen(Bytes consumer, long nowMillis) {
         return with(pending, consumers.plus(consumer, new Consumer(nowMillis, pendingOf(consumer))));
     }
 
-    /** What a consumer has; nothing if there is no such. */
+    /** Returns a consumer's pending ids; empty for an unknown consumer. */
     Tree<StreamId, Boolean> pendingOf(Bytes consumer) {
         Consumer known = consumers.get(consumer);
         return known == null ? NO_IDS : known.pending;
     }
 
-    StreamGroup without(Bytes consumer) {
+    ConsumerGroup without(Bytes consumer) {
         Tree<StreamId, Delivery> rest = pending;
         for (Map.Entry<StreamId, Boolean> each : pendingOf(consumer)) {
             rest = rest.minus(each.getKey());
@@ -67,22 +68,22 @@ record StreamGroup(StreamId last, long entriesRead, Tree<StreamId, Delivery> pen
         return with(rest, consumers.minus(consumer));
     }
 
-    /** An entry is in the hands of a consumer that is there, and of nobody else. */
-    StreamGroup given(StreamId id, Delivery delivery) {
+    /** Assigns an entry to an existing consumer, taking it from any other. */
+    ConsumerGroup delivered(StreamId id, Delivery delivery) {
         Delivery before = pending.get(id);
-        StreamGroup free = before == null || before.consumer.equals(delivery.consumer) ? this : acknowledged(id);
+        ConsumerGroup free = before == null || before.consumer.equals(delivery.consumer) ? this : acknowledged(id);
         return free.with(
                 free.pending.plus(id, delivery),
-                before != null && free == this ? consumers : free.holding(delivery.consumer, id, true));
+                before != null && free == this ? consumers : free.withOwnership(delivery.consumer, id, true));
     }
 
-    /** The same if nobody has it. */
-    StreamGroup acknowledged(StreamId id) {
+    /** Acknowledges an entry; returns the same instance if it is not pending. */
+    ConsumerGroup acknowledged(StreamId id) {
         Delivery delivery = pending.get(id);
-        return delivery == null ? this : with(pending.minus(id), holding(delivery.consumer, id, false));
+        return delivery == null ? this : with(pending.minus(id), withOwnership(delivery.consumer, id, false));
     }
 
-    private Tree<Bytes, Consumer> holding(Bytes name, StreamId id, boolean isHeld) {
+    private Tree<Bytes, Consumer> withOwnership(Bytes name, StreamId id, boolean isHeld) {
         Consumer consumer = consumers.get(name);
         if (consumer == null) {
             throw new IllegalStateException("There is no consumer " + name);
@@ -108,23 +109,23 @@ record StreamGroup(StreamId last, long entriesRead, Tree<StreamId, Delivery> pen
         }
     }
 
-    static StreamGroup read(Input input) {
-        StreamGroup group = from(StreamId.read(input), input.readVarLong(false));
+    static ConsumerGroup read(Input input) {
+        ConsumerGroup group = from(StreamId.read(input), input.readVarLong(false));
         for (int left = BytesCodec.readCount(input); left > 0; left--) {
             Bytes consumer = BytesCodec.read(input);
             group = group.seen(consumer, input.readVarLong(true));
             for (int held = BytesCodec.readCount(input); held > 0; held--) {
                 StreamId id = StreamId.read(input);
-                group = group.given(id, new Delivery(consumer, input.readVarLong(true), input.readVarLong(true)));
+                group = group.delivered(id, new Delivery(consumer, input.readVarLong(true), input.readVarLong(true)));
             }
         }
         return group;
     }
 
-    /** The entries from {@code start} to {@code end}, both inclusive, that somebody has; in order. */
-    static <V> List<Map.Entry<StreamId, V>> between(Tree<StreamId, V> ids, StreamId start, StreamId end, long most) {
+    /** Returns up to {@code max} pending entries from {@code start} to {@code end}, both inclusive, in order. */
+    static <V> List<Map.Entry<StreamId, V>> between(Tree<StreamId, V> ids, StreamId start, StreamId end, long max) {
         List<Map.Entry<StreamId, V>> found = new ArrayList<>();
-        for (var rest = ids.from(ids.rank(start)); rest.hasNext() && found.size() < most; ) {
+        for (var rest = ids.from(ids.rank(start)); rest.hasNext() && found.size() < max; ) {
             Map.Entry<StreamId, V> each = rest.next();
             if (end.isBefore(each.getKey())) {
                 break;

@@ -4,34 +4,48 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.uitto.samples.redis.StreamGroup.Delivery;
+import org.uitto.samples.redis.ConsumerGroup.Delivery;
 import org.uitto.samples.redis.StreamNode.Entry;
 
-/** {@code XREAD} and {@code XREADGROUP}: what is new in some streams, or what a consumer has and has not acknowledged. */
-final class StreamReads {
+/** {@code XREAD} and {@code XREADGROUP}: read new entries from streams, or a consumer's pending entries. */
+final class StreamReadCommands {
     private static final Bytes NEW = Bytes.of(">");
-    private static final long MOST_AFTER_WAITING = 1000;
+    private static final long MAX_COUNT_AFTER_BLOCKING = 1000;
 
     private final Call call;
     private final boolean isForGroup;
     private @Nullable Bytes group;
     private @Nullable Bytes consumer;
-    private boolean isAcknowledged;
-    private long most = Long.MAX_VALUE;
+    private boolean isNoAck;
+    private long max = Long.MAX_VALUE;
     private long waitMillis = -1;
     private List<Bytes> keys = List.of();
     private List<Bytes> ids = List.of();
 
     static void addTo(CommandTable all) {
-        all.add("xread", -4, "readonly blocking movablekeys", 0, 0, 0, call -> new StreamReads(call, false).run());
-        all.add("xreadgroup", -7, "write blocking movablekeys", 0, 0, 0, call -> new StreamReads(call, true).run());
+        all.add(
+                "xread",
+                -4,
+                "readonly blocking movablekeys",
+                0,
+                0,
+                0,
+                call -> new StreamReadCommands(call, false).run());
+        all.add(
+                "xreadgroup",
+                -7,
+                "write blocking movablekeys",
+                0,
+                0,
+                0,
+                call -> new StreamReadCommands(call, true).run());
     }
 
-    private StreamReads(Call call, boolean isForGroup) {
+    private StreamReadCommands(Call call, boolean isForGroup) {
         this.call = call;
         this.isForGroup = isForGroup;
         if (call.hasWaited()) {
-            most = MOST_AFTER_WAITING; // It may have waited for long.
+            max = MAX_COUNT_AFTER_BLOCKING; // Many entries may have arrived during the wait.
         }
         for (int i = 1; i < call.count() && keys.isEmpty(); i++) {
             i = parse(i, call.count() - i - 1);
@@ -43,31 +57,31 @@ final class StreamReads {
         }
     }
 
-    /** Reads the option at {@code i}, and gives where it ends. */
-    private int parse(int i, int behind) {
-        if (call.is(i, "BLOCK") && behind > 0) {
+    /** Parses the option at {@code i}, and returns the index of its last argument. */
+    private int parse(int i, int remaining) {
+        if (call.is(i, "BLOCK") && remaining > 0) {
             waitMillis = Timeout.millis(call.arg(i + 1));
             return i + 1;
-        } else if (call.is(i, "COUNT") && behind > 0) {
+        } else if (call.is(i, "COUNT") && remaining > 0) {
             long count = call.integer(i + 1);
-            most = count > 0 ? count : most;
+            max = count > 0 ? count : max;
             return i + 1;
-        } else if (call.is(i, "STREAMS") && behind > 0) {
-            if (behind % 2 != 0) {
+        } else if (call.is(i, "STREAMS") && remaining > 0) {
+            if (remaining % 2 != 0) {
                 throw new RedisError("ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be"
                         + " specified.");
             }
-            keys = call.args().subList(i + 1, i + 1 + behind / 2);
-            ids = call.args().subList(i + 1 + behind / 2, call.count());
+            keys = call.args().subList(i + 1, i + 1 + remaining / 2);
+            ids = call.args().subList(i + 1 + remaining / 2, call.count());
             return i;
-        } else if (call.is(i, "GROUP") && behind > 1) {
+        } else if (call.is(i, "GROUP") && remaining > 1) {
             checkForGroup("GROUP");
             group = call.arg(i + 1);
             consumer = call.arg(i + 2);
             return i + 2;
         } else if (call.is(i, "NOACK")) {
             checkForGroup("NOACK");
-            isAcknowledged = true;
+            isNoAck = true;
             return i;
         }
         throw RedisError.syntax();
@@ -81,16 +95,18 @@ final class StreamReads {
     }
 
     private Reply run() {
-        List<Bytes> meant = new ArrayList<>();
+        List<Bytes> resolved = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
-            meant.add(meaningOf(ids.get(i), streamAt(keys.get(i))));
+            resolved.add(resolve(ids.get(i), streamAt(keys.get(i))));
         }
         List<Reply> found = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
             Stream stream = streamAt(keys.get(i));
             Reply entries = stream == null
                     ? null
-                    : group == null ? after(stream, meant.get(i)) : give(keys.get(i), stream, group, meant.get(i));
+                    : group == null
+                            ? after(stream, resolved.get(i))
+                            : deliver(keys.get(i), stream, group, resolved.get(i));
             if (entries != null) {
                 found.add(Reply.of(keys.get(i)));
                 found.add(entries);
@@ -101,9 +117,9 @@ final class StreamReads {
         } else if (waitMillis < 0) {
             return Reply.NULL_ARRAY;
         }
-        List<Bytes> again = new ArrayList<>(call.args().subList(0, call.count() - ids.size()));
-        again.addAll(meant);
-        return call.waitFor(keys, waitMillis, Reply.NULL_ARRAY, again);
+        List<Bytes> retry = new ArrayList<>(call.args().subList(0, call.count() - ids.size()));
+        retry.addAll(resolved);
+        return call.waitFor(keys, waitMillis, Reply.NULL_ARRAY, retry);
     }
 
     private @Nullable Stream streamAt(Bytes key) {
@@ -113,7 +129,7 @@ final class StreamReads {
             if (isForGroup) {
                 throw new RedisError("UNBLOCKED the stream key no longer exists");
             }
-            return null; // One may come again.
+            return null; // The key may be recreated.
         }
         Stream stream = call.get(key, Stream.class);
         if (group != null && (stream == null || stream.groups().get(group) == null)) {
@@ -126,8 +142,8 @@ final class StreamReads {
         return stream;
     }
 
-    /** The id, with {@code $} replaced by that of the last entry. */
-    private Bytes meaningOf(Bytes id, @Nullable Stream stream) {
+    /** Resolves {@code $} to the id of the last entry. */
+    private Bytes resolve(Bytes id, @Nullable Stream stream) {
         if (id.is("$")) {
             if (isForGroup) {
                 throw new RedisError(
@@ -148,48 +164,50 @@ final class StreamReads {
     private @Nullable Reply after(Stream stream, Bytes text) {
         StreamId id = StreamId.exactly(text);
         return id.isBefore(stream.lastPresent())
-                ? StreamCommands.entries(stream.between(id.next(), StreamId.MAX, most))
+                ? StreamCommands.entries(stream.between(id.next(), StreamId.MAX, max))
                 : null;
     }
 
-    private @Nullable Reply give(Bytes key, Stream stream, Bytes name, Bytes id) {
-        StreamGroup before = stream.groups().get(name);
+    private @Nullable Reply deliver(Bytes key, Stream stream, Bytes name, Bytes id) {
+        ConsumerGroup before = stream.groups().get(name);
         if (before == null
                 || consumer == null
                 || (id.equals(NEW) && !before.last().isBefore(stream.lastPresent()))) {
             return null;
         }
-        StreamGroup seen = before.seen(consumer, call.nowMillis());
-        List<Reply> given = new ArrayList<>();
-        StreamGroup after = id.equals(NEW)
-                ? giveNew(stream, seen, consumer, given)
-                : giveAgain(stream, seen, consumer, StreamId.exactly(id).next(), given);
+        ConsumerGroup seen = before.seen(consumer, call.nowMillis());
+        List<Reply> delivered = new ArrayList<>();
+        ConsumerGroup after = id.equals(NEW)
+                ? deliverNew(stream, seen, consumer, delivered)
+                : redeliver(stream, seen, consumer, StreamId.exactly(id).next(), delivered);
         call.put(key, stream.with(name, after));
-        return Reply.array(given);
+        return Reply.array(delivered);
     }
 
-    private StreamGroup giveNew(Stream stream, StreamGroup before, Bytes to, List<Reply> given) {
-        StreamGroup after = before;
-        for (Entry entry : stream.between(before.last().next(), StreamId.MAX, most)) {
+    private ConsumerGroup deliverNew(Stream stream, ConsumerGroup before, Bytes to, List<Reply> delivered) {
+        ConsumerGroup after = before;
+        for (Entry entry : stream.between(before.last().next(), StreamId.MAX, max)) {
             after = StreamProgress.after(stream, after, entry.id());
-            if (!isAcknowledged) {
-                after = after.given(entry.id(), new Delivery(to, call.nowMillis(), 1));
+            if (!isNoAck) {
+                after = after.delivered(entry.id(), new Delivery(to, call.nowMillis(), 1));
             }
-            given.add(entry.reply());
+            delivered.add(entry.reply());
         }
         return after;
     }
 
-    private StreamGroup giveAgain(Stream stream, StreamGroup before, Bytes to, StreamId start, List<Reply> given) {
-        StreamGroup after = before;
-        for (Map.Entry<StreamId, Boolean> each : StreamGroup.between(before.pendingOf(to), start, StreamId.MAX, most)) {
+    private ConsumerGroup redeliver(
+            Stream stream, ConsumerGroup before, Bytes to, StreamId start, List<Reply> delivered) {
+        ConsumerGroup after = before;
+        for (Map.Entry<StreamId, Boolean> each :
+                ConsumerGroup.between(before.pendingOf(to), start, StreamId.MAX, max)) {
             Entry entry = stream.find(each.getKey());
             Delivery delivery = before.pending().get(each.getKey());
             if (entry == null || delivery == null) {
-                given.add(Reply.array(each.getKey().reply(), Reply.NULL_ARRAY)); // It was deleted meanwhile.
+                delivered.add(Reply.array(each.getKey().reply(), Reply.NULL_ARRAY)); // The entry has been deleted.
             } else {
-                after = after.given(each.getKey(), new Delivery(to, call.nowMillis(), delivery.count() + 1));
-                given.add(entry.reply());
+                after = after.delivered(each.getKey(), new Delivery(to, call.nowMillis(), delivery.count() + 1));
+                delivered.add(entry.reply());
             }
         }
         return after;

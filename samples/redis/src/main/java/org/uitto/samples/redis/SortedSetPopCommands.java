@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.uitto.samples.redis.RedisSortedSet.Scored;
 
-/** The commands that take the lowest or highest members out of sorted sets, and may wait for some. */
-final class ScorePops {
-    private ScorePops() {}
+/** The commands that pop the lowest or highest members of sorted sets, including the blocking ones. */
+final class SortedSetPopCommands {
+    private SortedSetPopCommands() {}
 
     static void addTo(CommandTable all) {
         for (boolean isMax : new boolean[] {false, true}) {
@@ -44,7 +44,7 @@ final class ScorePops {
             }
             return Reply.array(only);
         }
-        return ScoreCommands.withScores(pop(call, call.arg(1), isMax, notNegative(call.arg(2))));
+        return SortedSetCommands.withScores(pop(call, call.arg(1), isMax, notNegative(call.arg(2))));
     }
 
     static long notNegative(Bytes text) {
@@ -54,37 +54,37 @@ final class ScorePops {
         return Numbers.integer(text);
     }
 
-    private static List<Scored> pop(Call call, Bytes key, boolean isMax, long most) {
+    private static List<Scored> pop(Call call, Bytes key, boolean isMax, long max) {
         RedisSortedSet found = call.await(key, RedisSortedSet.class);
         RedisSortedSet scores = found == null ? RedisSortedSet.NONE : found;
-        List<Scored> popped = new RankRange(0, scores.size()).of(scores, isMax, 0, most);
+        List<Scored> popped = new RankRange(0, scores.size()).of(scores, isMax, 0, max);
         if (!popped.isEmpty()) {
-            ScoreCommands.remove(
+            SortedSetCommands.remove(
                     call, key, scores, popped.stream().map(Scored::member).toList());
         }
         return popped;
     }
 
-    /** How many of a list or a sorted set {@code ZMPOP} and its like take, and from which end. */
-    record Portion(boolean isFromEnd, long most) {
-        /** @param at which argument names the end */
-        static Portion of(Call call, int at, String beginning, String end) {
+    /** The end and count arguments of {@code ZMPOP}, {@code LMPOP} and their blocking forms. */
+    record PopOptions(boolean isFromEnd, long max) {
+        /** @param at the index of the argument that names the end */
+        static PopOptions of(Call call, int at, String beginning, String end) {
             boolean hasCount = call.count() == at + 3 && call.is(at + 1, "COUNT");
             if ((!call.is(at, beginning) && !call.is(at, end)) || (call.count() != at + 1 && !hasCount)) {
                 throw RedisError.syntax();
             } else if (hasCount && (!Numbers.isInteger(call.arg(at + 2)) || call.integer(at + 2) < 1)) {
                 throw new RedisError("ERR count should be greater than 0");
             }
-            return new Portion(call.is(at, end), hasCount ? call.integer(at + 2) : 1);
+            return new PopOptions(call.is(at, end), hasCount ? call.integer(at + 2) : 1);
         }
     }
 
     private static Reply popFirst(Call call, int at) {
         List<Bytes> keys = call.countedKeys(at);
-        Portion portion = Portion.of(call, at + keys.size() + 1, "MIN", "MAX");
+        PopOptions portion = PopOptions.of(call, at + keys.size() + 1, "MIN", "MAX");
         for (Bytes key : keys) {
             List<Reply> popped = new ArrayList<>();
-            for (Scored each : pop(call, key, portion.isFromEnd, portion.most)) {
+            for (Scored each : pop(call, key, portion.isFromEnd, portion.max)) {
                 popped.add(Reply.array(Reply.of(each.member()), Reply.of(each.score())));
             }
             if (!popped.isEmpty()) {

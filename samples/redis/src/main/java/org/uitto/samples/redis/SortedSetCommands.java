@@ -5,13 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.RedisSortedSet.Scored;
 
-/** The commands of Redis' sorted sets that are about single members. */
-@SuppressWarnings("ReferenceEquality") // What has changed is another object.
-final class ScoreCommands {
-    private ScoreCommands() {}
+/** The sorted set commands that act on individual members. */
+@SuppressWarnings("ReferenceEquality") // A changed value is a different instance.
+final class SortedSetCommands {
+    private SortedSetCommands() {}
 
     static void addTo(CommandTable all) {
-        all.add("zadd", -4, "write denyoom fast", ScoreCommands::add);
+        all.add("zadd", -4, "write denyoom fast", SortedSetCommands::add);
         all.add("zincrby", 4, "write denyoom fast", call -> add(call, 2, new Options(), true));
         all.add("zrem", -3, "write fast", call -> {
             RedisSortedSet before = scores(call, call.arg(1));
@@ -52,9 +52,9 @@ final class ScoreCommands {
                         .of(
                                 scores(call, call.arg(1)).byMember(),
                                 (member, score) -> List.of(Reply.of(member), Reply.of(Numbers.text(score)))));
-        ScoreRanges.addTo(all);
-        ScorePops.addTo(all);
-        ScoreJoins.addTo(all);
+        SortedSetRangeCommands.addTo(all);
+        SortedSetPopCommands.addTo(all);
+        SortedSetOperations.addTo(all);
     }
 
     static RedisSortedSet scores(Call call, Bytes key) {
@@ -67,7 +67,7 @@ final class ScoreCommands {
         return score == null ? Reply.NULL : Reply.of(score);
     }
 
-    /** Gives how many were there. */
+    /** Removes the members and returns how many existed. */
     static int remove(Call call, Bytes key, RedisSortedSet before, List<Bytes> members) {
         RedisSortedSet after = before;
         for (Bytes member : members) {
@@ -81,7 +81,7 @@ final class ScoreCommands {
         return before.size() - after.size();
     }
 
-    /** Members with their scores, each two in a row, or in an array of their own for RESP3. */
+    /** Returns members and scores as a flat array, or as pairs for RESP3. */
     static Reply withScores(List<Scored> members) {
         List<Reply> all = new ArrayList<>();
         for (Scored each : members) {
@@ -142,7 +142,7 @@ final class ScoreCommands {
         return add(call, i, options, options.isAdding);
     }
 
-    /** @param start where scores and members begin */
+    /** @param start the index of the first score argument */
     private static Reply add(Call call, int start, Options options, boolean isIncrement) {
         List<Double> given = new ArrayList<>();
         for (int i = start; i < call.count(); i += 2) {

@@ -79,9 +79,9 @@ final class BackupAdapter implements BackupCluster, Recovery.Access {
     public CompletionStage<Map<GroupId, Set<String>>> groups(String contact, Duration timeout) {
         return adminClient.node(contact, timeout).thenApply(node -> {
             Map<GroupId, Set<String>> groups = new TreeMap<>();
-            node.silent().forEach(group -> groups.put(group, Set.of()));
-            node.groups().forEach(replica -> groups.put(replica.group().group(), contacts(replica.group())));
-            node.groups().forEach(replica -> learn(replica.group()));
+            node.unresponsive().forEach(group -> groups.put(group, Set.of()));
+            node.statuses().forEach(replica -> groups.put(replica.group().group(), contacts(replica.group())));
+            node.statuses().forEach(replica -> learn(replica.group()));
             return groups;
         });
     }

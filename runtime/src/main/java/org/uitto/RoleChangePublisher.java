@@ -42,10 +42,10 @@ final class RoleChangePublisher implements RoleObserver {
     private void publishIfChanged(RoleState state) {
         boolean same = last != null
                 && last.term() == state.term()
-                && last.role() == RoleObserver.roleIn(state)
+                && last.role() == Role.of(state)
                 && last.leader().equals(state.leader());
         if (!same) {
-            publish(new RoleChange(group, node, RoleObserver.roleIn(state), state.term(), state.leader()));
+            publish(new RoleChange(group, node, Role.of(state), state.term(), state.leader()));
         }
     }
 

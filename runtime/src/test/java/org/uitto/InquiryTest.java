@@ -29,11 +29,11 @@ class InquiryTest {
         try {
             AdminClient inquiry = new AdminClient(kit.system(), UittoSettings.of(kit.system()));
 
-            NodeStatus status = inquiry.local(new Shrinking(), Duration.ofSeconds(1))
+            NodeReplicas status = inquiry.local(new Shrinking(), Duration.ofSeconds(1))
                     .toCompletableFuture()
                     .join();
 
-            assertEquals(List.of(), status.groups());
+            assertEquals(List.of(), status.statuses());
         } finally {
             kit.shutdownTestKit();
         }

@@ -2,7 +2,7 @@ package org.uitto.access;
 
 import com.typesafe.config.Config;
 import java.util.Locale;
-import org.uitto.access.internal.SecurityConfigCheck;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The transport security of an actor system's remoting.
@@ -12,16 +12,25 @@ import org.uitto.access.internal.SecurityConfigCheck;
  * @param text a human-readable description
  */
 public record Connections(boolean encrypted, boolean authenticated, String text) {
+    /** The setting that requires peers to present a certificate. */
+    @InternalApi
+    public static final String MUTUAL_AUTHENTICATION =
+            "pekko.remote.artery.ssl.config-ssl-engine.require-mutual-authentication";
+
+    /** The setting that selects the remoting transport. */
+    @InternalApi
+    public static final String TRANSPORT = "pekko.remote.artery.transport";
+
     private static final String UNAUTHENTICATED = ": connections are unauthenticated";
 
     /** Returns the transport security of an actor system with {@code settings}. */
     public static Connections of(Config settings) {
-        String transport = settings.getString(SecurityConfigCheck.TRANSPORT).toLowerCase(Locale.ROOT);
+        String transport = settings.getString(TRANSPORT).toLowerCase(Locale.ROOT);
         if (!transport.equals("tls-tcp")) {
             return new Connections(
                     false, false, "plain " + (transport.equals("tcp") ? "TCP" : "UDP") + UNAUTHENTICATED);
         }
-        boolean authenticated = settings.getBoolean(SecurityConfigCheck.MUTUAL_AUTHENTICATION);
+        boolean authenticated = settings.getBoolean(MUTUAL_AUTHENTICATION);
         return new Connections(
                 true, authenticated, authenticated ? "TLS" : "TLS without client certificates" + UNAUTHENTICATED);
     }

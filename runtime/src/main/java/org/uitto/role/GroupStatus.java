@@ -3,13 +3,13 @@ package org.uitto.role;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.core.RoleState;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.ProtocolVersion;
-import org.uitto.role.internal.RoleObserver;
 
 /**
  * The status of one node's replica of a group.
@@ -59,15 +59,17 @@ public record GroupStatus(
         LEADER,
         HALTED;
 
-        /**
-         * Returns the role for {@code state}.
-         *
-         * @deprecated for internal use only
-         */
-        @Deprecated
-        @SuppressWarnings("InlineMeSuggester") // Not meant to be called.
+        /** Returns the role that the status reports for {@code state}. */
+        @InternalApi
         public static Role of(RoleState state) {
-            return RoleObserver.roleIn(state);
+            if (state instanceof RoleState.Follower) {
+                return FOLLOWER;
+            } else if (state instanceof RoleState.Newcomer) {
+                return NEWCOMER;
+            } else if (state instanceof RoleState.PreCandidate) {
+                return PRE_CANDIDATE;
+            }
+            return state instanceof RoleState.Candidate ? CANDIDATE : LEADER;
         }
     }
 

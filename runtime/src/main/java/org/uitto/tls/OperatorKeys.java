@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 @InternalApi
 public final class OperatorKeys {
+    /** The setting that turns on the check of operator certificates. */
+    public static final String REQUIRED = "uitto.remoting.require-operator-certificate";
+
     private static final String OPERATORS = "OU=uitto-operator";
 
     private final Config settings;

@@ -10,7 +10,6 @@ import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.remote.artery.tcp.ConfigSSLEngineProvider;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 import org.uitto.settings.Finding;
-import org.uitto.tls.internal.OperatorAccess;
 
 /**
  * Checks the TLS configuration at startup. With unusable keys, a system could connect to no peer and would not report
@@ -70,13 +69,13 @@ public final class TlsReview {
         return Optional.of(
                 usesTls(config)
                         ? new Finding(
-                                OperatorAccess.REQUIRED,
+                                OperatorKeys.REQUIRED,
                                 "any client's certificate can take backups, change members, upgrade and recover. To restrict that,"
                                         + " create an operator's key store with \"config/make-certificates tls operator\", set this to"
                                         + " on and restart the nodes one by one; see docs/operate/security.md.",
                                 false)
                         : new Finding(
-                                OperatorAccess.REQUIRED,
+                                OperatorKeys.REQUIRED,
                                 "without TLS there are no certificates. Add include required(\"tls.conf\") as the last include, or set"
                                         + " this to off.",
                                 true));
@@ -88,7 +87,7 @@ public final class TlsReview {
             return List.of();
         } catch (UnusableStoreException e) {
             return List.of(new Finding(
-                    OperatorAccess.REQUIRED,
+                    OperatorKeys.REQUIRED,
                     "operators are verified with the stores in " + NodeKeys.SETTINGS + ", also with another SSL engine"
                             + " provider. " + e.setting() + ": " + e.getMessage(),
                     true));
@@ -100,6 +99,6 @@ public final class TlsReview {
     }
 
     private static boolean requiresOperators(Config config) {
-        return !config.getString("uitto.node").isEmpty() && config.getBoolean(OperatorAccess.REQUIRED);
+        return !config.getString("uitto.node").isEmpty() && config.getBoolean(OperatorKeys.REQUIRED);
     }
 }

@@ -54,7 +54,6 @@ import org.uitto.samples.docs.OneNode;
 import org.uitto.tls.OperatorKeys;
 import org.uitto.tls.OperatorKeys.Proof;
 import org.uitto.tls.TlsReview;
-import org.uitto.tls.internal.OperatorAccess;
 import org.uitto.tls.internal.OperatorGateway;
 import org.uitto.tls.internal.OperatorMessage.Authorized;
 import org.uitto.tools.commandline.ActorSystems;
@@ -218,7 +217,7 @@ class OperatorCertificateTest {
 
     @Test
     void anExistingClusterKeepsWorkingAndWarns() {
-        ActorSystem<Void> node = firstNode(OperatorAccess.REQUIRED + " = off");
+        ActorSystem<Void> node = firstNode(OperatorKeys.REQUIRED + " = off");
 
         assertTrue(Files.exists(backup(client("client"))));
         assertTrue(TlsReview.ofOperators(node.settings().config())
@@ -230,7 +229,7 @@ class OperatorCertificateTest {
     @Test
     void theSettingIsRefusedWithoutTls() {
         Config settings =
-                ConfigFactory.parseString(OperatorAccess.REQUIRED + " = on").withFallback(OneNode.settings(folder));
+                ConfigFactory.parseString(OperatorKeys.REQUIRED + " = on").withFallback(OneNode.settings(folder));
         ActorSystem<Void> node = ActorSystems.start(settings, Behaviors.empty());
         systems.add(node);
 

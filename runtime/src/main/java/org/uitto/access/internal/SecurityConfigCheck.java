@@ -11,12 +11,6 @@ import org.uitto.settings.Finding;
 
 /** Checks the remoting configuration of an actor system for insecure settings. */
 public final class SecurityConfigCheck {
-    /** The setting that selects the remoting transport. */
-    public static final String TRANSPORT = "pekko.remote.artery.transport";
-
-    /** The setting that requires peers to present a certificate. */
-    public static final String MUTUAL_AUTHENTICATION =
-            "pekko.remote.artery.ssl.config-ssl-engine.require-mutual-authentication";
 
     private static final String TLS = "pekko.remote.artery.ssl";
     private static final String ALLOW_LIST = "pekko.remote.deployment.enable-allow-list";
@@ -29,11 +23,12 @@ public final class SecurityConfigCheck {
         List<Finding> findings = new ArrayList<>();
         if (!connections.encrypted()) {
             explicitTlsSetting(settings)
-                    .ifPresent(setting -> findings.add(new Finding(TRANSPORT, tlsOverriddenMessage(setting), true)));
+                    .ifPresent(setting ->
+                            findings.add(new Finding(Connections.TRANSPORT, tlsOverriddenMessage(setting), true)));
         }
         if (connections.encrypted() && !connections.authenticated()) {
             findings.add(new Finding(
-                    MUTUAL_AUTHENTICATION,
+                    Connections.MUTUAL_AUTHENTICATION,
                     "without mutual authentication, TLS accepts unauthenticated connections from anyone who can reach the port. Set it to on, on every node and client.",
                     false));
         }

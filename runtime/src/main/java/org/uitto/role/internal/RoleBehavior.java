@@ -17,6 +17,7 @@ import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.log.store.SnapshotNotice.Fetched;
 import org.uitto.log.store.SnapshotNotice.NotSaved;
 import org.uitto.log.store.SnapshotNotice.Saved;
+import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.PeerIncarnations.SenderIncarnation;
 import org.uitto.role.internal.RaftInput.BootstrapTick;
 import org.uitto.role.internal.RaftInput.ChangeMembers;
@@ -274,7 +275,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         request.replyTo()
                 .tell(node.status(
                         reportedState(),
-                        RoleObserver.roleIn(state),
+                        GroupStatus.Role.of(state),
                         node.peers().conflict(weight())));
         return this;
     }

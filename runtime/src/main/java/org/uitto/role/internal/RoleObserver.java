@@ -7,7 +7,6 @@ import org.uitto.core.Transition;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LogView;
 import org.uitto.log.store.LogNotice.Persisted;
-import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
 /**
@@ -17,18 +16,6 @@ import org.uitto.role.internal.RaftInput.PeerEnvelope;
 public interface RoleObserver {
     /** An observer that does nothing. */
     RoleObserver NONE = new RoleObserver() {};
-
-    /** Returns the role that the status reports for {@code state}. */
-    static GroupStatus.Role roleIn(RoleState state) {
-        if (state instanceof RoleState.Follower) {
-            return GroupStatus.Role.FOLLOWER;
-        } else if (state instanceof RoleState.Newcomer) {
-            return GroupStatus.Role.NEWCOMER;
-        } else if (state instanceof RoleState.PreCandidate) {
-            return GroupStatus.Role.PRE_CANDIDATE;
-        }
-        return state instanceof RoleState.Candidate ? GroupStatus.Role.CANDIDATE : GroupStatus.Role.LEADER;
-    }
 
     /** Called when the replica cannot start, for example because its log or snapshot cannot be read. */
     default void onRefused(String reason, Throwable cause) {}

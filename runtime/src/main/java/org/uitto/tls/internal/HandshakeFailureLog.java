@@ -5,14 +5,13 @@ import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.uitto.tls.NodeKeys;
 
 /**
  * Logs rejected connections and requests. A rejected peer keeps retrying, so each distinct message is logged at most
  * once in ten minutes.
  */
 public final class HandshakeFailureLog {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeKeys.class);
+    private static final Logger LOG = LoggerFactory.getLogger("org.uitto.tls.NodeKeys");
     private static final long REPEAT_INTERVAL_NANOS = Duration.ofMinutes(10).toNanos();
     private static final int MAX_MESSAGES = 100;
 

@@ -7,14 +7,13 @@ import java.util.WeakHashMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.uitto.tls.OperatorKeys;
 
 /**
  * Decides on a node whether a request that is reserved for operators may be executed: always if the node does not require an operator's
  * certificate, otherwise only if the request came through the {@link OperatorGateway}. Thread-safe.
  */
 public final class OperatorAccess implements Extension {
-    /** The setting that turns the check on. */
-    public static final String REQUIRED = "uitto.remoting.require-operator-certificate";
 
     private static final Id ID = new Id();
 
@@ -25,7 +24,7 @@ public final class OperatorAccess implements Extension {
     private final Set<Object> admitted = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private OperatorAccess(ActorSystem<?> system) {
-        this.isRequired = system.settings().config().getBoolean(REQUIRED);
+        this.isRequired = system.settings().config().getBoolean(OperatorKeys.REQUIRED);
     }
 
     /** Returns the extension of {@code system}. */

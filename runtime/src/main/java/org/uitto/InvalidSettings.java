@@ -2,6 +2,7 @@ package org.uitto;
 
 import java.util.function.Supplier;
 import org.apache.pekko.ConfigurationException;
+import org.uitto.internal.settings.SettingException;
 
 /**
  * Thrown for an invalid configuration. The message names the setting, the file and line where it is set, the problem

@@ -23,6 +23,8 @@ import org.uitto.core.PeerMessage.Stored;
 import org.uitto.core.RoleState;
 import org.uitto.core.Transition;
 import org.uitto.failure.internal.UserFailures;
+import org.uitto.internal.hosting.Hosting;
+import org.uitto.internal.logging.RoleChange;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;

@@ -18,6 +18,14 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.access.Connections;
 import org.uitto.concurrent.internal.Stages;
+import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.admin.LeaderSearch;
+import org.uitto.internal.hosting.BackupAdapter;
+import org.uitto.internal.hosting.CriticalActorWatcher;
+import org.uitto.internal.hosting.Hosting;
+import org.uitto.internal.hosting.Proxies;
+import org.uitto.internal.settings.StartupCheck;
+import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
@@ -32,8 +40,8 @@ import org.uitto.replicated.internal.events.EventPages;
 import org.uitto.replicated.internal.protocol.ProxyInput.GetToken;
 import org.uitto.replicated.internal.proxy.Read;
 import org.uitto.tls.Certificates;
-import org.uitto.tls.internal.OperatorAccess;
-import org.uitto.tls.internal.OperatorGateway;
+import org.uitto.tls.internal.operator.OperatorAccess;
+import org.uitto.tls.internal.operator.OperatorGateway;
 
 /**
  * The entry point to replicated actors, as an extension of the actor system. Thread-safe.

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
+import org.uitto.internal.hosting.ReplicaDefinition;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicatedBehavior;

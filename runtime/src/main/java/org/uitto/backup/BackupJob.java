@@ -17,7 +17,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import org.uitto.backup.BackupSummary.Contents;
-import org.uitto.backup.internal.BackupCluster;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 

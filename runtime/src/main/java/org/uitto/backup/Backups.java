@@ -19,7 +19,6 @@ import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.annotation.InternalApi;
-import org.uitto.backup.internal.BackupCluster;
 import org.uitto.log.GroupId;
 
 /** Creates backups of a running cluster, from any actor system that can reach it. Thread-safe. */

@@ -20,7 +20,6 @@ import org.uitto.backup.KeeperMessage.GetEntries;
 import org.uitto.backup.KeeperMessage.GetExtent;
 import org.uitto.backup.KeeperMessage.GetPiece;
 import org.uitto.backup.KeeperMessage.Piece;
-import org.uitto.backup.internal.BackupCluster;
 import org.uitto.backup.internal.BackupLayout;
 import org.uitto.history.EventPage;
 import org.uitto.log.Configuration;
@@ -29,7 +28,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.SnapshotInfo;
-import org.uitto.tls.internal.OperatorRefusedException;
+import org.uitto.tls.internal.operator.OperatorRefusedException;
 
 /**
  * Copies one replica's current snapshot and the committed entries after it from its disk. A backup therefore needs no

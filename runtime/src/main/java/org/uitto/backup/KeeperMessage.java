@@ -3,7 +3,7 @@ package org.uitto.backup;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.backup.internal.BackupLayout;
-import org.uitto.backup.internal.BackupSource;
+import org.uitto.backup.internal.source.BackupSource;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 

@@ -22,7 +22,7 @@ import org.uitto.recovery.RecoveryMessage.Outcome;
 import org.uitto.recovery.RecoveryOutcome.Result;
 import org.uitto.recovery.RecoveryPlan.Survivor;
 import org.uitto.role.GroupStatus;
-import org.uitto.tls.internal.OperatorRefusedException;
+import org.uitto.tls.internal.operator.OperatorRefusedException;
 
 /**
  * Executes a recovery plan. The most up-to-date survivor bootstraps a new group; once it leads, the others discard

@@ -25,7 +25,7 @@ import org.uitto.recovery.RecoveryMessage.Identify;
 import org.uitto.recovery.RecoveryMessage.JoinAnew;
 import org.uitto.recovery.RecoveryMessage.Order;
 import org.uitto.recovery.RecoveryMessage.Outcome;
-import org.uitto.tls.internal.OperatorAccess;
+import org.uitto.tls.internal.operator.OperatorAccess;
 
 /**
  * Applies a {@link Recovery} to this node's data. There is one per node. The replica is stopped meanwhile, and its data

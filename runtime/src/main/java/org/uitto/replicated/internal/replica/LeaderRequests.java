@@ -14,7 +14,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.HandOver;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.ChangeReply;
 import org.uitto.role.internal.RaftInput.TransferLeadership;
-import org.uitto.tls.internal.OperatorAccess;
+import org.uitto.tls.internal.operator.OperatorAccess;
 
 /**
  * What an operator asks of a leader: that another node lead, or that other nodes take part. Raft decides, and whoever has asked hears what has come

@@ -95,7 +95,7 @@ import org.uitto.role.internal.RaftNotice.SnapshotRestored;
 import org.uitto.role.internal.RaftNotice.StateReplaced;
 import org.uitto.role.internal.RaftNotice.TransferAbandoned;
 import org.uitto.role.internal.RaftNotice.TransferBegun;
-import org.uitto.tls.internal.OperatorAccess;
+import org.uitto.tls.internal.operator.OperatorAccess;
 
 /**
  * Runs a replicated behavior on one node: applies what is committed and, while its node leads, handles commands. Its child

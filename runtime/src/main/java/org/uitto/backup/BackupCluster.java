@@ -1,0 +1,31 @@
+package org.uitto.backup;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.log.GroupId;
+
+/** The cluster operations that {@link Backups} depends on. */
+public interface BackupCluster {
+    /** Returns the addresses of all nodes that are known to host replicas. */
+    List<String> contacts();
+
+    /** Returns how long to wait for the first reply from the cluster, which may still be starting. */
+    Duration discoveryTimeout();
+
+    /** Returns the groups of the node at {@code contact}, each with the member addresses known to that node. */
+    CompletionStage<Map<GroupId, Set<String>>> groups(String contact, Duration timeout);
+
+    /** Returns the member addresses of {@code group} that are known to this system. */
+    List<String> contactsOf(GroupId group);
+
+    /** Returns a commit index of {@code group} that covers everything acknowledged before this call. */
+    CompletionStage<Long> committedIndex(GroupId group);
+
+    /** Sends a request to the {@code BackupSource} of the node at {@code contact}, and returns its reply. */
+    <T> CompletionStage<T> ask(String contact, Function<ActorRef<T>, KeeperMessage> request, Duration timeout);
+}

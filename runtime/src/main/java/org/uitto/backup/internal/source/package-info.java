@@ -1,0 +1,5 @@
+/** TODO */
+@NullMarked
+package org.uitto.backup.internal.source;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,164 @@
+package org.uitto.internal.admin;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.ActorSelection;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.pattern.Patterns;
+import org.uitto.access.Connections;
+import org.uitto.concurrent.internal.Stages;
+import org.uitto.internal.settings.AddressParser;
+import org.uitto.internal.settings.UittoSettings;
+import org.uitto.log.GroupId;
+import org.uitto.node.Contact;
+import org.uitto.node.GroupDirectory.Groups;
+import org.uitto.node.GroupDirectory.ListGroups;
+import org.uitto.node.ReplicaAddress;
+import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
+import org.uitto.tls.internal.operator.OperatorLogins;
+
+/**
+ * Sends status and admin requests to local and remote replicas and nodes. Remote actors are addressed by path, which
+ * also reaches a node that has restarted; see {@code RemoteReplicas.selection}.
+ */
+public final class AdminClient {
+    private final ActorSystem<?> system;
+    private final UittoSettings settings;
+    private final OperatorLogins logins;
+
+    public AdminClient(ActorSystem<?> system, UittoSettings settings) {
+        this.system = system;
+        this.settings = settings;
+        this.logins = new OperatorLogins(
+                system, Connections.of(system.settings().config()).encrypted());
+    }
+
+    public OperatorLogins logins() {
+        return logins;
+    }
+
+    /** Sends a request that is reserved for operators to the actor at {@code path}; see {@link OperatorLogins#ask}. */
+    public <Answer> CompletionStage<Answer> askAsOperator(
+            String path, Class<Answer> reply, Function<ActorRef<Answer>, ?> request, Duration timeout) {
+        return logins.ask(
+                        path,
+                        timeout,
+                        (to, wrap) -> Stages.of(
+                                system,
+                                Patterns.askWithReplyTo(
+                                        to, replyTo -> wrap.apply(request.apply(Adapter.toTyped(replyTo))), timeout)))
+                .thenApply(reply::cast);
+    }
+
+    /** Returns the path of the replica of {@code group} at {@code contact}. */
+    String replicaPath(GroupId group, String contact) {
+        return settings.members().replicaPath(group, ReplicaAddress.at(parseAddress(contact)));
+    }
+
+    /**
+     * Sends a request to the replica of {@code group} at {@code contact}.
+     *
+     * @param request creates the request from the reply-to reference
+     * @throws IllegalArgumentException if {@code contact} is not of the form {@code host:port}
+     */
+    public <Answer> CompletionStage<Answer> ask(
+            GroupId group,
+            String contact,
+            Class<Answer> reply,
+            Function<ActorRef<Answer>, ReplicaInput> request,
+            Duration timeout) {
+        ActorSelection replica = Adapter.toClassic(system).actorSelection(replicaPath(group, contact));
+        return Stages.of(
+                        system,
+                        Patterns.askWithReplyTo(replica, replyTo -> request.apply(Adapter.toTyped(replyTo)), timeout))
+                .thenApply(reply::cast);
+    }
+
+    /** Requests the status of the replica of {@code group} at {@code contact}. */
+    public CompletionStage<ReplicaStatus> status(GroupId group, String contact, boolean withDigest, Duration timeout) {
+        return ask(group, contact, ReplicaStatus.class, replyTo -> new GetReplicaStatus(replyTo, withDigest), timeout);
+    }
+
+    /** Parses an address of the form {@code host:port}. */
+    public static Contact parseAddress(String contact) {
+        return Contact.parse(contact)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "\"" + contact + "\" is not a valid address. " + AddressParser.advice(contact)));
+    }
+
+    /** Lists the groups of the node at {@code contact}, sorted by name. */
+    public CompletionStage<List<GroupId>> groups(String contact, Duration timeout) {
+        ActorSelection directory =
+                Adapter.toClassic(system).actorSelection(settings.members().groupsPath(parseAddress(contact)));
+        return groups(directory, Optional.empty(), new ArrayList<>(), timeout);
+    }
+
+    private CompletionStage<List<GroupId>> groups(
+            ActorSelection directory, Optional<GroupId> after, List<GroupId> collected, Duration timeout) {
+        return Stages.of(
+                        system,
+                        Patterns.askWithReplyTo(
+                                directory, reply -> new ListGroups(after, Adapter.toTyped(reply)), timeout))
+                .thenApply(Groups.class::cast)
+                .thenCompose(found -> {
+                    collected.addAll(found.groups());
+                    return found.more()
+                            ? groups(directory, Optional.of(collected.get(collected.size() - 1)), collected, timeout)
+                            : CompletableFuture.completedFuture(List.copyOf(collected));
+                });
+    }
+
+    /** Requests the status of all replicas of the node at {@code contact}. */
+    public CompletionStage<NodeReplicas> node(String contact, Duration timeout) {
+        return groups(contact, timeout)
+                .thenCompose(groups -> collected(groups, group -> status(group, contact, false, timeout)));
+    }
+
+    /** Requests the status of the given local replicas. */
+    public CompletionStage<NodeReplicas> local(Map<GroupId, ActorRef<ReplicaInput>> replicas, Duration timeout) {
+        Map<GroupId, ActorRef<ReplicaInput>> present =
+                new LinkedHashMap<>(replicas); // Copying into a TreeMap fails if groups are removed concurrently.
+        return collected(
+                present.keySet(),
+                group -> Stages.of(
+                        system,
+                        AskPattern.ask(
+                                present.get(group),
+                                reply -> new GetReplicaStatus(reply, false),
+                                timeout,
+                                system.scheduler())));
+    }
+
+    private static CompletionStage<NodeReplicas> collected(
+            Collection<GroupId> groups, Function<GroupId, CompletionStage<ReplicaStatus>> request) {
+        List<CompletableFuture<Optional<ReplicaStatus>>> replies = new ArrayList<>();
+        for (GroupId group : groups) {
+            replies.add(request.apply(group)
+                    .handle((status, failure) -> Optional.ofNullable(status))
+                    .toCompletableFuture());
+        }
+        return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
+                .thenApply(done -> {
+                    List<ReplicaStatus> statuses = new ArrayList<>();
+                    List<GroupId> unresponsive = new ArrayList<>();
+                    int at = 0;
+                    for (GroupId group : groups) {
+                        replies.get(at++).join().ifPresentOrElse(statuses::add, () -> unresponsive.add(group));
+                    }
+                    return new NodeReplicas(statuses, unresponsive);
+                });
+    }
+}

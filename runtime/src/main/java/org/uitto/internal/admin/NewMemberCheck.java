@@ -1,0 +1,118 @@
+package org.uitto.internal.admin;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.uitto.log.Configuration;
+import org.uitto.log.GroupId;
+import org.uitto.log.Member;
+import org.uitto.log.MembershipChange;
+import org.uitto.log.NodeId;
+import org.uitto.node.Contact;
+import org.uitto.replicated.ReplicaStatus;
+
+/**
+ * Checks, before a membership change, that the addresses of the new members do not belong to other nodes. An address
+ * that does not reply passes, because its node may not have started yet.
+ */
+final class NewMemberCheck {
+    private final AdminClient adminClient;
+    private final GroupId group;
+    private final Duration timeout;
+
+    /** Runs DNS look-ups, which block. */
+    private final Executor resolver;
+
+    NewMemberCheck(AdminClient adminClient, GroupId group, Duration timeout, Executor resolver) {
+        this.adminClient = adminClient;
+        this.group = group;
+        this.timeout = timeout;
+        this.resolver = resolver;
+    }
+
+    /** Returns why {@code change} must be a mistake, as text for an operator; empty if no problem was found. */
+    CompletionStage<Optional<String>> findProblem(MembershipChange change, Configuration current) {
+        Map<NodeId, Member> named = new TreeMap<>(change.voters());
+        named.putAll(change.learners());
+        Map<NodeId, Member> others = change.membersAfter(current);
+        Map<NodeId, CompletableFuture<Optional<String>>> problems = new LinkedHashMap<>();
+        named.forEach((node, member) -> member.contact()
+                .ifPresent(contact ->
+                        problems.put(node, findProblem(node, contact, others).toCompletableFuture())));
+        return CompletableFuture.allOf(problems.values().toArray(CompletableFuture[]::new))
+                .thenApply(done -> problems.values().stream()
+                        .flatMap(problem -> problem.join().stream())
+                        .findFirst());
+    }
+
+    private CompletionStage<Optional<String>> findProblem(NodeId node, String contact, Map<NodeId, Member> others) {
+        return nodeAt(contact)
+                .thenCombine(
+                        memberAtSameAddress(node, contact, others),
+                        (there, memberAtSameAddress) -> there.filter(found -> !found.equals(node))
+                                .map(found -> "The node at " + contact + " is " + found + ", not " + node
+                                        + ". Specify the address of " + node + ", or use the name " + found
+                                        + " if you meant that node.")
+                                .or(() -> memberAtSameAddress.map(other -> contact + " is the address of " + other
+                                        + ", so " + node + " cannot use it. Specify the address of " + node + ".")));
+    }
+
+    /** Returns the id of the node at {@code contact}, as reported by this group or any other. */
+    private CompletionStage<Optional<NodeId>> nodeAt(String contact) {
+        CompletableFuture<Optional<NodeId>> here = node(adminClient.status(group, contact, false, timeout));
+        CompletableFuture<Optional<NodeId>> elsewhere = node(adminClient
+                .groups(contact, timeout)
+                .thenCompose(groups -> groups.isEmpty()
+                        ? CompletableFuture.<ReplicaStatus>failedFuture(new IllegalStateException("no groups"))
+                        : adminClient.status(groups.get(0), contact, false, timeout)));
+        return here.thenCompose(found -> found.isPresent() ? here : elsewhere);
+    }
+
+    private static CompletableFuture<Optional<NodeId>> node(CompletionStage<ReplicaStatus> status) {
+        return status.handle((reply, failure) ->
+                        Optional.ofNullable(reply).map(known -> known.group().node()))
+                .toCompletableFuture();
+    }
+
+    /** Returns another member whose address resolves to the same IP address and port. */
+    private CompletionStage<Optional<NodeId>> memberAtSameAddress(
+            NodeId node, String contact, Map<NodeId, Member> others) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    Set<String> socketAddresses = socketAddresses(contact);
+                    return others.entrySet().stream()
+                            .filter(other -> !other.getKey().equals(node))
+                            .filter(other -> other.getValue().contact().stream()
+                                    .flatMap(known -> socketAddresses(known).stream())
+                                    .anyMatch(socketAddresses::contains))
+                            .map(Map.Entry::getKey)
+                            .findFirst();
+                },
+                resolver);
+    }
+
+    private static Set<String> socketAddresses(String contact) {
+        return Contact.parse(contact).stream()
+                .flatMap(parsed -> addresses(parsed.host()).map(address -> address + ":" + parsed.port()))
+                .collect(Collectors.toSet());
+    }
+
+    private static Stream<String> addresses(String host) {
+        try {
+            return Arrays.stream(InetAddress.getAllByName(host)).map(InetAddress::getHostAddress);
+        } catch (UnknownHostException e) {
+            return Stream.empty(); // The host names that the nodes use for each other need not resolve here.
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package org.uitto.internal.admin;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.ReplicaStatus;
+import org.uitto.role.GroupStatus;
+import org.uitto.role.GroupStatus.Role;
+import org.uitto.role.PeerStatus;
+
+/**
+ * Determines why a node is not ready. Queries the leaders, because only a leader knows a follower's
+ * lag.
+ */
+public final class ReadinessCheck {
+    /** The lag that still counts as caught up: a busy group writes this many entries in a moment. */
+    private static final long MAX_LAG_ENTRIES = 10_000;
+
+    private final AdminClient adminClient;
+    private final Function<GroupId, List<String>> contacts;
+    private final Function<NodeId, Optional<String>> configuredAddress;
+    private final Supplier<Set<GroupId>> running;
+    private final Duration timeout;
+
+    /**
+     * @param contacts the candidate addresses of a group's members
+     * @param configuredAddress the address from the settings, for a node that has none in the group's configuration
+     * @param running the groups that currently have a replica here; a replica may start further groups once it has
+     *     recovered its state
+     */
+    public ReadinessCheck(
+            AdminClient adminClient,
+            Function<GroupId, List<String>> contacts,
+            Function<NodeId, Optional<String>> configuredAddress,
+            Supplier<Set<GroupId>> running,
+            Duration timeout) {
+        this.adminClient = adminClient;
+        this.contacts = contacts;
+        this.configuredAddress = configuredAddress;
+        this.running = running;
+        this.timeout = timeout;
+    }
+
+    /** The readiness of one replica, and whether its node is a member of the group. */
+    private record ReplicaReadiness(boolean isMember, Optional<String> obstacle) {
+        static final ReplicaReadiness READY = new ReplicaReadiness(true, Optional.empty());
+    }
+
+    /**
+     * Checks the node, given the status of its replicas. Groups of which it is not a member are ignored, unless it is a
+     * member of none.
+     */
+    public CompletionStage<List<String>> of(NodeReplicas own) {
+        if (own.statuses().isEmpty() && own.unresponsive().isEmpty()) {
+            return CompletableFuture.completedFuture(List.of("No replicated actor runs on this node yet."));
+        }
+        List<CompletableFuture<ReplicaReadiness>> checks = own.statuses().stream()
+                .map(replica -> readiness(replica).toCompletableFuture())
+                .toList();
+        return CompletableFuture.allOf(checks.toArray(CompletableFuture[]::new)).thenApply(done -> {
+            List<ReplicaReadiness> results =
+                    checks.stream().map(CompletableFuture::join).toList();
+            boolean isMember = !own.unresponsive().isEmpty() || results.stream().anyMatch(ReplicaReadiness::isMember);
+            return Stream.of(
+                            own.unresponsive().stream().map(group -> group + ": its replica does not reply."),
+                            results.stream()
+                                    .filter(readiness -> readiness.isMember() || !isMember)
+                                    .flatMap(readiness -> readiness.obstacle().stream()),
+                            startedSince(own).map(group -> group + ": its replica has only just started."))
+                    .flatMap(obstacles -> obstacles)
+                    .toList();
+        });
+    }
+
+    private Stream<GroupId> startedSince(NodeReplicas own) {
+        Set<GroupId> asked = new HashSet<>(own.unresponsive());
+        own.statuses().forEach(replica -> asked.add(replica.group().group()));
+        return running.get().stream().filter(group -> !asked.contains(group));
+    }
+
+    private CompletionStage<ReplicaReadiness> readiness(ReplicaStatus replica) {
+        GroupStatus own = replica.group();
+        boolean hasLeader = own.role() == Role.LEADER
+                || (own.role() == Role.FOLLOWER && own.leader().isPresent());
+        if (own.trouble().isPresent()) {
+            return obstacle(own, own.trouble().get());
+        } else if (!hasLeader || !own.configuration().isMember(own.node())) {
+            return new MemberSearch(adminClient, own, timeout)
+                    .isRemoved(contacts.apply(own.group()))
+                    .thenApply(isRemoved -> isRemoved
+                            ? notMember(own)
+                            : hasLeader
+                                    ? ReplicaReadiness.READY
+                                    : notReady(
+                                            own,
+                                            "it is "
+                                                    + own.role()
+                                                            .name()
+                                                            .toLowerCase(Locale.ROOT)
+                                                            .replace('_', '-') + " and knows no leader."));
+        } else if (replica.appliedIndex() == 0 && own.lastLog().index() > 0) {
+            return obstacle(own, "it is still recovering its state.");
+        } else if (own.role() == Role.LEADER || own.quiescent()) {
+            return CompletableFuture.completedFuture(
+                    ReplicaReadiness.READY); // A follower becomes quiescent only when it has the whole log.
+        }
+        NodeId leader = own.leader().get();
+        Optional<String> contact = own.configuration().contactOf(leader).or(() -> configuredAddress.apply(leader));
+        if (contact.isEmpty()) {
+            return obstacle(own, "it does not know the address of its leader.");
+        }
+        return adminClient
+                .status(own.group(), contact.get(), false, timeout)
+                .handle((known, failure) -> known == null
+                        ? notReady(own, "its leader " + leader + " does not reply.")
+                        : seenBy(known.group(), own));
+    }
+
+    private static ReplicaReadiness seenBy(GroupStatus leader, GroupStatus own) {
+        Optional<PeerStatus> seen = leader.peers().stream()
+                .filter(peer -> peer.node().equals(own.node()))
+                .findFirst();
+        if (seen.isEmpty()) {
+            return leader.role() == Role.LEADER && !leader.configuration().isMember(own.node())
+                    ? notMember(own)
+                    : notReady(own, "its leader does not know it as a peer.");
+        } else if (seen.get().standing() == PeerStatus.Standing.NEWCOMER
+                || seen.get().standing() == PeerStatus.Standing.FORGETFUL) {
+            return notReady(own, "it is rejoining and cannot vote yet.");
+        }
+        // Measured from the commit index, because entries in flight do not count as lag.
+        long lag = leader.log().commitIndex() - seen.get().matchIndex();
+        if (lag <= MAX_LAG_ENTRIES) {
+            return ReplicaReadiness.READY;
+        }
+        return notReady(
+                own,
+                seen.get().isMatchKnown()
+                        ? "it is " + lag + " entries behind its leader."
+                        : "its leader does not know its match index yet.");
+    }
+
+    private static ReplicaReadiness notMember(GroupStatus own) {
+        return new ReplicaReadiness(false, Optional.of(own.group() + ": the node is not a member."));
+    }
+
+    private static CompletionStage<ReplicaReadiness> obstacle(GroupStatus own, String reason) {
+        return CompletableFuture.completedFuture(notReady(own, reason));
+    }
+
+    private static ReplicaReadiness notReady(GroupStatus own, String reason) {
+        return new ReplicaReadiness(true, Optional.of(own.group() + ": " + reason));
+    }
+}

@@ -1,0 +1,69 @@
+package org.uitto.internal.hosting;
+
+import java.util.function.Consumer;
+import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.uitto.log.store.SnapshotTransfer;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.WhoLeads;
+import org.uitto.role.internal.PeerTransport;
+import org.uitto.role.internal.RaftInput.PeerEnvelope;
+
+/**
+ * Forwards messages to the current incarnation of a group's replica, for senders that do not know the incarnation
+ * number. Its own name is stable, so they can select it by path. A wildcard selection would instead be matched against
+ * every replica's name for each message.
+ */
+final class ReplicaForwarder extends AbstractBehavior<Object> {
+    /** Switches forwarding to {@code replica}. */
+    record SwitchTo(ActorRef<ReplicaInput> replica) implements NoSerializationVerificationNeeded {}
+
+    private final Consumer<ActorPath> onDemand;
+    private ActorPath replica;
+
+    private ReplicaForwarder(ActorContext<Object> context, ActorRef<ReplicaInput> first, Consumer<ActorPath> onDemand) {
+        super(context);
+        this.replica = first.path();
+        this.onDemand = onDemand;
+    }
+
+    /**
+     * Creates a forwarder that initially forwards to {@code first}.
+     *
+     * @param onDemand called with the path of the group's Raft actor whenever a proxy asks for the leader
+     */
+    static Behavior<Object> create(ActorRef<ReplicaInput> first, Consumer<ActorPath> onDemand) {
+        return Behaviors.setup(context -> new ReplicaForwarder(context, first, onDemand));
+    }
+
+    @Override
+    public Receive<Object> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(SwitchTo.class, switchTo -> {
+                    replica = switchTo.replica().path();
+                    return this;
+                })
+                .onMessage(WhoLeads.class, request -> {
+                    onDemand.accept(replica.child(PeerTransport.RAFT));
+                    return forward(replica, request);
+                })
+                .onMessage(ReplicaInput.class, message -> forward(replica, message))
+                .onMessage(PeerEnvelope.class, message -> forward(replica.child(PeerTransport.RAFT), message))
+                .onMessage(
+                        SnapshotTransfer.class,
+                        message -> forward(replica.child(PeerTransport.RAFT).child(PeerTransport.SNAPSHOTS), message))
+                .build();
+    }
+
+    private Behavior<Object> forward(ActorPath to, Object message) {
+        Adapter.toClassic(getContext()).actorSelection(to).tell(message, org.apache.pekko.actor.ActorRef.noSender());
+        return this;
+    }
+}

@@ -1,0 +1,193 @@
+package org.uitto.internal.hosting;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.uitto.concurrent.internal.Stages;
+import org.uitto.core.RoleState;
+import org.uitto.damage.DamagedEvents;
+import org.uitto.damage.DamagedSnapshot;
+import org.uitto.log.GroupId;
+import org.uitto.log.internal.LogView;
+import org.uitto.log.store.LogNotice.Persisted;
+import org.uitto.node.Members;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.role.internal.PeerTransport;
+import org.uitto.role.internal.RoleObserver;
+
+/**
+ * Restarts a replica whose journal or snapshot store has failed. No write is retried: the replica stops, and a new one
+ * recovers from durable data, as after a process restart. Restarts back off exponentially until a write succeeds.
+ * Corruption is permanent, so it causes no restart and is left to the operator.
+ */
+final class ReplicaSupervisor {
+    private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
+
+    private final ActorSystem<?> system;
+    private final HostedGroups hosted;
+    private final CriticalActorWatcher criticalActors;
+    private final Consumer<ReplicaDefinition> start;
+    private final Map<GroupId, ReplicaDefinition> actors = new ConcurrentHashMap<>();
+    private final Map<GroupId, Duration> backoffs = new ConcurrentHashMap<>();
+
+    /** @param start starts a replica of an actor after the previous one has terminated */
+    ReplicaSupervisor(
+            ActorSystem<?> system,
+            HostedGroups hosted,
+            CriticalActorWatcher criticalActors,
+            Consumer<ReplicaDefinition> start) {
+        this.system = system;
+        this.criticalActors = criticalActors;
+        this.hosted = hosted;
+        this.start = start;
+    }
+
+    /** Registers {@code actor} for restarts. */
+    void register(ReplicaDefinition actor) {
+        actors.put(actor.group(), actor);
+    }
+
+    /** Returns the actor registered for {@code group}; empty if it was never started or was stopped. */
+    Optional<ReplicaDefinition> actorOf(GroupId group) {
+        return Optional.ofNullable(actors.get(group));
+    }
+
+    /** Prevents further restarts of {@code group}. */
+    void unregister(GroupId group) {
+        actors.remove(group);
+    }
+
+    /** Schedules the restart of a replica that terminated unexpectedly, through a failure or a remote message. */
+    void onUnexpectedTermination(GroupId group) {
+        Duration backoff = nextBackoff(group);
+        logTermination("The replica of " + group, backoff);
+        system.scheduler()
+                .scheduleOnce(
+                        backoff,
+                        () -> Optional.ofNullable(actors.get(group)).ifPresent(start),
+                        system.executionContext());
+    }
+
+    private void logTermination(String subject, Duration backoff) {
+        system.log()
+                .error(
+                        "{} terminated unexpectedly. If no failure is logged above, a remote message may have stopped it: restrict"
+                                + " the remoting port to members and clients, see docs/operate/security.md. The replica restarts in {} s"
+                                + " from its durable data.",
+                        subject,
+                        backoff.toSeconds());
+    }
+
+    private Duration nextBackoff(GroupId group) {
+        Duration backoff = backoffs.getOrDefault(group, MIN_BACKOFF);
+        Duration next = backoff.multipliedBy(2);
+        backoffs.put(group, next.compareTo(MAX_BACKOFF) < 0 ? next : MAX_BACKOFF);
+        return backoff;
+    }
+
+    /** Returns the observer for one incarnation of a replica. */
+    RoleObserver observer(GroupId group, int incarnation) {
+        return new Observer(group, incarnation);
+    }
+
+    private void scheduleRestart(Duration backoff, GroupId group, int incarnation) {
+        system.scheduler().scheduleOnce(backoff, () -> restart(group, incarnation), system.executionContext());
+    }
+
+    /** Restarts the replica, unless it was stopped or restarted in the meantime. */
+    private void restart(GroupId group, int incarnation) {
+        ReplicaDefinition actor = actors.get(group);
+        if (actor != null && isRunning(group, incarnation)) {
+            hosted.stop(group);
+            start.accept(actor);
+        }
+    }
+
+    private boolean isRunning(GroupId group, int incarnation) {
+        ActorRef<ReplicaInput> current = hosted.running().get(group);
+        return current != null && current.path().name().equals(Members.replicaName(group, incarnation));
+    }
+
+    private final class Observer implements RoleObserver {
+        private final GroupId group;
+        private final int incarnation;
+        private boolean hasWritten;
+        private volatile boolean hasFailed;
+
+        Observer(GroupId group, int incarnation) {
+            this.group = group;
+            this.incarnation = incarnation;
+        }
+
+        /** Watches the replica's log and snapshot actors, whose termination nothing else would detect. */
+        @Override
+        public void onStarted(RoleState initial, LogView log) {
+            String raft = "/system/" + Members.replicaName(group, incarnation) + "/" + PeerTransport.RAFT + "/";
+            for (String part : List.of("log-*", PeerTransport.SNAPSHOTS)) {
+                Stages.of(
+                                system,
+                                Adapter.toClassic(system)
+                                        .actorSelection(raft + part)
+                                        .resolveOne(MAX_BACKOFF))
+                        .thenAccept(found ->
+                                criticalActors.whenTerminated(Adapter.toTyped(found), () -> onChildTerminated(found)));
+            }
+        }
+
+        /**
+         * Waits briefly before restarting: the child also terminates when the whole replica stops or reports a failure,
+         * which becomes apparent a moment later.
+         */
+        private void onChildTerminated(org.apache.pekko.actor.ActorRef part) {
+            if (criticalActors.isSystemTerminating()) {
+                return;
+            }
+            system.scheduler()
+                    .scheduleOnce(
+                            MIN_BACKOFF,
+                            () -> {
+                                if (!hasFailed && isRunning(group, incarnation)) {
+                                    logTermination("Actor " + part.path().toStringWithoutAddress(), Duration.ZERO);
+                                    restart(group, incarnation);
+                                }
+                            },
+                            system.executionContext());
+        }
+
+        @Override
+        public void onRefused(String reason, Throwable cause) {
+            hasFailed = true;
+        }
+
+        @Override
+        public void onHalted(RoleState state, String reason, Throwable cause) {
+            hasFailed = true;
+        }
+
+        @Override
+        public void onDurable(Persisted persisted) {
+            if (!hasWritten) {
+                hasWritten = true;
+                backoffs.remove(group);
+            }
+        }
+
+        @Override
+        public void onStorageFailed(Throwable cause) {
+            hasFailed = true;
+            if (DamagedEvents.in(cause).isPresent() || DamagedSnapshot.isIn(cause)) {
+                return;
+            }
+            Duration backoff = nextBackoff(group);
+            system.log().warn("The replica of {} restarts in {} s from its durable data.", group, backoff.toSeconds());
+            scheduleRestart(backoff, group, incarnation);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** TODO */
+@NullMarked
+package org.uitto.internal.placement;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,22 @@
+package org.uitto.internal.settings;
+
+import com.typesafe.config.Config;
+import org.apache.pekko.ConfigurationException;
+
+/** Reports an invalid setting. The public API rethrows it as {@code InvalidSettings}. */
+public final class SettingException extends ConfigurationException {
+    private static final long serialVersionUID = 1;
+
+    private SettingException(String message) {
+        super(message);
+    }
+
+    /** Creates the exception for the setting at {@code path}; {@code problem} describes the problem and the fix. */
+    public static SettingException at(Config config, String path, String problem) {
+        String where = config.hasPath(path) ? config.getValue(path).origin().description() : "missing";
+        if (where.startsWith("reference.conf")) {
+            where = "not set, this is the default"; // Users should not be sent to edit reference.conf.
+        }
+        return new SettingException(path + " (" + where + "): " + problem);
+    }
+}

@@ -1,0 +1,5 @@
+/** TODO */
+@NullMarked
+package org.uitto.internal.settings;
+
+import org.jspecify.annotations.NullMarked;

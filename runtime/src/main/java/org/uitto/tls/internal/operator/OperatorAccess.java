@@ -1,0 +1,68 @@
+package org.uitto.tls.internal.operator;
+
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.uitto.tls.OperatorKeys;
+import org.uitto.tls.internal.HandshakeFailureLog;
+
+/**
+ * Decides on a node whether a request that is reserved for operators may be executed: always if the node does not require an operator's
+ * certificate, otherwise only if the request came through the {@link OperatorGateway}. Thread-safe.
+ */
+public final class OperatorAccess implements Extension {
+
+    private static final Id ID = new Id();
+
+    private final boolean isRequired;
+    private final HandshakeFailureLog refusals = new HandshakeFailureLog();
+
+    /** Weak, since a request for a group that this node does not host never reaches a check. */
+    private final Set<Object> admitted = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+    private OperatorAccess(ActorSystem<?> system) {
+        this.isRequired = system.settings().config().getBoolean(OperatorKeys.REQUIRED);
+    }
+
+    /** Returns the extension of {@code system}. */
+    public static OperatorAccess get(ActorSystem<?> system) {
+        return ID.apply(system);
+    }
+
+    /** Returns whether this node requires an operator's certificate. */
+    public boolean isRequired() {
+        return isRequired;
+    }
+
+    /** Lets {@code request} pass one call of {@link #refusal}. */
+    void admit(Object request) {
+        admitted.add(request);
+    }
+
+    /** Returns and logs the reason why {@code request} must not be executed, without a final period; empty if it may. */
+    public Optional<String> refusal(Object request) {
+        return !isRequired || admitted.remove(request)
+                ? Optional.empty()
+                : Optional.of(refuse("the request " + request.getClass().getSimpleName()
+                        + " came without one, as from a client of version 0.2 or earlier"));
+    }
+
+    /** Logs a refusal, and returns the text for the client. */
+    String refuse(String cause) {
+        String text = "Backups, membership changes, upgrades and recovery need an operator's certificate, and " + cause
+                + ". Use the key store that \"config/make-certificates tls operator\" creates; see docs/operate/security.md";
+        refusals.log("Permission denied", text);
+        return text;
+    }
+
+    private static final class Id extends ExtensionId<OperatorAccess> {
+        @Override
+        public OperatorAccess createExtension(ActorSystem<?> system) {
+            return new OperatorAccess(system);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package org.uitto.internal.logging;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.uitto.log.GroupId;
+
+/** How much a node logs when the same happens to many groups. */
+class FewLinesTest {
+    private record Later(Duration delay, Runnable task) {}
+
+    private final List<Later> later = new ArrayList<>();
+    private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    private final Logger target = new LoggerContext().getLogger("target");
+    private long nowNanos;
+    private final org.slf4j.Logger log =
+            new RateLimitedLogger(() -> nowNanos, (delay, task) -> later.add(new Later(delay, task))).on(target);
+
+    @BeforeEach
+    void listen() {
+        logged.start();
+        target.addAppender(logged);
+        target.setLevel(Level.INFO);
+    }
+
+    private List<String> lines() {
+        return logged.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    }
+
+    private void tell(int count) {
+        for (int i = 1; i <= count; i++) {
+            log.info("Node {} leads group {}, in term {}", "a", "g" + i, 7);
+        }
+    }
+
+    @Test
+    void aFewAreLoggedAndTheRestIsCounted() {
+        tell(1000);
+        log.info("Something else");
+        later.remove(0).task().run();
+
+        assertEquals(
+                List.of(
+                        "Node a leads group g1, in term 7",
+                        "Node a leads group g2, in term 7",
+                        "Node a leads group g3, in term 7",
+                        "Something else",
+                        "997 more like this, the last of them: Node a leads group g1000, in term 7"),
+                lines());
+    }
+
+    @Test
+    void aRestlessGroupHidesNoOther() {
+        for (int i = 0; i < 10; i++) {
+            log.info("Group {} has a leader", new GroupId("restless"));
+        }
+        log.info("Group {} has a leader", new GroupId("orders"));
+        later.remove(0).task().run();
+
+        assertEquals(5, lines().size());
+        assertEquals(
+                List.of("Group orders has a leader", "7 more like this, the last of them: Group restless has a leader"),
+                lines().subList(3, 5));
+    }
+
+    @Test
+    void eachMomentHasAFewOfItsOwn() {
+        tell(3);
+        nowNanos += Duration.ofSeconds(6).toNanos();
+        tell(3);
+
+        assertEquals(6, lines().size());
+        assertEquals(List.of(), later);
+    }
+
+    @Test
+    void whatGoesOnIsToldLessAndLess() {
+        tell(5);
+        Duration first = later.get(0).delay();
+        later.remove(0).task().run();
+        tell(5);
+
+        assertEquals(first.multipliedBy(2), later.get(0).delay());
+    }
+
+    @Test
+    void allErrorsAreLogged() {
+        for (int i = 0; i < 10; i++) {
+            log.error("The disk of {} is lost", i);
+        }
+
+        assertEquals(10, lines().size());
+    }
+}

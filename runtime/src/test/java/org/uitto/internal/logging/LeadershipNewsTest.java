@@ -1,0 +1,72 @@
+package org.uitto.internal.logging;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
+import org.uitto.role.GroupStatus.Role;
+
+/** What a node logs of a failover. */
+class LeadershipNewsTest {
+    private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    private final Logger target = new LoggerContext().getLogger("target");
+    private final LeaderChangeLogger news = new LeaderChangeLogger(target);
+
+    @BeforeEach
+    void listen() {
+        logged.start();
+        target.addAppender(logged);
+    }
+
+    private void becomes(Role role, long term, String leader) {
+        news.onRoleChanged(new RoleChange(
+                new GroupId("g"),
+                new NodeId("b"),
+                role,
+                term,
+                Optional.of(leader).filter(name -> !name.isEmpty()).map(NodeId::new)));
+    }
+
+    private List<String> lines() {
+        return logged.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    }
+
+    @Test
+    void tellsWhoIsMissedAndWhoLeads() {
+        becomes(Role.FOLLOWER, 0, "");
+        becomes(Role.FOLLOWER, 1, "a");
+        becomes(Role.PRE_CANDIDATE, 1, "");
+        becomes(Role.CANDIDATE, 2, "");
+        becomes(Role.PRE_CANDIDATE, 2, "");
+        becomes(Role.CANDIDATE, 3, "");
+        becomes(Role.LEADER, 3, "b");
+        becomes(Role.FOLLOWER, 4, "");
+        becomes(Role.FOLLOWER, 4, "a");
+
+        assertEquals(
+                List.of(
+                        "Node b follows a in group g from now on, in term 1",
+                        "Node b misses a, which led group g in term 1, and asks the others for their votes",
+                        "Node b leads group g from now on, in term 3",
+                        "Node b no longer leads group g, as it did in term 3",
+                        "Node b follows a in group g from now on, in term 4"),
+                lines());
+    }
+
+    @Test
+    void saysNothingOfATermInWhichTheSameLeads() {
+        becomes(Role.FOLLOWER, 1, "a");
+        becomes(Role.FOLLOWER, 2, "");
+        becomes(Role.FOLLOWER, 2, "a");
+
+        assertEquals(1, lines().size());
+    }
+}

@@ -171,6 +171,8 @@
             <include>org/uitto/tracing/*.java</include>
           </sourceFileIncludes>
           <sourceFileExcludes>
+            <exclude>org/uitto/backup/BackupCluster.java</exclude>
+            <exclude>org/uitto/replicated/Engine.java</exclude>
             <exclude>org/uitto/replicated/Inside.java</exclude>
             <exclude>org/uitto/replicated/Proxy*.java</exclude>
             <exclude>org/uitto/replicated/ReplicaInput.java</exclude>

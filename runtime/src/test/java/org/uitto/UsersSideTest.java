@@ -66,6 +66,7 @@ class UsersSideTest {
             "org.uitto.metrics.UittoMetrics",
             "org.uitto.tracing.UittoTracing",
             "org.uitto.testkit.ReleasedValues",
+            "org.uitto.testkit.ReplicatedBehaviorTestKit",
             "org.uitto.testkit.ReplicatedTestKit",
             "org.uitto.testkit.Models",
             "org.uitto.testkit.TestKitFailure",

@@ -1,7 +1,12 @@
 package org.uitto.replicated;
 
 import com.typesafe.config.Config;
+import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.dispatch.MailboxType;
+import org.apache.pekko.dispatch.MessageQueue;
+import org.apache.pekko.dispatch.ProducesMessageQueue;
+import scala.Option;
 
 /**
  * Kept for configurations that name this type.
@@ -9,9 +14,16 @@ import org.apache.pekko.actor.ActorSystem;
  * @deprecated remove {@code uitto.proxy.mailbox.mailbox-type} from your configuration
  */
 @Deprecated
-public final class ProxyMailbox extends org.uitto.replicated.internal.proxy.ProxyMailbox {
+public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<MessageQueue> {
+    private final MailboxType delegate;
+
     /** Called by Pekko to create the mailbox type. */
     public ProxyMailbox(ActorSystem.Settings settings, Config config) {
-        super(settings, config);
+        this.delegate = Engine.get().proxyMailbox(settings, config);
+    }
+
+    @Override
+    public MessageQueue create(Option<ActorRef> owner, Option<ActorSystem> system) {
+        return delegate.create(owner, system);
     }
 }

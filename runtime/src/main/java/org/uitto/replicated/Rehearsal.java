@@ -2,32 +2,31 @@ package org.uitto.replicated;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.apache.pekko.actor.Nobody$;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
-import org.uitto.replicated.internal.behavior.BehaviorClasses;
-import org.uitto.replicated.internal.behavior.GuardedBehavior;
-import org.uitto.replicated.internal.behavior.StateGuard;
-import org.uitto.replicated.internal.codec.StoredValueCodec;
 import org.uitto.replicated.internal.effect.Step;
 
 /**
  * A synchronous test kit that runs a behavior's handlers one command at a time, without a Raft group. It also defines
  * the sequential semantics that a group must preserve. Handlers get a private copy of a mutable state, as on a node.
  * Effects are returned, not executed: nothing is sent, stored or run.
+ *
+ * <p>New tests should use {@code ReplicatedBehaviorTestKit}, which has the same methods.
  */
 public final class Rehearsal<Command, Event, State> {
     private final ReplicatedBehavior<Command, Event, State> behavior;
     private final State emptyState;
     private final CommandHandler<Command, Event, State> commandHandler;
     private final EventHandler<State, Event> eventHandler;
-    private final @Nullable StoredValueCodec serialization;
+    private final @Nullable BiFunction<String, Object, Object> roundTrip;
 
     private Rehearsal(ReplicatedBehavior<Command, Event, State> own, @Nullable ActorSystem<?> system) {
-        this.serialization = system == null ? null : new StoredValueCodec(system);
-        this.behavior = GuardedBehavior.withoutSteps(own, StateGuard.exact(system));
+        this.roundTrip = system == null ? null : Engine.get().roundTrip(own, system);
+        this.behavior = Engine.get().guard(own, system);
         this.emptyState = behavior.emptyState();
         this.commandHandler = behavior.commandHandler();
         this.eventHandler = behavior.eventHandler();
@@ -80,11 +79,6 @@ public final class Rehearsal<Command, Event, State> {
      */
     public static <Command, Event, State> Rehearsal<Command, Event, State> of(
             ReplicatedBehavior<Command, Event, State> behavior, ActorSystem<?> system) {
-        BehaviorClasses.missingForLog(system, behavior)
-                .or(() -> BehaviorClasses.missingForCommands(system, behavior))
-                .ifPresent(missing -> {
-                    throw new IllegalArgumentException(missing);
-                });
         return new Rehearsal<>(behavior, system);
     }
 
@@ -103,7 +97,7 @@ public final class Rehearsal<Command, Event, State> {
      * the command.
      */
     public Outcome<Event, State> handle(State state, Command command) {
-        Effect<Event, State> effect = commandHandler.apply(state, readBack(command));
+        Effect<Event, State> effect = commandHandler.apply(state, checked("command", command));
         List<Event> events =
                 effect.events().stream().map(event -> checked("event", event)).toList();
         State after = state;
@@ -120,18 +114,10 @@ public final class Rehearsal<Command, Event, State> {
         return new Outcome<>(events, after, replies);
     }
 
-    /** Returns {@code value} as another node would deserialize it. */
-    @SuppressWarnings("unchecked")
-    private <T> T readBack(T value) {
-        return serialization == null || value == null
-                ? value
-                : (T) serialization.read(serialization.write(value)).value();
-    }
-
     /** Returns the deserialized copy of a value, or throws if a leader would reject it. */
     @SuppressWarnings("unchecked")
     private <T> T checked(String role, T value) {
-        return serialization == null || value == null ? value : (T) serialization.checkedCopy(role, value);
+        return roundTrip == null || value == null ? value : (T) roundTrip.apply(role, value);
     }
 
     /** Returns the timers that are active in {@code state}. */

@@ -5,7 +5,6 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.japi.function.Function2;
 import org.apache.pekko.stream.javadsl.Flow;
-import org.uitto.replicated.internal.proxy.CommandStage;
 
 /** Pekko Streams operators that send commands to a replicated actor. */
 public final class ReplicatedFlow {
@@ -33,6 +32,6 @@ public final class ReplicatedFlow {
      */
     public static <In, Command, Reply> Flow<In, Reply, NotUsed> ask(
             ActorRef<Command> actor, int inFlight, Duration timeout, Function2<In, ActorRef<Reply>, Command> command) {
-        return Flow.fromGraph(new CommandStage<>(actor, inFlight, timeout, command));
+        return Engine.get().commandFlow(actor, inFlight, timeout, command);
     }
 }

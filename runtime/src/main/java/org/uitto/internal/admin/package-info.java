@@ -1,4 +1,4 @@
-/** TODO */
+/** The admin client: status queries, readiness, leadership transfer and membership changes. */
 @NullMarked
 package org.uitto.internal.admin;
 

@@ -1,4 +1,4 @@
-/** TODO */
+/** Starts, supervises and stops the replicas and proxies of one actor system. */
 @NullMarked
 package org.uitto.internal.hosting;
 

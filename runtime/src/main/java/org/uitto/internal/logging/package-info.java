@@ -1,4 +1,4 @@
-/** TODO */
+/** Log messages for operators: leader changes and unresponsive peers, with rate limiting. */
 @NullMarked
 package org.uitto.internal.logging;
 

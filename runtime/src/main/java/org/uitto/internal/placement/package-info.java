@@ -1,4 +1,4 @@
-/** TODO */
+/** Moves leadership to the nodes that should lead. */
 @NullMarked
 package org.uitto.internal.placement;
 

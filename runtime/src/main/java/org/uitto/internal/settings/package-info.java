@@ -1,4 +1,4 @@
-/** TODO */
+/** Reads and validates the configuration of Uitto. */
 @NullMarked
 package org.uitto.internal.settings;
 

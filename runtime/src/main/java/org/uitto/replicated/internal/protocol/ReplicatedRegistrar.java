@@ -52,7 +52,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.TakeSnapshot;
 import org.uitto.replicated.internal.protocol.ReplicaInput.WhoLeads;
 
 /** The layouts of what proxies and replicas say to each other; named in {@code uitto.kryo.registrars}. */
-public class ReplicatedRegistrar implements KryoRegistrar {
+public final class ReplicatedRegistrar implements KryoRegistrar {
     private static final int COMMAND_BATCH =
             153; // 120, 124 and 141 were what it, the answers and the status looked like without sessions.
     private static final int WHO_LEADS = 121;

@@ -28,7 +28,7 @@ import scala.Option;
  *
  * <p>What replicas say comes before all commands, however many there are: it is what makes room for them.
  */
-public class ProxyMailbox implements MailboxType, ProducesMessageQueue<MessageQueue> {
+public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<MessageQueue> {
     /** How the names of proxies begin; the group follows. */
     public static final String PROXY = "uitto-proxy-";
 

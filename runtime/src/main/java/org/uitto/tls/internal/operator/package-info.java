@@ -1,4 +1,4 @@
-/** TODO */
+/** Authentication of operators, for the requests that require an operator certificate. */
 @NullMarked
 package org.uitto.tls.internal.operator;
 

@@ -1,0 +1,64 @@
+package org.uitto.replicated;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.function.BiFunction;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
+import org.apache.pekko.dispatch.MailboxType;
+import org.apache.pekko.japi.function.Function2;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.KryoRegistrar;
+
+/**
+ * The operations that the public types of this package need from the engine. The engine depends on this package, so its
+ * implementation is loaded by name, which keeps the dependency one-way.
+ */
+@InternalApi
+public abstract class Engine {
+    private static @Nullable Engine instance;
+
+    /** Called by the implementation. */
+    protected Engine() {}
+
+    static synchronized Engine get() {
+        if (instance == null) {
+            try {
+                instance = Class.forName("org.uitto.replicated.internal.DefaultEngine")
+                        .asSubclass(Engine.class)
+                        .getConstructor()
+                        .newInstance();
+            } catch (ReflectiveOperationException e) {
+                throw new LinkageError(
+                        "Cannot load Uitto's engine. Keep all classes of uitto-runtime on the class path.", e);
+            }
+        }
+        return instance;
+    }
+
+    /** Creates the flow of {@link ReplicatedFlow#ask}. */
+    protected abstract <In, Command, Reply> Flow<In, Reply, NotUsed> commandFlow(
+            ActorRef<Command> actor, int inFlight, Duration timeout, Function2<In, ActorRef<Reply>, Command> command);
+
+    /** Wraps {@code behavior} so that its handlers get private copies of a mutable state, as on a node. */
+    protected abstract <Command, Event, State> ReplicatedBehavior<Command, Event, State> guard(
+            ReplicatedBehavior<Command, Event, State> behavior, @Nullable ActorSystem<?> system);
+
+    /**
+     * Returns a function that takes the role of a value ("command", "event", "state" or "reply") and the value, and returns
+     * the copy that another node would have. The function throws if a leader would reject the value.
+     *
+     * @throws IllegalArgumentException if a class of {@code behavior} is not registered for serialization
+     */
+    protected abstract BiFunction<String, Object, Object> roundTrip(
+            ReplicatedBehavior<?, ?, ?> behavior, ActorSystem<?> system);
+
+    /** Creates the mailbox type of proxies. */
+    protected abstract MailboxType proxyMailbox(org.apache.pekko.actor.ActorSystem.Settings settings, Config config);
+
+    /** Creates the registrar of the messages between proxies and replicas. */
+    protected abstract KryoRegistrar registrar();
+}

@@ -1,0 +1,60 @@
+package org.uitto.replicated.internal;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.function.BiFunction;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.dispatch.MailboxType;
+import org.apache.pekko.japi.function.Function2;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.KryoRegistrar;
+import org.uitto.replicated.Engine;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.behavior.BehaviorClasses;
+import org.uitto.replicated.internal.behavior.GuardedBehavior;
+import org.uitto.replicated.internal.behavior.StateGuard;
+import org.uitto.replicated.internal.codec.StoredValueCodec;
+import org.uitto.replicated.internal.protocol.ReplicatedRegistrar;
+import org.uitto.replicated.internal.proxy.CommandStage;
+import org.uitto.replicated.internal.proxy.ProxyMailbox;
+
+/** The implementation of {@link Engine}, which loads it by name. */
+public final class DefaultEngine extends Engine {
+    @Override
+    protected <In, Command, Reply> Flow<In, Reply, NotUsed> commandFlow(
+            ActorRef<Command> actor, int inFlight, Duration timeout, Function2<In, ActorRef<Reply>, Command> command) {
+        return Flow.fromGraph(new CommandStage<>(actor, inFlight, timeout, command));
+    }
+
+    @Override
+    protected <Command, Event, State> ReplicatedBehavior<Command, Event, State> guard(
+            ReplicatedBehavior<Command, Event, State> behavior, @Nullable ActorSystem<?> system) {
+        return GuardedBehavior.withoutSteps(behavior, StateGuard.exact(system));
+    }
+
+    @Override
+    protected BiFunction<String, Object, Object> roundTrip(
+            ReplicatedBehavior<?, ?, ?> behavior, ActorSystem<?> system) {
+        BehaviorClasses.missingForLog(system, behavior)
+                .or(() -> BehaviorClasses.missingForCommands(system, behavior))
+                .ifPresent(missing -> {
+                    throw new IllegalArgumentException(missing);
+                });
+        StoredValueCodec codec = new StoredValueCodec(system);
+        return (role, value) ->
+                role.equals("command") ? codec.read(codec.write(value)).value() : codec.checkedCopy(role, value);
+    }
+
+    @Override
+    protected MailboxType proxyMailbox(org.apache.pekko.actor.ActorSystem.Settings settings, Config config) {
+        return new ProxyMailbox(settings, config);
+    }
+
+    @Override
+    protected KryoRegistrar registrar() {
+        return new ReplicatedRegistrar();
+    }
+}

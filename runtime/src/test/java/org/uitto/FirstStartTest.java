@@ -12,7 +12,7 @@ import org.uitto.role.internal.RaftSetup;
 /** What the nodes of a new cluster say while they are started one after the other, by hand. */
 @Timeout(180)
 class FirstStartTest {
-    private static final String NEW = ": group one is new here, and begins once all its members have been started";
+    private static final String NEW = ": group one is new here, and bootstraps once all its members have been started";
 
     /** Within which the nodes go round often enough to say all again, if they did. */
     private static final String SETTINGS = """
@@ -44,7 +44,7 @@ class FirstStartTest {
             lines.forget();
             Raft.get(cluster.startNode("b")).start(one);
             lines.await(
-                    "Node b has no say in group one yet: its disk is new to the group, and gets all data from the others. ");
+                    "Node b does not vote in group one yet: its disk is new to the group, so it copies all data from the other members. ");
             lines.await("Node b has a say in group one from now on");
         }
     }

@@ -2,12 +2,12 @@ package org.uitto.damage;
 
 import java.util.Optional;
 
-/** Borne by the exceptions of a journal that has found acknowledged events to be other than they were written, or gone. */
+/** Marks a journal exception that reports acknowledged events as corrupt or missing. */
 public interface DamagedEvents {
-    /** Whose events they are; empty if that can't be told, and then nothing of the journal can be had. */
+    /** Returns the affected persistence id; empty if it is unknown, in which case the whole journal is unreadable. */
     Optional<String> persistenceId();
 
-    /** What {@code failure}, or the first of its causes that does, tells of damaged events; empty if none does. */
+    /** Returns the first of {@code failure} and its causes that reports corrupt events, if any. */
     static Optional<DamagedEvents> in(Throwable failure) {
         return Causes.first(DamagedEvents.class, failure);
     }

@@ -1,8 +1,8 @@
 package org.uitto.damage;
 
-/** Borne by the exceptions that say of a snapshot that it is not as it was written, or that a part of it is gone. */
+/** Marks an exception that reports a snapshot as corrupt or incomplete. */
 public interface DamagedSnapshot {
-    /** Whether {@code failure}, or one of its causes, tells of a damaged snapshot. */
+    /** Returns whether {@code failure} or one of its causes reports a corrupt snapshot. */
     static boolean isIn(Throwable failure) {
         return Causes.first(DamagedSnapshot.class, failure).isPresent();
     }

@@ -1,6 +1,6 @@
 /**
- * What a journal or a snapshot store says of data that it once acknowledged and no longer has as it was. Any plugin may say
- * it; the exceptions of Uitto's own do.
+ * Marker interfaces with which a journal or snapshot store reports that acknowledged data is corrupt or missing.
+ * Uitto's plugins use them, and any other plugin may.
  */
 @NullMarked
 package org.uitto.damage;

@@ -16,9 +16,9 @@ import org.uitto.journal.SegmentJournal;
 import org.uitto.snapshot.FileSnapshotStore;
 
 /**
- * Finds out before a node is started whether its embedded journal and snapshot store can be. Pekko starts a plugin when the
- * first actor asks something of it, and what is wrong with its settings then is the answer to that actor alone. So who starts a
- * node calls {@link #check} first, and ends with the message of the exception.
+ * Checks the embedded journal and snapshot store before a node starts. Pekko starts a plugin only on its first use, and
+ * reports a configuration error only to the actor that used it. So the code that starts a node should call
+ * {@link #check} first, and exit with the message of the exception.
  */
 public final class EmbeddedStores {
     private static final List<String> JOURNALS = List.of("uitto.log.journal", "pekko.persistence.journal.plugin");
@@ -30,13 +30,13 @@ public final class EmbeddedStores {
     private EmbeddedStores() {}
 
     /**
-     * Reads the settings of the plugins that {@code config} names for Raft's logs and for the application's own persistent
-     * actors, as far as they are embedded ones; makes their folders if they are missing, and takes each for a moment. Blocks
-     * while the disk works. Where this process has a folder already by the same setting, that is left alone.
+     * Validates the settings of the embedded plugins that {@code config} selects for the Raft logs and for the
+     * application's persistent actors. Creates missing folders and locks each one briefly, unless this process already
+     * holds it for the same setting. Blocks on I/O.
      *
-     * @param config all settings of the actor system
-     * @throws ConfigurationException if one of them can't be used: a setting is wrong, a folder can't be made or written to, is
-     *     in use, or is to hold two of them. The message names the setting and says what to do.
+     * @param config the configuration of the actor system
+     * @throws ConfigurationException if a setting is invalid, or a folder cannot be created or written, is in use, or
+     *     is configured for two plugins. The message names the setting and the remedy.
      */
     public static void check(Config config) {
         Closeable held = () -> {};
@@ -48,34 +48,35 @@ public final class EmbeddedStores {
                 held = both(FileSnapshotStore.hold(config, plugin), held);
             }
         } catch (IOException | RuntimeException e) {
-            throw new ConfigurationException(withPlace(inWords(e), config), e);
+            throw new ConfigurationException(withOrigin(describe(e), config), e);
         } finally {
             close(held);
         }
     }
 
-    /** Failures of the file system have only the name of the file as their message. */
-    static String inWords(Exception failure) {
+    /** Describes {@code failure}. The message of a file system exception is only the name of the file. */
+    static String describe(Exception failure) {
         if (failure instanceof AccessDeniedException denied) {
             String user = System.getProperty("user.name");
-            return "The user " + user + ", as whom this process runs, may not read and write " + denied.getFile()
-                    + ". Was it made by another user, such as by a command that was run as root? Give " + user
-                    + " the folder with all that is in it: chown -R " + user + " "
+            return "Permission denied: user " + user + ", which runs this process, cannot read and write "
+                    + denied.getFile()
+                    + ". Was it created by another user, for example by a command that was run as root? Make " + user
+                    + " the owner of the folder and its contents: chown -R " + user + " "
                     + Path.of(denied.getFile()).toAbsolutePath().getParent();
         }
         return failure instanceof FileSystemException ? failure.toString() : String.valueOf(failure.getMessage());
     }
 
-    /** {@code message}, with the place of the first setting that it names, unless that is a default. */
-    private static String withPlace(String message, Config config) {
+    /** Adds the origin (file and line) of the first setting that {@code message} names, unless that is a default. */
+    private static String withOrigin(String message, Config config) {
         Matcher setting = SETTING.matcher(message);
         if (!setting.find() || !config.hasPath(setting.group(1))) {
             return message;
         }
-        String place = config.getValue(setting.group(1)).origin().description();
-        return place.startsWith("reference.conf")
+        String origin = config.getValue(setting.group(1)).origin().description();
+        return origin.startsWith("reference.conf")
                 ? message
-                : message.substring(0, setting.end()) + " (" + place + ")" + message.substring(setting.end());
+                : message.substring(0, setting.end()) + " (" + origin + ")" + message.substring(setting.end());
     }
 
     private static Set<String> plugins(Config config, List<String> settings, Class<?> type) {
@@ -103,7 +104,7 @@ public final class EmbeddedStores {
         try {
             held.close();
         } catch (IOException e) {
-            throw new ConfigurationException("A folder can't be used: " + e, e);
+            throw new ConfigurationException("A folder cannot be used: " + e, e);
         }
     }
 }

@@ -1,4 +1,4 @@
-/** The embedded journal and the embedded snapshot store, as a node has them beside each other. */
+/** A startup check of the embedded journal and snapshot store. */
 @NullMarked
 package org.uitto.embedded;
 

@@ -3,7 +3,7 @@ package org.uitto.folder;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Somebody else has the folder. */
+/** Thrown when a folder is locked by another process, or by another user in this process. */
 public final class FolderInUseException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -19,21 +19,24 @@ public final class FolderInUseException extends Exception {
                 "this process, pid " + ProcessHandle.current().pid(), setting);
     }
 
-    static FolderInUseException byAnother(Optional<Long> pid) {
+    static FolderInUseException byAnotherProcess(Optional<Long> pid) {
         return new FolderInUseException(
                 "another process" + pid.map(number -> ", pid " + number).orElse(""), "");
     }
 
-    /** The setting by which this process has the folder already; empty if another process has it, or if it is not known. */
+    /**
+     * Returns the setting for which this process already holds the folder; empty if another process holds it or the
+     * setting is unknown.
+     */
     public String setting() {
         return setting;
     }
 
     /**
-     * What is wrong and what to do.
+     * Returns an error message with the remedy.
      *
-     * @param what is in the folder, such as "journal"
-     * @param wanted the setting that names the folder for whoever wants it
+     * @param what the contents of the folder, such as "journal"
+     * @param wanted the setting that names the folder for the caller
      */
     public String sentence(String what, Path folder, String wanted) {
         if (!setting.isEmpty() && !setting.equals(wanted)) {
@@ -41,7 +44,6 @@ public final class FolderInUseException extends Exception {
                     + getMessage() + ". Each needs a folder of its own: change one of the two settings.";
         }
         return "The " + what + " in " + folder + " is " + getMessage()
-                + ". Two never share a folder: stop the other one, or set `" + wanted
-                + "` to a folder of this one's own.";
+                + ". A folder cannot be shared: stop the other one, or set `" + wanted + "` to a different folder.";
     }
 }

@@ -16,29 +16,29 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a folder for one user, by three means that make up for each other:
- *
+ * An exclusive lock on a folder. It combines three mechanisms:
  * <ol>
- *   <li>a list of the folders that this process has, for a file lock is the process's and can't tell two users in it apart;
- *   <li>the operating system's lock on the file {@code lock}. POSIX takes it away when the process closes <em>any</em>
- *       handle on that file, as it does when it copies the folder;
- *   <li>so the file also says who has it, and as long as that process lives, nobody else gets the folder.
+ * <li>a registry of the folders that this process holds, because a file lock belongs to the process and does not
+ *     distinguish its users;
+ * <li>the operating system's lock on the file {@code lock}. POSIX releases it when the process closes <em>any</em>
+ *     handle on that file, for example by copying the folder;
+ * <li>the owner's pid in that file: while that process is alive, no other gets the folder.
  * </ol>
  *
- * <p>Where the third can't be told either, as between two containers that don't see each other's processes, {@link #isHeld}
- * tells the holder that it has lost the folder.
+ * <p>If the third fails too, as between containers that cannot see each other's processes, {@link #isHeld} lets the
+ * holder detect that it has lost the lock.
  */
 public final class FolderLock implements Closeable {
-    /** The name of the file. */
+    /** The name of the lock file. */
     public static final String FILE = "lock";
 
-    /** The folders that this process has, by what the file system knows them by, and the setting each was named by. */
+    /** Maps the file key of each folder that this process holds to the setting that named it. */
     private static final Map<Object, String> HELD = new ConcurrentHashMap<>();
 
     private final Path file;
     private final @Nullable Object held;
     private @Nullable FileChannel channel;
-    private @Nullable LockOwner claim;
+    private @Nullable LockOwner owner;
 
     private FolderLock(Path file, @Nullable Object held) {
         this.file = file;
@@ -46,9 +46,9 @@ public final class FolderLock implements Closeable {
     }
 
     /**
-     * Takes the folder, until {@link #close}.
+     * Locks the folder until {@link #close}.
      *
-     * @param setting what names the folder, for whoever wants it too
+     * @param setting the setting that names the folder, for the error message of a later attempt
      */
     public static FolderLock take(Path folder, String setting) throws IOException, FolderInUseException {
         Object key = keyOf(folder);
@@ -69,14 +69,15 @@ public final class FolderLock implements Closeable {
         }
     }
 
-    /** Whether this process has the folder, by {@code setting}. */
+    /** Returns whether this process holds the folder for {@code setting}. */
     public static boolean isTakenBy(Path folder, String setting) throws IOException {
         return setting.equals(HELD.get(keyOf(folder)));
     }
 
-    /** Keeps others from taking the folder, but not from reading it too. Changes nothing in it. */
+    /** Takes a shared lock, which excludes writers but not other readers. Changes nothing in the folder. */
     public static FolderLock toRead(Path folder) throws IOException, FolderInUseException {
-        String holder = HELD.get(keyOf(folder)); // Asked first: closing a handle on the lock file gives the lock away.
+        String holder =
+                HELD.get(keyOf(folder)); // Checked first, because closing a handle on the lock file releases the lock.
         if (holder != null) {
             throw FolderInUseException.byThisProcess(holder);
         }
@@ -85,10 +86,10 @@ public final class FolderLock implements Closeable {
         try {
             FileChannel opened = FileChannel.open(lock.file, StandardOpenOption.READ);
             lock.channel = opened;
-            lock.refuseIfTaken(opened, true);
+            lock.failIfLocked(opened, true);
             isTaken = true;
         } catch (NoSuchFileException e) {
-            isTaken = true; // Nobody has ever taken it.
+            isTaken = true; // The folder has never been locked.
         } finally {
             if (!isTaken) {
                 lock.close();
@@ -101,65 +102,65 @@ public final class FolderLock implements Closeable {
         FileChannel opened =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         channel = opened;
-        refuseIfTaken(opened, false);
-        LockOwner own = LockOwner.own(keyOfFile());
+        failIfLocked(opened, false);
+        LockOwner own = LockOwner.own(lockFileKey());
         own.write(opened);
-        claim = own;
+        owner = own;
     }
 
-    private void refuseIfTaken(FileChannel opened, boolean isShared) throws IOException, FolderInUseException {
+    private void failIfLocked(FileChannel opened, boolean isShared) throws IOException, FolderInUseException {
         FileLock lock;
         try {
             lock = opened.tryLock(0, Long.MAX_VALUE, isShared);
         } catch (OverlappingFileLockException e) {
-            throw FolderInUseException.byThisProcess(""); // To read it, or by classes that were loaded a second time.
+            throw FolderInUseException.byThisProcess(""); // Held by a reader, or through another class loader.
         }
-        String key = keyOfFile();
+        String key = lockFileKey();
         boolean isClaimed = lock != null
                 && LockOwner.of(opened)
-                        .filter(found -> found.isOfALivingOther(key))
+                        .filter(found -> found.isOtherLiveProcess(key))
                         .isPresent();
         if (lock == null || isClaimed) {
-            throw FolderInUseException.byAnother(LockOwner.pidIn(opened));
+            throw FolderInUseException.byAnotherProcess(LockOwner.pidIn(opened));
         }
     }
 
-    /** What the file system tells the folder by, be it reached by a link or mounted twice. */
+    /** Returns the file system's identity of the folder, which is the same through links and bind mounts. */
     private static Object keyOf(Path folder) throws IOException {
         Object key = Files.readAttributes(folder, BasicFileAttributes.class).fileKey();
         return key == null ? folder.toRealPath() : key;
     }
 
-    /** The same of the lock file; empty where the file system has no such thing. */
-    private String keyOfFile() throws IOException {
+    /** Returns the file key of the lock file; empty if the file system has no file keys. */
+    private String lockFileKey() throws IOException {
         return Optional.ofNullable(
                         Files.readAttributes(file, BasicFileAttributes.class).fileKey())
                 .map(Object::toString)
                 .orElse("");
     }
 
-    /** Whether the folder is this user's still: nobody has taken the lock file over or put another in its place. */
+    /** Returns whether the lock is still held: no other process has taken over or replaced the lock file. */
     public synchronized boolean isHeld() throws IOException {
         try {
             return channel != null
-                    && claim != null
-                    && claim.isIn(channel)
-                    && claim.key().equals(keyOfFile());
+                    && owner != null
+                    && owner.isIn(channel)
+                    && owner.key().equals(lockFileKey());
         } catch (NoSuchFileException e) {
             return false;
         }
     }
 
-    /** Gives the folder free. */
+    /** Releases the lock. */
     @Override
     public synchronized void close() throws IOException {
         try (FileChannel closing = channel) {
-            if (closing != null && claim != null && claim.isIn(closing)) {
+            if (closing != null && owner != null && owner.isIn(closing)) {
                 closing.truncate(0);
             }
         } finally {
             channel = null;
-            claim = null;
+            owner = null;
             if (held != null) {
                 HELD.remove(held);
             }

@@ -9,16 +9,16 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What the holder of a folder writes into its lock file: one line, {@code pid startedAtMillis key}.
+ * The contents of a lock file: one line, {@code pid startedAtMillis key}.
  *
- * @param pid of the holder
- * @param startedAtMillis when its process began, since 1970; 0 if that is not known
- * @param key of the lock file, so that the claim does not go with a copy of the folder; empty if it is not known
+ * @param pid the holder's process id
+ * @param startedAtMillis the start time of that process, since the epoch; 0 if unknown
+ * @param key the file key of the lock file, so that a copy of the folder is not locked; empty if unknown
  */
 record LockOwner(long pid, long startedAtMillis, String key) {
-    private static final int MOST_BYTES = 256;
-    /** Each process reckons the beginnings of others from its own idea of when the machine was started. */
-    private static final Duration SAME = Duration.ofSeconds(2);
+    private static final int MAX_BYTES = 256;
+    /** Each process derives the start times of others from its own estimate of the boot time. */
+    private static final Duration START_TIME_TOLERANCE = Duration.ofSeconds(2);
 
     static LockOwner own(String key) {
         ProcessHandle self = ProcessHandle.current();
@@ -32,7 +32,7 @@ record LockOwner(long pid, long startedAtMillis, String key) {
         return StandardCharsets.US_ASCII.encode(pid + " " + startedAtMillis + " " + key + "\n");
     }
 
-    /** Puts it into the file; in place of what is there, so that it needs no room on a full disk. */
+    /** Overwrites the file in place, which needs no free space on a full disk. */
     void write(FileChannel file) throws IOException {
         ByteBuffer bytes = bytes();
         int length = bytes.remaining();
@@ -42,13 +42,13 @@ record LockOwner(long pid, long startedAtMillis, String key) {
         file.truncate(length);
     }
 
-    /** Whether the file says just this. */
+    /** Returns whether the file contains exactly this owner. */
     boolean isIn(FileChannel file) throws IOException {
         return read(file).equals(bytes());
     }
 
     private static ByteBuffer read(FileChannel file) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(MOST_BYTES);
+        ByteBuffer bytes = ByteBuffer.allocate(MAX_BYTES);
         int count = 0;
         while (count >= 0 && bytes.hasRemaining()) {
             count = file.read(bytes, bytes.position());
@@ -56,7 +56,7 @@ record LockOwner(long pid, long startedAtMillis, String key) {
         return bytes.flip();
     }
 
-    /** The claim in the file; empty if there is none, or one of a version that noted the pid alone. */
+    /** Reads the owner; empty if the file has none, or only a pid as earlier releases wrote it. */
     static Optional<LockOwner> of(FileChannel file) throws IOException {
         String[] words =
                 StandardCharsets.US_ASCII.decode(read(file)).toString().strip().split(" ", 3);
@@ -69,7 +69,7 @@ record LockOwner(long pid, long startedAtMillis, String key) {
         }
     }
 
-    /** The pid that the file names, whatever else is in it. */
+    /** Reads the pid, ignoring the rest of the file. */
     static Optional<Long> pidIn(FileChannel file) throws IOException {
         String word =
                 StandardCharsets.US_ASCII.decode(read(file)).toString().strip().split(" ", 2)[0];
@@ -81,22 +81,22 @@ record LockOwner(long pid, long startedAtMillis, String key) {
     }
 
     /**
-     * Whether another process that runs has made this claim on the file of that {@code key}. In doubt it has not: the
-     * operating system's own lock has been asked before.
+     * Returns whether this owner is another running process and refers to the file with {@code keyOfFile}. Returns
+     * false in doubt, since the operating system's lock has already been checked.
      */
-    boolean isOfALivingOther(String keyOfFile) {
+    boolean isOtherLiveProcess(String keyOfFile) {
         if (pid == ProcessHandle.current().pid() || key.isEmpty() || !key.equals(keyOfFile)) {
             return false;
         }
-        // A process that has ended and waits for its parent to notice still has a beginning, but no command.
+        // A zombie process still has a start time, but no command.
         return ProcessHandle.of(pid)
                 .filter(ProcessHandle::isAlive)
                 .map(ProcessHandle::info)
                 .filter(info -> info.command().isPresent())
                 .flatMap(ProcessHandle.Info::startInstant)
-                .filter(began -> Duration.between(began, Instant.ofEpochMilli(startedAtMillis))
+                .filter(started -> Duration.between(started, Instant.ofEpochMilli(startedAtMillis))
                                 .abs()
-                                .compareTo(SAME)
+                                .compareTo(START_TIME_TOLERANCE)
                         <= 0)
                 .isPresent();
     }

@@ -1,4 +1,4 @@
-/** A folder on a local disk that one user at a time has, for as long as its process lives. Plain Java. */
+/** Exclusive locking of a folder on a local disk, for at most the lifetime of a process. Plain Java. */
 @NullMarked
 package org.uitto.folder;
 

@@ -7,32 +7,33 @@ import java.util.List;
 import org.apache.pekko.util.ByteString;
 
 /**
- * All events of a stretch of a log. Where a page was asked for, one that begins later says that there is nothing older.
+ * All events of a range of log entries. If a returned page starts later than requested, there are no older events.
  *
- * <p>Layout: version (1 byte), first index, last index less the first plus 1, time, length of the events (varints), events.
+ * <p>Layout: version (1 byte); first index, number of entries, time and length of the events (varints); events.
  *
- * @param firstIndex the first entry that it covers
- * @param lastIndex the last entry that it covers, inclusive; one less than {@code firstIndex} if it covers none
- * @param timeMillis when the last of the events happened, in milliseconds since 1970; if there are none, 0 or when the one before did
- * @param events may be joined with those of the next page
+ * @param firstIndex the first entry of the range
+ * @param lastIndex the last entry of the range, inclusive; {@code firstIndex - 1} if the range is empty
+ * @param timeMillis the time of the last event, in milliseconds since the epoch; without events, 0 or the time of the
+ *     previous event
+ * @param events the serialized events, which may be concatenated with those of the next page
  */
 public record EventPage(long firstIndex, long lastIndex, long timeMillis, ByteString events) {
     private static final byte VERSION = 1;
-    private static final int MAX_HEAD_BYTES = 1 + 3 * 9 + 5;
+    private static final int MAX_HEADER_BYTES = 1 + 3 * 9 + 5;
 
-    /** Refuses, with an {@link IllegalArgumentException}, what is no stretch of a log. */
+    /** Throws an {@link IllegalArgumentException} if the range is invalid. */
     public EventPage {
         if (firstIndex < 1 || lastIndex < firstIndex - 1) {
-            throw new IllegalArgumentException("No page goes from index " + firstIndex + " to " + lastIndex);
+            throw new IllegalArgumentException("Invalid page range: from index " + firstIndex + " to " + lastIndex);
         }
     }
 
-    /** One without anything, at which the log goes on with {@code index}. */
+    /** Returns an empty page after which the log continues at {@code index}. */
     public static EventPage empty(long index) {
         return new EventPage(index, index - 1, 0, ByteString.emptyByteString());
     }
 
-    /** This and the pages that follow, without a gap, as one. */
+    /** Concatenates contiguous pages. */
     static EventPage joined(List<EventPage> pages) {
         EventPage last = pages.get(pages.size() - 1);
         ByteString events = ByteString.emptyByteString();
@@ -42,7 +43,9 @@ public record EventPage(long firstIndex, long lastIndex, long timeMillis, ByteSt
         return new EventPage(pages.get(0).firstIndex, last.lastIndex, last.timeMillis, events);
     }
 
-    /** The same with {@code index} as the first that it covers: there are no events from there to where it began. */
+    /**
+     * Returns a copy that starts at {@code index}. There must be no events between that and the current first index.
+     */
     public EventPage from(long index) {
         return new EventPage(index, lastIndex, timeMillis, events);
     }
@@ -59,9 +62,9 @@ public record EventPage(long firstIndex, long lastIndex, long timeMillis, ByteSt
         Output output = new Output(events.length() + 1, -1);
         long lastMillis = 0;
         while (!input.end()) {
-            int shapesStart = input.position();
+            int schemasStart = input.position();
             input.skip(input.readVarInt(true));
-            int shapesEnd = input.position();
+            int schemasEnd = input.position();
             int total = input.readVarInt(true);
             int start = input.position();
             int end = start;
@@ -77,7 +80,7 @@ public record EventPage(long firstIndex, long lastIndex, long timeMillis, ByteSt
                 }
             }
             if (count > 0) {
-                output.writeBytes(input.getBuffer(), shapesStart, shapesEnd - shapesStart);
+                output.writeBytes(input.getBuffer(), schemasStart, schemasEnd - schemasStart);
                 output.writeVarInt(count, true);
                 output.writeBytes(input.getBuffer(), start, end - start);
             }
@@ -85,12 +88,12 @@ public record EventPage(long firstIndex, long lastIndex, long timeMillis, ByteSt
         return new EventPage(firstIndex, index, lastMillis, ByteString.fromArrayUnsafe(output.toBytes()));
     }
 
-    /** The same, with a time that is {@code millis} at least. */
+    /** Returns a copy whose time is at least {@code millis}. */
     EventPage notBefore(long millis) {
         return millis <= timeMillis ? this : new EventPage(firstIndex, lastIndex, millis, events);
     }
 
-    /** Writes it. */
+    /** Writes this page to {@code output}. */
     public void write(Output output) {
         output.writeByte(VERSION);
         output.writeVarLong(firstIndex, true);
@@ -100,32 +103,33 @@ public record EventPage(long firstIndex, long lastIndex, long timeMillis, ByteSt
         output.writeBytes(events.toArrayUnsafe());
     }
 
-    /** Reads what {@link #write} has written. */
+    /** Reads a page that {@link #write} has written. */
     public static EventPage read(Input input) {
         byte version = input.readByte();
         if (version != VERSION) {
-            throw new KryoException("A page of events has layout " + version + "; this version of Uitto reads "
-                    + VERSION + ". A newer one has written it: update this node.");
+            throw new KryoException(
+                    "A page of events has format " + version + ", but this version of Uitto reads format " + VERSION
+                            + ". A newer version wrote it: update this node.");
         }
         long firstIndex = input.readVarLong(true);
         long lastIndex = firstIndex + input.readVarLong(true) - 1;
         long timeMillis = input.readVarLong(true);
         int lengthBytes = input.readVarInt(true);
         if (lengthBytes < 0 || lengthBytes > input.limit() - input.position()) {
-            throw new KryoException(
-                    "A page of events claims " + lengthBytes + " bytes, of " + (input.limit() - input.position()));
+            throw new KryoException("A page of events declares " + lengthBytes + " bytes, but only has "
+                    + (input.limit() - input.position()));
         }
         ByteString events = ByteString.fromArrayUnsafe(input.readBytes(lengthBytes));
         try {
             return new EventPage(firstIndex, lastIndex, timeMillis, events);
         } catch (IllegalArgumentException e) {
-            throw new KryoException("A page of events is damaged: " + e.getMessage(), e);
+            throw new KryoException("A page of events is corrupt: " + e.getMessage(), e);
         }
     }
 
     /** Returns the page as {@link #write} writes it. */
     public byte[] toBytes() {
-        Output output = new Output(events.length() + MAX_HEAD_BYTES);
+        Output output = new Output(events.length() + MAX_HEADER_BYTES);
         write(output);
         return output.toBytes();
     }

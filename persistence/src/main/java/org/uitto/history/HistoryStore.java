@@ -25,42 +25,43 @@ import org.uitto.log.NodeId;
 import org.uitto.log.store.LogStore;
 
 /**
- * Keeps pages of events in a Pekko journal, for as long as they are to stay, and finds them again. One event of the journal is one page. It
- * reads nothing back when it starts but the last.
+ * Stores pages of events in a Pekko journal for the retention period, and looks them up. Each page is one journal
+ * event. On start it reads only the last page.
  *
- * <p>After a failure the state of the disk is unknown: the store says so in the log and stops. Another one goes on behind what is durable.
+ * <p>After a failure the state of the disk is unknown, so the store logs an error and stops. A new instance continues
+ * after the last durable page.
  */
 public final class HistoryStore extends AbstractPersistentActor {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryStore.class);
     private static final long MAX_CHECK_MILLIS = Duration.ofHours(1).toMillis();
 
     /**
-     * Where a store keeps pages, and for how long.
+     * The parameters of a store.
      *
-     * @param keep how long events stay; empty for ever
-     * @param clock milliseconds since 1970
+     * @param keep the retention period; empty to keep events forever
+     * @param clock milliseconds since the epoch
      */
     public record HistorySetup(String persistenceId, Optional<Duration> keep, LongSupplier clock) {}
 
-    /** Adds a page behind all others. Answered with {@link Added}; one at a time. */
+    /** Appends a page. The reply is {@link Added}; only one request may be in flight. */
     public record Add(EventPage page) implements NoSerializationVerificationNeeded {}
 
     /**
-     * Asks for what is there from {@code index} on. Completed with some of it, by a page that begins later if there is nothing older, and by
-     * none if there is nothing from there on. Fails if the journal can't tell, or is not completed at all.
+     * Requests events from {@code index} on. The result is a page with some of them, which starts later if there are no
+     * older events, or empty if there are none. If the journal fails, the future fails or never completes.
      */
     public record Find(long index, CompletableFuture<Optional<EventPage>> found)
             implements NoSerializationVerificationNeeded {}
 
     /** The last page was read. */
-    private record Last(Optional<EventPage> page) implements NoSerializationVerificationNeeded {}
+    private record LastPageRead(Optional<EventPage> page) implements NoSerializationVerificationNeeded {}
 
     private record DeleteBefore(long sequenceNr) implements NoSerializationVerificationNeeded {}
 
     private final HistorySetup setup;
     private final ActorRef<? super HistoryNotice> owner;
     private final org.apache.pekko.actor.ActorRef search;
-    /** Times rise from page to page, else it could not be found by halving which are old. */
+    /** Page times must not decrease, so that expired pages can be found by binary search. */
     private long lastTimeMillis;
 
     private long checkedMillis;
@@ -78,7 +79,7 @@ public final class HistoryStore extends AbstractPersistentActor {
         return "uitto/" + group + "/events/" + node;
     }
 
-    /** How to make a store that reports to {@code owner}. */
+    /** Returns the props of a store that reports to {@code owner}. */
     public static Props props(HistorySetup setup, ActorRef<? super HistoryNotice> owner) {
         return Props.create(HistoryStore.class, () -> new HistoryStore(setup, owner));
     }
@@ -113,15 +114,15 @@ public final class HistoryStore extends AbstractPersistentActor {
 
     private void open() {
         org.apache.pekko.actor.ActorRef self = getSelf();
-        first(Math.max(1, lastSequenceNr()), page -> true)
+        findFirst(Math.max(1, lastSequenceNr()), page -> true)
                 .whenComplete((last, failure) -> self.tell(
                         failure == null
-                                ? new Last(last.map(PageSearch.Located::page))
-                                : PoisonPill.getInstance(), // Nobody knows where to go on.
+                                ? new LastPageRead(last.map(PageSearch.Located::page))
+                                : PoisonPill.getInstance(), // The end of the history is unknown.
                         self));
     }
 
-    private CompletionStage<Optional<PageSearch.Located>> first(long lowest, Predicate<EventPage> isWanted) {
+    private CompletionStage<Optional<PageSearch.Located>> findFirst(long lowest, Predicate<EventPage> isWanted) {
         CompletableFuture<Optional<PageSearch.Located>> found = new CompletableFuture<>();
         search.tell(new PageSearch.First(lowest, lastSequenceNr(), isWanted, found), getSelf());
         return found;
@@ -130,20 +131,20 @@ public final class HistoryStore extends AbstractPersistentActor {
     @Override
     public Receive createReceive() {
         return receiveBuilder()
-                .match(Last.class, this::opened)
+                .match(LastPageRead.class, this::onOpened)
                 .match(Terminated.class, searchEnded -> getContext().stop(getSelf()))
                 .match(Add.class, this::add)
-                .match(Find.class, question -> search.tell(new PageSearch.From(lastSequenceNr(), question), getSelf()))
+                .match(Find.class, request -> search.tell(new PageSearch.From(lastSequenceNr(), request), getSelf()))
                 .match(DeleteBefore.class, this::delete)
                 .match(DeleteMessagesSuccess.class, deleted -> {}) // Nothing waits for it.
-                .match(DeleteMessagesFailure.class, this::notDeleted)
+                .match(DeleteMessagesFailure.class, this::onDeleteFailure)
                 .build();
     }
 
-    private void opened(Last last) {
+    private void onOpened(LastPageRead last) {
         lastTimeMillis = last.page().map(EventPage::timeMillis).orElse(0L);
         owner.tell(new Opened(last.page().map(EventPage::lastIndex).orElse(0L)));
-        setup.keep().ifPresent(this::deleteOld);
+        setup.keep().ifPresent(this::deleteExpired);
     }
 
     private void add(Add request) {
@@ -154,12 +155,12 @@ public final class HistoryStore extends AbstractPersistentActor {
         lastTimeMillis = page.timeMillis();
         persistAsync(page.toBytes(), written -> {
             owner.tell(new Added(page.lastIndex()));
-            setup.keep().ifPresent(this::deleteOld);
+            setup.keep().ifPresent(this::deleteExpired);
         });
     }
 
-    /** Looks now and then which pages have been there for too long. The last one stays: it says how far the others went. */
-    private void deleteOld(Duration keep) {
+    /** Deletes expired pages, at intervals. The last page is kept because it records the last index. */
+    private void deleteExpired(Duration keep) {
         long now = setup.clock().getAsLong();
         if (Math.abs(now - checkedMillis) < Math.min(MAX_CHECK_MILLIS, keep.toMillis() / 10)) {
             return;
@@ -168,7 +169,7 @@ public final class HistoryStore extends AbstractPersistentActor {
         long oldest = now - keep.toMillis();
         long last = lastSequenceNr();
         org.apache.pekko.actor.ActorRef self = getSelf();
-        first(1, page -> page.timeMillis() >= oldest)
+        findFirst(1, page -> page.timeMillis() >= oldest)
                 .thenAccept(found -> self.tell(
                         new DeleteBefore(
                                 found.map(PageSearch.Located::sequenceNr).orElse(last)),
@@ -182,27 +183,24 @@ public final class HistoryStore extends AbstractPersistentActor {
         }
     }
 
-    private void notDeleted(DeleteMessagesFailure failure) {
+    private void onDeleteFailure(DeleteMessagesFailure failure) {
         deletedTo = 0;
-        LOG.warn(
-                "Events kept as {} for longer than they are to stay were not deleted",
-                persistenceId(),
-                failure.cause());
+        LOG.warn("Failed to delete expired events of history {}", persistenceId(), failure.cause());
     }
 
     @Override
     public void onRecoveryFailure(Throwable cause, scala.Option<Object> event) {
-        LOG.error("The events kept as {} can't be opened", persistenceId(), cause);
+        LOG.error("Failed to open event history {}", persistenceId(), cause);
     }
 
     @Override
     public void onPersistFailure(Throwable cause, Object event, long seqNr) {
-        LOG.error("Events can't be kept as {}", persistenceId(), cause);
+        LOG.error("Failed to write to event history {}", persistenceId(), cause);
     }
 
     @Override
     public void onPersistRejected(Throwable cause, Object event, long seqNr) {
-        LOG.error("Events can't be kept as {}", persistenceId(), cause);
+        LOG.error("Failed to write to event history {}", persistenceId(), cause);
         getContext().stop(getSelf());
     }
 }

@@ -29,62 +29,63 @@ import org.slf4j.LoggerFactory;
 import org.uitto.kryo.MessageRoom;
 
 /**
- * Finds pages in a journal, for one question after the other. It asks the journal as a persistent actor does that recovers, which is the one
- * way to read that all journals have. Pages are in order, so it halves the stretch in which one must be; whoever reads on from there is
- * remembered. What can't be read fails the question; a journal that is silent ends the search for good, since its answer may come later.
+ * Finds pages in a journal, one query at a time. It uses the replay protocol of persistent actors, the only read API
+ * that all journals have. Pages are ordered, so it uses binary search, and it caches the position of sequential
+ * readers. An unreadable page fails the query. A journal timeout stops the actor, because the reply may still arrive
+ * later.
  */
 final class PageSearch extends AbstractActor {
     private static final Logger LOG = LoggerFactory.getLogger(PageSearch.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final int REMEMBERED = 256;
-    private static final int MOST_AT_ONCE = 64;
+    private static final Duration REPLAY_TIMEOUT = Duration.ofSeconds(30);
+    private static final int MAX_CURSORS = 256;
+    private static final int MAX_PAGES_PER_READ = 64;
 
-    /** Pages are joined up to about this size, or a smaller one if messages to other nodes are smaller. */
-    private static final int FULL_BYTES = 64 * 1024;
+    /** The approximate maximum size of a concatenated page, unless the message size limit is lower. */
+    private static final int MAX_PAGE_BYTES = 64 * 1024;
 
     /**
-     * Asks for the first page that {@code isWanted}, of which all that follow are wanted too.
+     * Requests the first page that {@code isWanted} accepts; it must accept all later pages too.
      *
-     * @param lowest the sequence number from which to search
+     * @param lowest the first sequence number to search
      * @param highest the last sequence number
-     * @param found fails if the journal can't tell
+     * @param found fails if the journal does
      */
     record First(long lowest, long highest, Predicate<EventPage> isWanted, CompletableFuture<Optional<Located>> found)
             implements NoSerializationVerificationNeeded, NotInfluenceReceiveTimeout {}
 
-    /** Asks for what there is from an index on. */
-    record From(long highest, HistoryStore.Find question)
+    /** Requests the events from an index on. */
+    record From(long highest, HistoryStore.Find query)
             implements NoSerializationVerificationNeeded, NotInfluenceReceiveTimeout {}
 
     /** A page and its sequence number. */
     record Located(long sequenceNr, EventPage page) {}
 
-    /** The place at which somebody reads on, and how many pages to read there at once. */
+    /** The position of a sequential reader, and the number of pages to read there at once. */
     private record Cursor(long sequenceNr, int count) {}
 
     private final String persistenceId;
     private final ActorRef journal;
-    private final int fullBytes;
+    private final int maxPageBytes;
     private final Queue<Search> waiting = new ArrayDeque<>();
     private final Map<Long, Cursor> cursors = new LinkedHashMap<>();
 
-    /** What is to be done for a question, and where its answer goes. */
-    private record Search(Runnable begin, CompletableFuture<?> answer) {}
+    /** A queued query and its result. */
+    private record Search(Runnable start, CompletableFuture<?> result) {}
 
-    private Optional<Search> underWay = Optional.empty();
+    private Optional<Search> current = Optional.empty();
 
-    /** What the journal has shown, what was wrong with it, and who waits for it. */
-    private List<Located> shown = new ArrayList<>();
+    /** The state of the current replay: its pages, its failure and its continuation. */
+    private List<Located> replayed = new ArrayList<>();
 
-    private Optional<Exception> damage = Optional.empty();
+    private Optional<Exception> decodeFailure = Optional.empty();
 
     private Consumer<List<Located>> reader = pages -> {};
 
     private PageSearch(String persistenceId, String plugin) {
         this.persistenceId = persistenceId;
         this.journal = Persistence.get(getContext().getSystem()).journalFor(plugin, ConfigFactory.empty());
-        this.fullBytes = MessageRoom.atMost(
-                FULL_BYTES, getContext().getSystem().settings().config());
+        this.maxPageBytes = MessageRoom.atMost(
+                MAX_PAGE_BYTES, getContext().getSystem().settings().config());
     }
 
     static Props props(String persistenceId, String plugin) {
@@ -94,73 +95,74 @@ final class PageSearch extends AbstractActor {
     @Override
     public Receive createReceive() {
         return receiveBuilder()
-                .match(First.class, question -> add(() -> halve(question), question.found()))
-                .match(
-                        From.class,
-                        question ->
-                                add(() -> find(question), question.question().found()))
-                .match(ReplayedMessage.class, this::onShown)
+                .match(First.class, query -> add(() -> binarySearch(query), query.found()))
+                .match(From.class, query -> add(() -> find(query), query.query().found()))
+                .match(ReplayedMessage.class, this::onReplayed)
                 .match(RecoverySuccess.class, end -> onEnd())
                 .match(ReplayMessagesFailure.class, failure -> onFailure(failure.cause()))
-                .match(ReceiveTimeout.class, silence -> onSilence())
+                .match(ReceiveTimeout.class, timeout -> onTimeout())
                 .build();
     }
 
-    private void add(Runnable begin, CompletableFuture<?> answer) {
-        waiting.add(new Search(begin, answer));
-        if (underWay.isEmpty()) {
+    private void add(Runnable start, CompletableFuture<?> result) {
+        waiting.add(new Search(start, result));
+        if (current.isEmpty()) {
             next();
         }
     }
 
     private void next() {
-        underWay = Optional.ofNullable(waiting.poll());
-        underWay.ifPresent(search -> search.begin().run());
+        current = Optional.ofNullable(waiting.poll());
+        current.ifPresent(search -> search.start().run());
     }
 
     private void read(long from, long to, int count, Consumer<List<Located>> then) {
-        shown = new ArrayList<>();
-        damage = Optional.empty();
+        replayed = new ArrayList<>();
+        decodeFailure = Optional.empty();
         reader = then;
-        getContext().setReceiveTimeout(PATIENCE);
+        getContext().setReceiveTimeout(REPLAY_TIMEOUT);
         journal.tell(new ReplayMessages(from, to, count, persistenceId, getSelf()), getSelf());
     }
 
-    private void onShown(ReplayedMessage message) {
+    private void onReplayed(ReplayedMessage message) {
         try {
             byte[] bytes = (byte[]) message.persistent().payload();
-            shown.add(new Located(message.persistent().sequenceNr(), EventPage.ofBytes(bytes)));
+            replayed.add(new Located(message.persistent().sequenceNr(), EventPage.ofBytes(bytes)));
         } catch (KryoException | ClassCastException e) {
-            damage = Optional.of(e);
+            decodeFailure = Optional.of(e);
         }
     }
 
     private void onEnd() {
         getContext().cancelReceiveTimeout();
-        damage.ifPresentOrElse(this::onFailure, () -> reader.accept(shown));
+        decodeFailure.ifPresentOrElse(this::onFailure, () -> reader.accept(replayed));
     }
 
     private void onFailure(Throwable cause) {
         getContext().cancelReceiveTimeout();
-        LOG.warn("The events kept as {} can't be read", persistenceId, cause);
-        underWay.ifPresent(search -> search.answer().completeExceptionally(cause));
+        LOG.warn("Failed to read event history {}", persistenceId, cause);
+        current.ifPresent(search -> search.result().completeExceptionally(cause));
         next();
     }
 
-    private void onSilence() {
-        LOG.warn("The journal has not shown the events kept as {} for {} s", persistenceId, PATIENCE.toSeconds());
+    private void onTimeout() {
+        LOG.warn(
+                "The journal has not replayed event history {} within {} s", persistenceId, REPLAY_TIMEOUT.toSeconds());
         getContext().stop(getSelf());
     }
 
-    private void halve(First question) {
-        halve(question.lowest(), question.highest(), question.isWanted(), Optional.empty(), found -> {
-            question.found().complete(found);
+    private void binarySearch(First query) {
+        binarySearch(query.lowest(), query.highest(), query.isWanted(), Optional.empty(), found -> {
+            query.found().complete(found);
             next();
         });
     }
 
-    /** What is wanted is between the two, or is {@code best}. The first events may have been deleted: the journal shows the next. */
-    private void halve(
+    /**
+     * Searches from {@code low} to {@code high}, and falls back to {@code best}. The journal skips deleted events and
+     * returns the next one.
+     */
+    private void binarySearch(
             long low,
             long high,
             Predicate<EventPage> isWanted,
@@ -172,39 +174,39 @@ final class PageSearch extends AbstractActor {
         }
         long middle = low + (high - low) / 2;
         read(middle, high, 1, pages -> {
-            Optional<Located> shownPage = pages.stream().findFirst();
-            if (shownPage.filter(each -> !isWanted.test(each.page())).isPresent()) {
-                halve(shownPage.get().sequenceNr() + 1, high, isWanted, best, then);
+            Optional<Located> replayedPage = pages.stream().findFirst();
+            if (replayedPage.filter(each -> !isWanted.test(each.page())).isPresent()) {
+                binarySearch(replayedPage.get().sequenceNr() + 1, high, isWanted, best, then);
             } else {
-                halve(low, middle - 1, isWanted, shownPage.or(() -> best), then);
+                binarySearch(low, middle - 1, isWanted, replayedPage.or(() -> best), then);
             }
         });
     }
 
-    private void find(From question) {
-        long index = question.question().index();
+    private void find(From query) {
+        long index = query.query().index();
         Cursor cursor = cursors.remove(index);
-        if (cursor != null && cursor.sequenceNr() <= question.highest()) {
-            read(cursor.sequenceNr(), question.highest(), cursor.count(), pages -> {
-                answer(question, pages, cursor.count());
+        if (cursor != null && cursor.sequenceNr() <= query.highest()) {
+            read(cursor.sequenceNr(), query.highest(), cursor.count(), pages -> {
+                result(query, pages, cursor.count());
                 next();
             });
             return;
         }
-        halve(1, question.highest(), page -> page.lastIndex() >= index, Optional.empty(), found -> {
-            answer(question, found.stream().toList(), 1);
+        binarySearch(1, query.highest(), page -> page.lastIndex() >= index, Optional.empty(), found -> {
+            result(query, found.stream().toList(), 1);
             next();
         });
     }
 
-    private void answer(From question, List<Located> found, int asked) {
+    private void result(From query, List<Located> found, int requestedCount) {
         List<EventPage> pages = new ArrayList<>();
         int lengthBytes = 0;
         for (Located located : found) {
             EventPage page = located.page();
             boolean fits = pages.isEmpty()
                     || (page.firstIndex() == pages.get(pages.size() - 1).lastIndex() + 1
-                            && lengthBytes + page.events().length() <= fullBytes);
+                            && lengthBytes + page.events().length() <= maxPageBytes);
             if (!fits) {
                 break;
             }
@@ -212,19 +214,19 @@ final class PageSearch extends AbstractActor {
             lengthBytes += page.events().length();
         }
         if (pages.isEmpty()) {
-            question.question().found().complete(Optional.empty());
+            query.query().found().complete(Optional.empty());
             return;
         }
         boolean isAll = pages.size() == found.size();
-        int next = isAll ? Math.min(2 * asked, MOST_AT_ONCE) : pages.size();
+        int next = isAll ? Math.min(2 * requestedCount, MAX_PAGES_PER_READ) : pages.size();
         EventPage page = EventPage.joined(pages);
-        remember(page.lastIndex() + 1, new Cursor(found.get(pages.size() - 1).sequenceNr() + 1, next));
-        question.question().found().complete(Optional.of(page));
+        cacheCursor(page.lastIndex() + 1, new Cursor(found.get(pages.size() - 1).sequenceNr() + 1, next));
+        query.query().found().complete(Optional.of(page));
     }
 
-    private void remember(long index, Cursor cursor) {
+    private void cacheCursor(long index, Cursor cursor) {
         cursors.put(index, cursor);
-        if (cursors.size() > REMEMBERED) {
+        if (cursors.size() > MAX_CURSORS) {
             cursors.remove(cursors.keySet().iterator().next());
         }
     }

@@ -1,6 +1,6 @@
 /**
- * What has happened, kept for those who want to read it later: pages of events in a Pekko journal, long after the log that they
- * come from has been compacted. Knows nothing of what is on a page.
+ * The event history: pages of events in a Pekko journal, kept for readers after the Raft log has been compacted.
+ * Independent of the types of the events.
  */
 @NullMarked
 package org.uitto.history;

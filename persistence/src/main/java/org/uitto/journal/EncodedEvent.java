@@ -8,16 +8,16 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * An event as the journal has it: what was serialized is still bytes.
+ * An event as the journal stores it, with its payload still serialized.
  *
  * @param sequenceNr 1-based
- * @param timestamp when it was persisted, in milliseconds since 1970
- * @param writerUuid which life of the persistent actor wrote it
- * @param adapterManifest what an event adapter noted; may be empty
- * @param sender the path of the actor that was the sender then; may be empty
- * @param metadata what a replicated event carries besides, if it does
+ * @param timestamp when it was persisted, in milliseconds since the epoch
+ * @param writerUuid the incarnation of the persistent actor that wrote it
+ * @param adapterManifest the manifest of the event adapter; may be empty
+ * @param sender the path of the sender at that time; may be empty
+ * @param metadata the metadata of a replicated event, if any
  * @param payload the event itself
- * @param tags what it was tagged with, for queries
+ * @param tags the tags for queries
  */
 public record EncodedEvent(
         long sequenceNr,
@@ -29,7 +29,10 @@ public record EncodedEvent(
         Content payload,
         Set<String> tags) {
     static final byte VERSION = 1;
-    /** The version of a write with tags; one without has {@link #VERSION}, for earlier versions of Uitto to read. */
+    /**
+     * The format version of a write with tags. A write without tags uses {@link #VERSION}, so that earlier releases can
+     * read it.
+     */
     static final byte VERSION_WITH_TAGS = 2;
 
     static final int HAS_MANIFEST = 1;
@@ -42,7 +45,7 @@ public record EncodedEvent(
         tags = Set.copyOf(tags);
     }
 
-    /** An event without tags. */
+    /** Creates an event without tags. */
     public EncodedEvent(
             long sequenceNr,
             long timestamp,
@@ -58,11 +61,11 @@ public record EncodedEvent(
      * A serialized object.
      *
      * @param serializerId the identifier of the Pekko serializer that wrote it
-     * @param manifest what that serializer called its class; may be empty
-     * @param bytes from its position on; valid as long as the record that was read
+     * @param manifest that serializer's manifest; may be empty
+     * @param bytes the data from the buffer's position on; valid only as long as the record that it was read from
      */
     public record Content(int serializerId, String manifest, ByteBuffer bytes) {
-        /** A copy of the bytes. */
+        /** Returns a copy of the bytes. */
         public byte[] toArray() {
             byte[] array = new byte[bytes.remaining()];
             bytes.duplicate().get(array);
@@ -71,7 +74,7 @@ public record EncodedEvent(
 
         private static Content read(ByteBuffer source) {
             int serializerId = source.getInt();
-            String manifest = text(source);
+            String manifest = readString(source);
             int length = source.getInt();
             ByteBuffer content = source.slice(source.position(), length);
             source.position(source.position() + length);
@@ -80,10 +83,10 @@ public record EncodedEvent(
     }
 
     /**
-     * Takes the events of an atomic write apart.
+     * Decodes the events of an atomic write.
      *
-     * @param persistenceId whose they are, for messages
-     * @param firstSequenceNr the sequence number of the first
+     * @param persistenceId the persistence id, for error messages
+     * @param firstSequenceNr the sequence number of the first event
      * @param bytes the payload of the record, which is read to its limit
      * @throws IllegalStateException if a newer version of Uitto wrote them
      */
@@ -100,31 +103,31 @@ public record EncodedEvent(
             int flags = bytes.get();
             long sequenceNr = firstSequenceNr + bytes.getInt();
             long timestamp = bytes.getLong();
-            writer = (flags & SAME_WRITER) == 0 ? text(bytes) : writer;
-            String manifest = (flags & HAS_MANIFEST) == 0 ? "" : text(bytes);
-            String sender = (flags & HAS_SENDER) == 0 ? "" : text(bytes);
+            writer = (flags & SAME_WRITER) == 0 ? readString(bytes) : writer;
+            String manifest = (flags & HAS_MANIFEST) == 0 ? "" : readString(bytes);
+            String sender = (flags & HAS_SENDER) == 0 ? "" : readString(bytes);
             Optional<Content> metadata =
                     (flags & HAS_METADATA) == 0 ? Optional.empty() : Optional.of(Content.read(bytes));
             Content payload = Content.read(bytes);
-            Set<String> tags = (flags & HAS_TAGS) == 0 ? Set.of() : texts(bytes);
+            Set<String> tags = (flags & HAS_TAGS) == 0 ? Set.of() : readStrings(bytes);
             consumer.accept(new EncodedEvent(sequenceNr, timestamp, writer, manifest, sender, metadata, payload, tags));
         }
     }
 
-    private static Set<String> texts(ByteBuffer bytes) {
-        Set<String> texts = new HashSet<>();
+    private static Set<String> readStrings(ByteBuffer bytes) {
+        Set<String> readStrings = new HashSet<>();
         for (int left = bytes.getInt(); left > 0; left--) {
-            texts.add(text(bytes));
+            readStrings.add(readString(bytes));
         }
-        return texts;
+        return readStrings;
     }
 
-    private static String text(ByteBuffer bytes) {
+    private static String readString(ByteBuffer bytes) {
         int length = bytes.getInt();
-        String text = StandardCharsets.UTF_8
+        String readString = StandardCharsets.UTF_8
                 .decode(bytes.slice(bytes.position(), length))
                 .toString();
         bytes.position(bytes.position() + length);
-        return text;
+        return readString;
     }
 }

@@ -24,14 +24,14 @@ import org.uitto.journal.segment.StoredEvents;
 import scala.collection.Iterator;
 
 /**
- * Turns atomic writes into bytes and back; user data goes through Pekko Serialization. For one thread at a time when
- * encoding; decoding is free of state.
+ * Encodes and decodes atomic writes; user data goes through Pekko Serialization. Encoding is not thread-safe; decoding
+ * is stateless.
  *
- * <p>Layout: version (1 byte), then per event: flags (1), sequence number less that of the first event (4), timestamp (8),
- * writer's UUID unless it is the one before (text), adapter manifest (text) and sender (text) if there are any, metadata if
- * there is any (object), payload (object), and if there are tags their number (4) and each (text), which only version 2 has.
- * A text is its length in bytes (4) and UTF-8. An object is the id of its serializer (4), its manifest (text), its length
- * (4) and its bytes. Big endian.
+ * <p>Layout: version (1 byte), then per event: flags (1), sequence number relative to the first event (4), timestamp
+ * (8), writer UUID unless it equals the previous one (text), adapter manifest (text) and sender (text) if present,
+ * metadata if present (object), payload (object), and, only in version 2, the number of tags (4) and each tag (text) if
+ * there are any. A text is its length in bytes (4) and UTF-8. An object is the id of its serializer (4), its manifest
+ * (text), its length (4) and its bytes. Big endian.
  */
 final class EventCodec {
     private final ExtendedActorSystem system;
@@ -46,48 +46,48 @@ final class EventCodec {
         this.serialization = SerializationExtension.get(system);
     }
 
-    /** Encodes an atomic write; throws what the serializer of a payload throws. */
+    /** Encodes an atomic write. Exceptions of a payload's serializer propagate. */
     EventWrite encode(AtomicWrite write) {
-        return Serialization$.MODULE$.withTransportInformation(system, () -> encodeWithin(write));
+        return Serialization$.MODULE$.withTransportInformation(system, () -> encodeEvents(write));
     }
 
-    private EventWrite encodeWithin(AtomicWrite write) {
+    private EventWrite encodeEvents(AtomicWrite write) {
         long first = write.lowestSequenceNr();
         long last = first;
         String writer = null;
-        List<byte[]> pieces = new ArrayList<>(2);
+        List<byte[]> chunks = new ArrayList<>(2);
         long now = clock.getAsLong();
         scratch.clear().put(hasTags(write) ? EncodedEvent.VERSION_WITH_TAGS : EncodedEvent.VERSION);
         for (Iterator<PersistentRepr> events = write.payload().iterator(); events.hasNext(); ) {
             PersistentRepr event = events.next();
-            Untagged untagged = Untagged.of(event.payload());
+            EventWithTags untagged = EventWithTags.of(event.payload());
             last = event.sequenceNr();
-            putHead(event, Math.toIntExact(last - first), event.writerUuid().equals(writer), untagged, now);
+            putHeader(event, Math.toIntExact(last - first), event.writerUuid().equals(writer), untagged, now);
             writer = event.writerUuid();
-            byte[] payload = putObjectHead(untagged.event());
-            pieces.add(takeScratch());
-            pieces.add(payload);
+            byte[] payload = putObjectHeader(untagged.event());
+            chunks.add(takeScratch());
+            chunks.add(payload);
             putTags(untagged.tags());
         }
         if (scratch.position() > 0) {
-            pieces.add(takeScratch());
+            chunks.add(takeScratch());
         }
-        return new EventWrite(write.persistenceId(), first, last, pieces);
+        return new EventWrite(write.persistenceId(), first, last, chunks);
     }
 
     private static boolean hasTags(AtomicWrite write) {
         return write.payload()
-                .exists(event -> !Untagged.of(event.payload()).tags().isEmpty());
+                .exists(event -> !EventWithTags.of(event.payload()).tags().isEmpty());
     }
 
     private void putTags(Set<String> tags) {
         if (!tags.isEmpty()) {
-            room(Integer.BYTES).putInt(tags.size());
+            ensureCapacity(Integer.BYTES).putInt(tags.size());
             tags.forEach(this::putText);
         }
     }
 
-    private void putHead(PersistentRepr event, int ordinal, boolean sameWriter, Untagged untagged, long now) {
+    private void putHeader(PersistentRepr event, int ordinal, boolean sameWriter, EventWithTags untagged, long now) {
         String manifest = event.manifest();
         @Nullable ActorRef sender = event.sender();
         boolean hasMetadata = event.metadata().isDefined();
@@ -97,7 +97,10 @@ final class EventCodec {
                 | (sameWriter ? EncodedEvent.SAME_WRITER : 0)
                 | (untagged.tags().isEmpty() ? 0 : EncodedEvent.HAS_TAGS);
         long timestamp = event.timestamp() == 0 ? now : event.timestamp();
-        room(1 + Integer.BYTES + Long.BYTES).put((byte) flags).putInt(ordinal).putLong(timestamp);
+        ensureCapacity(1 + Integer.BYTES + Long.BYTES)
+                .put((byte) flags)
+                .putInt(ordinal)
+                .putLong(timestamp);
         if (!sameWriter) {
             putText(event.writerUuid());
         }
@@ -108,27 +111,27 @@ final class EventCodec {
             putText(Serialization.serializedActorPath(sender));
         }
         if (hasMetadata) {
-            byte[] metadata = putObjectHead(event.metadata().get());
-            room(metadata.length).put(metadata);
+            byte[] metadata = putObjectHeader(event.metadata().get());
+            ensureCapacity(metadata.length).put(metadata);
         }
     }
 
-    /** Puts all but the bytes of an object, and returns those. */
-    private byte[] putObjectHead(Object object) {
+    /** Serializes an object, writes its header and returns its bytes. */
+    private byte[] putObjectHeader(Object object) {
         Serializer serializer = serialization.findSerializerFor(object);
         byte[] bytes = serializer.toBinary(object);
-        room(Integer.BYTES).putInt(serializer.identifier());
+        ensureCapacity(Integer.BYTES).putInt(serializer.identifier());
         putText(Serializers.manifestFor(serializer, object));
-        room(Integer.BYTES).putInt(bytes.length);
+        ensureCapacity(Integer.BYTES).putInt(bytes.length);
         return bytes;
     }
 
     private void putText(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        room(Integer.BYTES + bytes.length).putInt(bytes.length).put(bytes);
+        ensureCapacity(Integer.BYTES + bytes.length).putInt(bytes.length).put(bytes);
     }
 
-    private ByteBuffer room(int bytes) {
+    private ByteBuffer ensureCapacity(int bytes) {
         if (scratch.remaining() < bytes) {
             int capacity = Math.addExact(scratch.position(), Math.max(bytes, scratch.capacity()));
             scratch = ByteBuffer.allocate(capacity).put(scratch.flip());
@@ -143,12 +146,12 @@ final class EventCodec {
     }
 
     /**
-     * Decodes the events of an atomic write that are wanted; the others are skipped over.
+     * Decodes the events of an atomic write that are in the requested range.
      *
-     * @param from the first sequence number that is wanted
-     * @param to the last one, inclusive
-     * @param max how many are wanted at most
-     * @return how many there were
+     * @param from the first sequence number
+     * @param to the last sequence number, inclusive
+     * @param max the maximum number of events
+     * @return the number of events decoded
      */
     long decode(
             String persistenceId,
@@ -160,30 +163,30 @@ final class EventCodec {
         long[] count = {0};
         EncodedEvent.readAll(persistenceId, stored.firstSequenceNr(), stored.payload(), event -> {
             if (event.sequenceNr() >= from && event.sequenceNr() <= to && count[0] < max) {
-                consumer.accept(readable(persistenceId, event));
+                consumer.accept(deserializeOrThrow(persistenceId, event));
                 count[0]++;
             }
         });
         return count[0];
     }
 
-    /** The event, or whatever its serializer has against it: that is no fault of the disk. */
-    private PersistentRepr readable(String persistenceId, EncodedEvent event) {
+    /** Deserializes an event, and reports a failure as a serialization problem rather than as corruption. */
+    private PersistentRepr deserializeOrThrow(String persistenceId, EncodedEvent event) {
         try {
-            return decoded(persistenceId, event);
+            return deserialize(persistenceId, event);
         } catch (Throwable thrown) {
             Throwable e = UserFailures.contain(thrown);
             throw new IllegalStateException(
                     "Event " + event.sequenceNr() + " of persistence id \"" + persistenceId
-                            + "\" is stored as it was written, but the classes and serializers of this node can't read it: "
-                            + e,
+                            + "\" is intact, but the classes and serializers of this node cannot deserialize it: " + e,
                     e);
         }
     }
 
-    private PersistentRepr decoded(String persistenceId, EncodedEvent event) {
-        PersistentRepr decoded = PersistentRepr.apply(
-                        Untagged.of(object(event.payload())).event(), // An early version stored the wrapping too.
+    private PersistentRepr deserialize(String persistenceId, EncodedEvent event) {
+        PersistentRepr deserialize = PersistentRepr.apply(
+                        EventWithTags.of(object(event.payload()))
+                                .event(), // An early version stored the Tagged wrapper too.
                         event.sequenceNr(),
                         persistenceId,
                         event.adapterManifest(),
@@ -194,8 +197,8 @@ final class EventCodec {
                         event.writerUuid())
                 .withTimestamp(event.timestamp());
         return event.metadata()
-                .map(metadata -> decoded.withMetadata(object(metadata)))
-                .orElse(decoded);
+                .map(metadata -> deserialize.withMetadata(object(metadata)))
+                .orElse(deserialize);
     }
 
     private Object object(EncodedEvent.Content content) {

@@ -9,21 +9,21 @@ import org.uitto.journal.segment.RecordTooLargeException;
 import org.uitto.journal.segment.SegmentStore;
 import scala.concurrent.Promise;
 
-/** What the journal's writer is asked for. */
+/** A request to the journal's writer thread. */
 sealed interface JournalRequest {
-    /** Stages it, and returns what gives the answer once all that is staged is durable. */
+    /** Stages the request, and returns the action that completes it once everything staged is durable. */
     Runnable stage(SegmentStore store);
 
-    /** Answers that it was not done, or that it is unknown whether it was. */
+    /** Fails the request. It was not executed, or its outcome is unknown. */
     void fail(Throwable cause);
 
-    /** An atomic write that goes to disk, or the reason why it cannot. */
+    /** An encoded atomic write, or the reason why it could not be encoded. */
     sealed interface Prepared {}
 
-    /** An atomic write as bytes. */
+    /** An encoded atomic write. */
     record Accepted(EventWrite write) implements Prepared {}
 
-    /** One that could not be made bytes of. */
+    /** An atomic write that could not be encoded. */
     record Rejected(Exception reason) implements Prepared {}
 
     /** The atomic writes of one actor. */
@@ -42,12 +42,12 @@ sealed interface JournalRequest {
                 isAnyRejected |= refused.isPresent();
                 results.add(refused.map(reason -> reason));
             }
-            // No results at all stand for nothing but success.
-            List<Optional<Exception>> answer = isAnyRejected ? results : List.of();
-            return () -> promise.success(answer);
+            // For Pekko, an empty list means that all writes succeeded.
+            List<Optional<Exception>> outcome = isAnyRejected ? results : List.of();
+            return () -> promise.success(outcome);
         }
 
-        /** Whether the actor must stop, as opposed to go on without this one write. */
+        /** Returns whether the actor must stop, rather than continue without this write. */
         private static boolean isFailure(Exception refused) {
             return refused instanceof JournalException && !(refused instanceof RecordTooLargeException);
         }
@@ -74,8 +74,8 @@ sealed interface JournalRequest {
     }
 
     /**
-     * The highest sequence number, asked through the queue so that writes of an actor's former life which are still
-     * under way are counted.
+     * Reads the highest sequence number. It is queued so that writes in flight from the actor's previous incarnation
+     * are included.
      */
     record ReadHighest(String persistenceId, Promise<Long> promise) implements JournalRequest {
         @Override

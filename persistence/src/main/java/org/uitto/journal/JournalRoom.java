@@ -5,22 +5,22 @@ import java.io.File;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How full an embedded journal is.
+ * The disk usage of an embedded journal.
  *
- * @param usedBytes the size of its files, those that are made ahead included
- * @param freeBytes how much more the disk has for it, without {@code reserve} and the next segment: at 0 no further one is made, and events
- *     are refused once the last is full; {@link #UNKNOWN} if the disk doesn't say
+ * @param usedBytes the size of its files, including preallocated ones
+ * @param freeBytes the free space on the disk, less {@code reserve} and the next segment; {@link #UNKNOWN} if the file
+ *     system does not report it. At 0 no new segment is created, and writes are refused once the last one is full
  */
 public record JournalRoom(long usedBytes, long freeBytes) {
-    /** Where nobody counts, nothing is short. */
+    /** The free space if it is unknown, which counts as unlimited. */
     public static final long UNKNOWN = Long.MAX_VALUE;
 
     /**
-     * Looks at the disk.
+     * Measures the disk usage of a journal.
      *
-     * @param system all settings of the actor system
-     * @param plugin the id of the journal's plugin, such as {@code uitto.journal}
-     * @throws IllegalArgumentException if a setting is wrong
+     * @param system the configuration of the actor system
+     * @param plugin the id of the journal plugin, such as {@code uitto.journal}
+     * @throws IllegalArgumentException if a setting is invalid
      */
     public static JournalRoom of(Config system, String plugin) {
         JournalSettings settings = JournalSettings.of(system.getConfig(plugin), plugin, system);

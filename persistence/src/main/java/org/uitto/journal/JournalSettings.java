@@ -19,24 +19,24 @@ import org.uitto.owner.DataOwner;
 import org.uitto.owner.OwnedFolder;
 
 /**
- * What is set for a journal plugin.
+ * The settings of a journal plugin.
  *
- * @param plugin the id of the plugin: where its settings are
+ * @param plugin the id of the plugin, which is the path of its settings
  * @param directory the folder of the segments
- * @param replayDispatcher the id of the dispatcher on which replays read
- * @param owner whose journal it is to be
- * @param store what concerns the files, for the owner as the settings were loaded
+ * @param replayDispatcher the id of the dispatcher for replays
+ * @param owner the expected owner of the journal
+ * @param store the settings of the segment store, with the owner as configured
  */
 record JournalSettings(String plugin, Path directory, String replayDispatcher, DataOwner owner, StoreSettings store) {
-    /** The id that the plugin has by default. */
+    /** The default id of the plugin. */
     static final String PLUGIN = "uitto.journal";
 
     /**
-     * The settings of a plugin.
+     * Reads the settings of a plugin.
      *
-     * @param config what is set under {@code plugin}
-     * @param system all settings of the actor system
-     * @throws IllegalArgumentException if a setting is wrong; the message names it
+     * @param config the configuration under {@code plugin}
+     * @param system the configuration of the actor system
+     * @throws IllegalArgumentException if a setting is invalid; the message names it
      */
     static JournalSettings of(Config config, String plugin, Config system) {
         try {
@@ -51,7 +51,7 @@ record JournalSettings(String plugin, Path directory, String replayDispatcher, D
                             segmentSizeBytes(config),
                             config.getBytes("reserve")));
         } catch (ConfigException e) {
-            throw new IllegalArgumentException("A setting under `" + plugin + "` is wrong: " + e.getMessage(), e);
+            throw new IllegalArgumentException("A setting under `" + plugin + "` is invalid: " + e.getMessage(), e);
         } catch (IllegalArgumentException e) {
             String message = String.valueOf(e.getMessage()).replace("`" + PLUGIN + ".", "`" + plugin + ".");
             throw new IllegalArgumentException(message, e);
@@ -63,10 +63,10 @@ record JournalSettings(String plugin, Path directory, String replayDispatcher, D
             return Path.of(name);
         } catch (InvalidPathException e) {
             throw new IllegalArgumentException(
-                    "`" + plugin + ".directory` is \"" + name + "\", which can't be the name of a folder here: "
+                    "`" + plugin + ".directory` is \"" + name + "\", which is not a valid folder name here: "
                             + e.getReason()
-                            + ". If it has letters beyond a to z, start the process in a locale that has"
-                            + " them, such as with LC_ALL=C.UTF-8.",
+                            + ". If it has non-ASCII characters, start the process in a locale that supports"
+                            + " them, for example with LC_ALL=C.UTF-8.",
                     e);
         }
     }
@@ -76,37 +76,39 @@ record JournalSettings(String plugin, Path directory, String replayDispatcher, D
         return (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, bytes));
     }
 
-    /** The folder, made if it is missing. */
+    /** Returns the folder, creating it if it is missing. */
     FileDirectory folder() throws IOException {
         try {
             return new FileDirectory(directory, plugin + ".directory");
         } catch (IOException e) {
             throw new IOException(
-                    "`" + plugin + ".directory` is " + directory.toAbsolutePath() + ", and that folder can't be made: "
-                            + e,
+                    "`" + plugin + ".directory` is " + directory.toAbsolutePath()
+                            + ", and that folder cannot be created: " + e,
                     e);
         }
     }
 
-    /** Takes the folder until what is returned is closed; as it is, if this process has it by the same setting. */
+    /**
+     * Locks the folder until the result is closed. Does nothing if this process already holds it for the same setting.
+     */
     Closeable hold() throws IOException {
         FileDirectory folder = folder();
         if (FolderLock.isTakenBy(directory, plugin + ".directory")) {
             return () -> {};
         }
-        refuse(OwnedFolder.of(directory, owner).other());
+        failIfOwnedBy(OwnedFolder.of(directory, owner).other());
         SegmentStore.check(folder);
         return folder;
     }
 
-    /** Opens the journal, or makes it. */
-    SegmentStore open(Executor chores, Consumer<String> warnings) throws IOException {
+    /** Opens or creates the journal. */
+    SegmentStore open(Executor background, Consumer<String> warnings) throws IOException {
         FileDirectory files = folder();
         OwnedFolder folder = OwnedFolder.of(directory, owner);
-        refuse(folder.other());
-        SegmentStore opened = SegmentStore.open(files, store.ownedBy(folder.identity()), chores, warnings);
+        failIfOwnedBy(folder.other());
+        SegmentStore opened = SegmentStore.open(files, store.ownedBy(folder.identity()), background, warnings);
         try {
-            refuse(folder.claim(opened.persistenceIds()));
+            failIfOwnedBy(folder.claim(opened.persistenceIds()));
             return opened;
         } catch (IOException | RuntimeException e) {
             opened.close();
@@ -114,12 +116,11 @@ record JournalSettings(String plugin, Path directory, String replayDispatcher, D
         }
     }
 
-    private void refuse(Optional<String> otherOwner) {
+    private void failIfOwnedBy(Optional<String> otherOwner) {
         if (otherOwner.isPresent()) {
             throw new JournalRefusedException("The journal in " + directory.toAbsolutePath() + " belongs to \""
-                    + otherOwner.get() + "\", not to \"" + owner.name() + "\". If it is the right directory, mend `"
-                    + plugin
-                    + ".owner`; if not, mend `" + plugin + ".directory`.");
+                    + otherOwner.get() + "\", not to \"" + owner.name() + "\". If it is the right directory, correct `"
+                    + plugin + ".owner`; if not, correct `" + plugin + ".directory`.");
         }
     }
 }

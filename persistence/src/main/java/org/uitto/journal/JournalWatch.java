@@ -9,7 +9,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 
-/** What the embedded journals of an actor system say of themselves while they work, for metrics and health checks. Thread-safe. */
+/** Monitors the embedded journals of an actor system, for metrics and health checks. Thread-safe. */
 public final class JournalWatch implements Extension {
     private static final Id ID = new Id();
 
@@ -18,32 +18,32 @@ public final class JournalWatch implements Extension {
 
     private JournalWatch() {}
 
-    /** That of {@code system}. */
+    /** Returns the monitor of {@code system}. */
     public static JournalWatch of(ActorSystem system) {
         return ID.get(system);
     }
 
     /**
-     * Tells {@code listener} how many nanoseconds each write of a group of events has taken, its fsync included.
+     * Reports the duration of each group commit, including its fsync, in nanoseconds.
      *
-     * @param listener is called by the thread that writes the journal: it must be quick and must not throw
-     * @return ends it
+     * @param listener called on the journal's writer thread; must be fast and must not throw
+     * @return an action that removes the listener
      */
     public Runnable onWritten(LongConsumer listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);
     }
 
-    /** Why a journal writes nothing more until the process is restarted; empty if none is so. */
+    /** Returns why a journal has become read-only until the process is restarted (fail-stop); empty if none has. */
     public Optional<String> shut() {
         return shut;
     }
 
-    void written(long tookNanos) {
-        listeners.forEach(listener -> listener.accept(tookNanos));
+    void recordWrite(long durationNanos) {
+        listeners.forEach(listener -> listener.accept(durationNanos));
     }
 
-    void isShut(Throwable cause) {
+    void recordFailStop(Throwable cause) {
         shut = Optional.of(String.valueOf(cause.getMessage()));
     }
 

@@ -20,24 +20,25 @@ import org.uitto.journal.segment.SegmentStore;
 import scala.concurrent.Batchable;
 
 /**
- * The one thread that writes a journal. It takes all that is queued, writes it with one write and one fsync, and has the
- * answers given; what is asked for meanwhile makes up the next group. So groups grow with the load and a lone write waits
- * for nothing. The queue is not bounded here: each actor awaits the answer to its write before it sends another.
+ * The single writer thread of a journal, which implements group commit. It takes all queued requests, writes them with
+ * one write and one fsync, and completes them; the requests that arrive meanwhile form the next group. So groups grow
+ * with the load, and a single write is not delayed. The queue is unbounded, because each actor awaits the result of its
+ * write before it sends another.
  *
- * <p>A journal that can't be opened, or that something has stopped which says nothing against the disk, is opened again when
- * something is asked of it, as a restart of the process would: see {@link Reopening}.
+ * <p>A journal that cannot be opened, or has failed for a reason other than the disk, is reopened on a later request,
+ * as a restart of the process would do: see {@link ReopenBackoff}.
  */
 final class JournalWriter {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentJournal.class);
-    private static final int GROUP_REQUESTS = 4096;
-    private static final long CLOSE_SECONDS = 60;
+    private static final int MAX_GROUP_REQUESTS = 4096;
+    private static final long CLOSE_TIMEOUT_SECONDS = 60;
 
-    private final String place;
-    private final Opening opening;
-    private final Executor answers;
+    private final String location;
+    private final StoreOpener opener;
+    private final Executor completionExecutor;
     private final JournalWatch watch;
     private final Queue<JournalRequest> queue = new ConcurrentLinkedQueue<>();
-    private final Reopening reopening = new Reopening(System::nanoTime);
+    private final ReopenBackoff backoff = new ReopenBackoff(System::nanoTime);
     private final Thread thread;
     private volatile CompletableFuture<SegmentStore> opened = new CompletableFuture<>();
     private volatile boolean isIdle;
@@ -45,25 +46,22 @@ final class JournalWriter {
 
     /** Opens the journal. */
     @FunctionalInterface
-    interface Opening {
-        /**
-         * Opens it.
-         *
-         * @param chores does the work that no write waits for
-         */
-        SegmentStore open(Executor chores) throws IOException;
+    interface StoreOpener {
+        /** @param background runs the tasks that no write waits for */
+        SegmentStore open(Executor background) throws IOException;
     }
 
     /**
-     * Gives answers on {@code answers}. Nothing happens before {@link #start}.
+     * Creates a writer that does nothing before {@link #start}.
      *
-     * @param place where the journal is, for messages
-     * @param watch hears how it goes
+     * @param location the folder of the journal, for messages
+     * @param completionExecutor completes the requests
+     * @param watch receives statistics and failures
      */
-    JournalWriter(String place, Opening opening, Executor answers, JournalWatch watch) {
-        this.place = place;
-        this.opening = opening;
-        this.answers = answers;
+    JournalWriter(String location, StoreOpener opener, Executor completionExecutor, JournalWatch watch) {
+        this.location = location;
+        this.opener = opener;
+        this.completionExecutor = completionExecutor;
         this.watch = watch;
         this.thread = new Thread(this::run, "uitto-journal-writer");
         thread.setDaemon(true);
@@ -73,12 +71,12 @@ final class JournalWriter {
         thread.start();
     }
 
-    /** The store once it is open, to read from; fails if it cannot be opened. Another one once it was opened again. */
+    /** Returns the open store, for reading; fails if it cannot be opened. Reopening yields a new store. */
     CompletableFuture<SegmentStore> opened() {
         return opened;
     }
 
-    /** Queues a request; it is answered after all that was queued before it. */
+    /** Queues a request, which is completed after all earlier ones. */
     void send(JournalRequest request) {
         queue.add(request);
         if (isIdle) {
@@ -86,40 +84,40 @@ final class JournalWriter {
         }
     }
 
-    /** Answers what is queued, closes the journal and waits for that. */
+    /** Completes the queued requests, closes the journal and waits for that. */
     void close() throws InterruptedException {
         isClosing = true;
         LockSupport.unpark(thread);
-        thread.join(TimeUnit.SECONDS.toMillis(CLOSE_SECONDS));
+        thread.join(TimeUnit.SECONDS.toMillis(CLOSE_TIMEOUT_SECONDS));
     }
 
     private void run() {
-        ExecutorService chores = Executors.newSingleThreadExecutor(task -> {
-            Thread choresThread = new Thread(task, "uitto-journal-chores");
-            choresThread.setDaemon(true);
-            return choresThread;
+        ExecutorService background = Executors.newSingleThreadExecutor(task -> {
+            Thread backgroundThread = new Thread(task, "uitto-journal-chores");
+            backgroundThread.setDaemon(true);
+            return backgroundThread;
         });
         try {
-            boolean isToBeOpened = true;
-            while (isToBeOpened) {
-                Optional<Throwable> trouble = runOpen(chores);
-                isToBeOpened = trouble.isPresent() && refuseForAWhile(trouble.get());
+            boolean shouldOpen = true;
+            while (shouldOpen) {
+                Optional<Throwable> error = runOpen(background);
+                shouldOpen = error.isPresent() && rejectUntilReopen(error.get());
             }
         } finally {
-            chores.shutdown();
+            background.shutdown();
         }
     }
 
-    /** Opens the journal and serves until it is closed, or until something has stopped it, which is returned. */
-    private Optional<Throwable> runOpen(Executor chores) {
-        try (SegmentStore store = opening.open(chores)) {
+    /** Opens the journal and serves requests until it is closed or fails. Returns the failure, if any. */
+    private Optional<Throwable> runOpen(Executor background) {
+        try (SegmentStore store = opener.open(background)) {
             opened.complete(store);
             return serve(store);
         } catch (Throwable e) {
-            // Whatever it is, nobody must wait for this thread in vain.
-            if (reopening.isNews(e)) {
+            // Catch everything, so that no caller waits for this thread forever.
+            if (backoff.isNewFailure(e)) {
                 String what = opened.isDone() ? "stopped" : "cannot be opened";
-                LOG.error("The journal in {} {}.", place, what, e);
+                LOG.error("The journal in {} {}.", location, what, e);
             }
             opened.completeExceptionally(e);
             return Optional.of(e);
@@ -136,28 +134,28 @@ final class JournalWriter {
                 for (JournalRequest request : group) {
                     done.add(request.stage(store));
                 }
-                long beganNanos = System.nanoTime();
+                long startNanos = System.nanoTime();
                 store.commit();
                 if (group.stream().anyMatch(JournalRequest.Write.class::isInstance)) {
-                    watch.written(System.nanoTime() - beganNanos);
-                    if (reopening.works()) {
-                        LOG.warn("The journal in {} is open again: writes go on.", place);
+                    watch.recordWrite(System.nanoTime() - startNanos);
+                    if (backoff.onSuccess()) {
+                        LOG.warn("The journal in {} is open again and accepts writes.", location);
                     }
                 }
-            } catch (RuntimeException | Error e) { // Such as for want of memory.
+            } catch (RuntimeException | Error e) { // For example, out of memory.
                 if (!(e instanceof JournalException)) {
                     store.abandon(e);
                 }
-                if (reopening.isNews(e)) {
-                    LOG.error("The journal in {} failed: {}", place, e.getMessage(), e);
+                if (backoff.isNewFailure(e)) {
+                    LOG.error("The journal in {} failed: {}", location, e.getMessage(), e);
                 }
                 if (store.isShut()) {
-                    watch.isShut(e);
+                    watch.recordFailStop(e);
                 }
                 failure = e;
                 done = group.stream().map(request -> failing(request, e)).toList();
             }
-            answer(done);
+            complete(done);
             if (failure != null && store.isReopenable()) {
                 return Optional.of(failure);
             }
@@ -165,7 +163,7 @@ final class JournalWriter {
                 if (isLastRound) {
                     return Optional.empty();
                 }
-                rest(store);
+                idle(store);
             }
         }
     }
@@ -175,13 +173,13 @@ final class JournalWriter {
         JournalRequest request = queue.poll();
         while (request != null) {
             group.add(request);
-            request = group.size() < GROUP_REQUESTS ? queue.poll() : null;
+            request = group.size() < MAX_GROUP_REQUESTS ? queue.poll() : null;
         }
         return group;
     }
 
-    /** Uses a lull to clean up, or waits until there is something to do. */
-    private void rest(SegmentStore store) {
+    /** Waits for requests, unless there is cleaning to do. */
+    private void idle(SegmentStore store) {
         if (store.isCleaningDue()) {
             return;
         }
@@ -200,20 +198,22 @@ final class JournalWriter {
         return () -> request.fail(cause);
     }
 
-    /** Refuses what is asked for until it is time to open the journal again, for the next request; false once it is closed. */
-    private boolean refuseForAWhile(Throwable cause) {
+    /**
+     * Fails requests until the backoff has expired and another request arrives. Returns false if the writer was closed.
+     */
+    private boolean rejectUntilReopen(Throwable cause) {
         Throwable reason = cause instanceof JournalException
                 ? cause
-                : new IllegalStateException("The journal in " + place + " is not open: " + cause, cause);
-        reopening.failed(cause);
+                : new IllegalStateException("The journal in " + location + " is not open: " + cause, cause);
+        backoff.onFailure(cause);
         while (true) {
             boolean isLastRound = isClosing;
-            if (!isLastRound && !queue.isEmpty() && reopening.isDue()) {
+            if (!isLastRound && !queue.isEmpty() && backoff.isDue()) {
                 opened = new CompletableFuture<>();
                 return true;
             }
             List<JournalRequest> group = take();
-            answer(group.stream().map(request -> failing(request, reason)).toList());
+            complete(group.stream().map(request -> failing(request, reason)).toList());
             if (group.isEmpty()) {
                 if (isLastRound) {
                     return false;
@@ -223,22 +223,23 @@ final class JournalWriter {
         }
     }
 
-    private void answer(List<Runnable> done) {
+    private void complete(List<Runnable> done) {
         if (done.isEmpty()) {
             return;
         }
         try {
-            answers.execute(new Answers(done));
+            completionExecutor.execute(new Completions(done));
         } catch (RejectedExecutionException e) {
-            LOG.debug("The actor system ended before {} requests were answered.", done.size(), e);
+            LOG.debug("The actor system terminated before {} requests were completed.", done.size(), e);
         }
     }
 
     /**
-     * Gives the answers of a group. Each completes a chain of Pekko's futures; since this is batchable, they run in its
-     * thread, one after the other. Otherwise each link of each chain would be a task of its own, with a wake-up.
+     * Completes the requests of a group. Each completes a chain of Pekko futures; because this task is batchable, they
+     * run on its thread one after the other. Otherwise each step of each chain would be a separate task with a thread
+     * wake-up.
      */
-    private record Answers(List<Runnable> done) implements Runnable, Batchable {
+    private record Completions(List<Runnable> done) implements Runnable, Batchable {
         @Override
         public void run() {
             done.forEach(Runnable::run);

@@ -27,76 +27,77 @@ import scala.concurrent.Promise;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * A Pekko Persistence journal in segment files on a local disk. What it acknowledges survives a loss of power; what it
- * replays is what was written, or the replay fails and says where the damage is.
+ * A Pekko Persistence journal that stores events in segment files on a local disk (a write-ahead log). Acknowledged
+ * writes survive a power loss. A replay returns exactly what was written, or fails with the location of the corruption.
  *
- * <p>Chosen with {@code pekko.persistence.journal.plugin = "uitto.journal"}; its settings are explained in this module's
- * {@code reference.conf}. All persistence ids of an actor system share one journal and its fsyncs. A {@code persistAll} is
- * atomic. An event that cannot be serialized is rejected, as is a {@code persistAll} of more than 512 MiB. A write that
- * fails tells its actor so, which Pekko then stops. After a failed fsync that goes for all later writes until the process is
- * restarted; after anything else the journal is opened again, finds what is durable, and goes on.
+ * <p>Select it with {@code pekko.persistence.journal.plugin = "uitto.journal"}; this module's {@code reference.conf}
+ * explains its settings. All persistence ids of an actor system share one journal and its fsyncs. A {@code persistAll}
+ * is atomic. An event that cannot be serialized is rejected, as is a {@code persistAll} of more than 512 MiB. A failed
+ * write is reported to its actor, which Pekko then stops. After a failed fsync, all later writes fail until the process
+ * is restarted; after any other failure the journal is reopened and continues from its durable state.
  *
- * <p>The actor turns events into bytes; a thread of the journal's own writes them, see {@link JournalWriter}; replays read
- * on {@code replay-dispatcher}.
+ * <p>The plugin actor serializes events, a dedicated thread writes them (see {@link JournalWriter}), and replays run on
+ * {@code replay-dispatcher}.
  */
 public final class SegmentJournal extends AsyncWriteJournal {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentJournal.class);
 
-    private final String place;
+    private final String location;
     private final EventCodec codec;
     private final JournalWriter writer;
     private final Executor replayDispatcher;
 
     /**
-     * Made by Pekko.
+     * Creates the plugin; called by Pekko.
      *
-     * @param config what is set under {@code uitto.journal}, with Pekko's defaults for journals
+     * @param config the configuration under {@code uitto.journal}, with Pekko's defaults for journals
      */
     public SegmentJournal(Config config) {
         this(config, JournalSettings.PLUGIN);
     }
 
     /**
-     * Made by Pekko.
+     * Creates the plugin; called by Pekko.
      *
-     * @param config what is set under {@code plugin}, with Pekko's defaults for journals
+     * @param config the configuration under {@code plugin}, with Pekko's defaults for journals
      * @param plugin the id of the plugin, such as {@code uitto.journal}
      */
     public SegmentJournal(Config config, String plugin) {
         codec = new EventCodec((ExtendedActorSystem) context().system(), System::currentTimeMillis);
-        // A plugin that fails to start answers nobody, so wrong settings are the answer to whatever is asked.
+        // A plugin that fails to start never replies, so it starts anyway and fails every request with the
+        // configuration error.
         String where = plugin;
-        JournalWriter.Opening opening;
+        JournalWriter.StoreOpener opener;
         Executor replays = context().dispatcher();
         try {
             JournalSettings settings = JournalSettings.of(
                     config, plugin, context().system().settings().config());
             where = settings.directory().toAbsolutePath().toString();
             replays = context().system().dispatchers().lookup(settings.replayDispatcher());
-            opening = chores -> settings.open(chores, warning -> LOG.warn("{}", warning));
+            opener = background -> settings.open(background, warning -> LOG.warn("{}", warning));
         } catch (RuntimeException e) {
-            opening = chores -> {
+            opener = background -> {
                 throw new IllegalArgumentException(e.getMessage(), e);
             };
         }
-        place = where;
+        location = where;
         replayDispatcher = replays;
         writer = new JournalWriter(
-                place,
-                opening,
+                location,
+                opener,
                 context().dispatcher(),
                 JournalWatch.of(context().system()));
     }
 
     /**
-     * Takes the folder that these settings name, so that nobody else can, and makes it if it is missing. Nothing else is changed.
+     * Locks the configured folder, creating it if it is missing. Changes nothing else.
      *
-     * @param system all settings of the actor system
+     * @param system the configuration of the actor system
      * @param plugin the id of the plugin, such as {@code uitto.journal}
-     * @return gives the folder free again
-     * @throws IllegalArgumentException if a setting is wrong
-     * @throws IOException if the folder can't be made or written to
-     * @throws JournalRefusedException if it is in use, or not for this journal
+     * @return a handle that releases the lock
+     * @throws IllegalArgumentException if a setting is invalid
+     * @throws IOException if the folder cannot be created or written
+     * @throws JournalRefusedException if the folder is in use or does not belong to this journal
      */
     public static Closeable hold(Config system, String plugin) throws IOException {
         return JournalSettings.of(system.getConfig(plugin), plugin, system).hold();
@@ -130,14 +131,14 @@ public final class SegmentJournal extends AsyncWriteJournal {
             return new JournalRequest.Rejected(e);
         } catch (OutOfMemoryError e) {
             return new JournalRequest.Rejected(new IllegalStateException(
-                    "There is not enough memory to serialize what persistence id \"" + message.persistenceId()
-                            + "\" persists. Persist smaller events, or fewer at once, or give the process more.",
+                    "There is not enough memory to serialize the events of persistence id \"" + message.persistenceId()
+                            + "\". Persist smaller events, or fewer at once, or give the process more memory.",
                     e));
-        } catch (Throwable thrown) { // Pekko would end the process or the journal.
+        } catch (Throwable thrown) { // Pekko would otherwise terminate the process or the journal.
             Throwable e = UserFailures.contain(thrown);
             return new JournalRequest.Rejected(new IllegalStateException(
-                    "What persistence id \"" + message.persistenceId() + "\" persists can't be serialized: " + e
-                            + ". Is a class missing, or does an event hold itself?",
+                    "The events of persistence id \"" + message.persistenceId() + "\" cannot be serialized: " + e
+                            + ". Is a class missing, or does an event contain a reference cycle?",
                     e));
         }
     }
@@ -189,15 +190,15 @@ public final class SegmentJournal extends AsyncWriteJournal {
             }
         } catch (IOException e) {
             throw new IllegalStateException(
-                    "The events of persistence id \"" + persistenceId + "\" cannot be read from " + place + ": " + e,
+                    "The events of persistence id \"" + persistenceId + "\" cannot be read from " + location + ": " + e,
                     e);
         } catch (JournalDamagedException e) {
             if (writer.opened().getNow(null) == store) {
                 throw e;
             }
             throw new IllegalStateException(
-                    "The journal in " + place + " was opened anew while persistence id \"" + persistenceId
-                            + "\" was read from it. Read it again.",
+                    "The journal in " + location + " was reopened during the replay of persistence id \""
+                            + persistenceId + "\". Retry the replay.",
                     e);
         }
     }

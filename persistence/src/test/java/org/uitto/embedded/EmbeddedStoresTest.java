@@ -62,12 +62,12 @@ final class EmbeddedStoresTest {
 
     @Test
     void aFileOfAnotherUserIsNotAllThatIsSaid() {
-        String said = EmbeddedStores.inWords(new AccessDeniedException("/data/a/journal/lock"));
+        String said = EmbeddedStores.describe(new AccessDeniedException("/data/a/journal/lock"));
 
         String user = System.getProperty("user.name");
         assertTrue(said.contains("may not read and write /data/a/journal/lock."), said);
         assertTrue(said.endsWith(": chown -R " + user + " /data/a/journal"), said);
-        assertTrue(EmbeddedStores.inWords(new NoSuchFileException("/data")).contains("NoSuchFile"));
+        assertTrue(EmbeddedStores.describe(new NoSuchFileException("/data")).contains("NoSuchFile"));
     }
 
     @Test

@@ -1,4 +1,4 @@
-/** How a node stands in a group, as its status says it: {@link org.uitto.role.GroupStatus}. */
+/** The status of a node's replica of a group: {@link org.uitto.role.GroupStatus}. */
 @NullMarked
 package org.uitto.role;
 

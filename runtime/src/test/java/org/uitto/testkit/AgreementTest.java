@@ -125,7 +125,9 @@ class AgreementTest extends ScriptedGroup {
 
         ask();
         Refused byLeader = (Refused) replies.get(replies.size() - 1);
-        assertTrue(byLeader.reason().contains(last + ", which leads, speaks version 2 only"), byLeader.reason());
+        assertTrue(
+                byLeader.reason().contains("The leader, " + last + ", supports only protocol version 2"),
+                byLeader.reason());
         restart(last, EARLIER);
         await("a leader that speaks the later one", () -> hasLeader() && !leader().equals(last));
         await("the refusal that names it", () -> {
@@ -207,8 +209,8 @@ class AgreementTest extends ScriptedGroup {
 
         cluster.startStranger(back, new RegisterStore(), words::add);
         await("its end", () -> !words.isEmpty());
-        assertTrue(words.get(0).contains("have agreed on version 3"), words.get(0));
-        assertTrue(words.get(0).contains("this node speaks version 2"), words.get(0));
+        assertTrue(words.get(0).contains("have upgraded to protocol version 3"), words.get(0));
+        assertTrue(words.get(0).contains("this node supports only version 2"), words.get(0));
         put(7);
 
         world.node(back).kill();
@@ -237,7 +239,7 @@ class AgreementTest extends ScriptedGroup {
         cluster.startStranger(away, new RegisterStore(), words::add);
 
         await("its end", () -> !words.isEmpty());
-        assertTrue(words.get(0).contains("have agreed on version 3"), words.get(0));
+        assertTrue(words.get(0).contains("have upgraded to protocol version 3"), words.get(0));
         put(7);
         assertHas(7);
     }

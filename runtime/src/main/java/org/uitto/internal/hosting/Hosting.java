@@ -151,7 +151,7 @@ public final class Hosting {
                 settings.raft().electionTimeoutMax(),
                 criticalActors,
                 this::onReplicaTerminated,
-                raft -> startPermitter.ifPresent(order -> order.tell(new StartPermitter.Asked(raft))));
+                raft -> startPermitter.ifPresent(order -> order.tell(new StartPermitter.ClientWaiting(raft))));
         this.supervisor = new ReplicaSupervisor(system, hosted, criticalActors, this::start);
         settings.node().ifPresent(self -> {
             criticalActors.add(system.systemActorOf(

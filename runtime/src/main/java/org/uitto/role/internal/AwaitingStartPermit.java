@@ -37,7 +37,7 @@ final class AwaitingStartPermit extends AbstractBehavior<RaftInput> {
         this.setup = setup;
         this.permitter = permitter;
         this.onPermit = onPermit;
-        permitter.tell(new StartPermitter.Waits(context.getSelf()));
+        permitter.tell(new StartPermitter.RequestPermit(context.getSelf()));
     }
 
     @Override
@@ -47,7 +47,8 @@ final class AwaitingStartPermit extends AbstractBehavior<RaftInput> {
                 .onMessage(PeerEnvelope.class, envelope -> {
                     if (!isContacted) {
                         isContacted = true;
-                        permitter.tell(new StartPermitter.Called(getContext().getSelf()));
+                        permitter.tell(
+                                new StartPermitter.PeerContacted(getContext().getSelf()));
                     }
                     return this;
                 })
@@ -71,7 +72,7 @@ final class AwaitingStartPermit extends AbstractBehavior<RaftInput> {
     private Behavior<RaftInput> begin() {
         onPermit.run();
         StartPermitter.Message finished =
-                new StartPermitter.Through(getContext().getSelf());
+                new StartPermitter.StartFinished(getContext().getSelf());
         return setup.withObserver(new StartupObserver(() -> permitter.tell(finished)))
                 .behavior();
     }

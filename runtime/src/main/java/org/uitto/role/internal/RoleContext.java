@@ -105,19 +105,19 @@ final class RoleContext {
     }
 
     /** Passes writes on to the log store, the transport and the snapshot storage. */
-    private final class WriteDispatcher implements Writes.Concerned {
+    private final class WriteDispatcher implements Writes.Listener {
         @Override
-        public void toDisk(long writeNumber, List<LogMutation> mutations) {
+        public void persist(long writeNumber, List<LogMutation> mutations) {
             logStore.tell(new LogStore.Write(writeNumber, mutations), Adapter.toClassic(actor.getSelf()));
         }
 
         @Override
-        public void logChanged() {
+        public void onLogChanged() {
             publishConfiguration();
         }
 
         @Override
-        public void logBuildsOn(StoredSnapshot snapshot, long writeNumber) {
+        public void onSnapshotAdopted(StoredSnapshot snapshot, long writeNumber) {
             outbox.post(writeNumber, List.of(), () -> snapshots.tell(new SnapshotStorage.Use(snapshot)));
         }
     }
@@ -180,7 +180,7 @@ final class RoleContext {
         writes.write(transition.writes(), nowNanos());
         setup.observer().onTransition(before, transition, log);
         boolean restartsLater = transition.timer() == ElectionTimer.RESTART_ONCE_DURABLE;
-        outbox.post(writes.lastTerm(), transition.sendNow(), () -> {});
+        outbox.post(writes.lastTermWrite(), transition.sendNow(), () -> {});
         outbox.post(writes.last(), transition.sendOnceDurable(), restartsLater ? electionTimeout::restart : () -> {});
         transition.consequences().forEach(consequence -> consequence.accept(eventHandler));
         electionTimeout.apply(transition.timer());
@@ -222,7 +222,7 @@ final class RoleContext {
     /** Releases the messages that waited for these writes. */
     void onDurable(Persisted persisted) {
         setup.observer().onDurable(persisted);
-        writes.durable(persisted, nowNanos());
+        writes.onDurable(persisted, nowNanos());
         outbox.onDurable(persisted.writeNumber());
     }
 

@@ -16,119 +16,121 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Has the groups of a node begin in portions. Thousands that read their logs and stand for election at once take each other the time in
- * which votes count, and none of them gets a leader that lasts. One for each node.
+ * Throttles the startup of a node's groups; one instance per node. When thousands of groups recover their logs and
+ * start elections at once, votes time out and no group gets a stable leader.
  */
 public final class StartPermitter extends AbstractBehavior<StartPermitter.Message> {
-    /** What it hears. */
+    /** The protocol of this actor. */
     public sealed interface Message extends NoSerializationVerificationNeeded {}
 
-    /** {@code raft} is to begin, and waits for {@link RaftInput.StartPermit}. */
-    record Waits(ActorRef<RaftInput> raft) implements Message {}
+    /** {@code raft} requests a {@link RaftInput.StartPermit}. */
+    record RequestPermit(ActorRef<RaftInput> raft) implements Message {}
 
-    /** Another node has said something to {@code raft}: there its group has begun. */
-    record Called(ActorRef<RaftInput> raft) implements Message {}
+    /** A peer has sent {@code raft} a message, so its group has started on that node. */
+    record PeerContacted(ActorRef<RaftInput> raft) implements Message {}
 
-    /** Somebody wants something of the group for which the actor at {@code raft} takes part. */
-    public record Asked(ActorPath raft) implements Message {}
+    /** A client is waiting for the group whose Raft actor is at {@code raft}. */
+    public record ClientWaiting(ActorPath raft) implements Message {}
 
-    /** {@code raft} knows a leader, or takes no part. */
-    record Through(ActorRef<RaftInput> raft) implements Message {}
+    /** {@code raft} has found a leader, or has halted or stopped. */
+    record StartFinished(ActorRef<RaftInput> raft) implements Message {}
 
     private enum Tick implements Message {
         INSTANCE
     }
 
     private static final Duration INTERVAL = Duration.ofMillis(50);
-    /** Votes and heartbeats bear so much, several times over. */
-    private static final Duration LATE = Duration.ofMillis(100);
+    /** The timer delay that indicates overload. Votes and heartbeats tolerate several times as much. */
+    private static final Duration OVERLOAD_DELAY = Duration.ofMillis(100);
 
-    private static final int FIRST_PER_PROCESSOR = 16;
+    private static final int INITIAL_PER_PROCESSOR = 16;
     private static final int MAX_PER_PROCESSOR = 128;
 
     private final TimerScheduler<Message> timers;
     private final LongSupplier clock;
-    private final StartQueue<ActorRef<RaftInput>> order;
+    private final StartQueue<ActorRef<RaftInput>> queue;
 
-    /** By their paths as text: Pekko's hash of a path knows only its last name, which is the same for all. */
+    /**
+     * Keyed by the path as a string: Pekko's hash code of a path uses only its last element, which is the same for all.
+     */
     private final Map<String, ActorRef<RaftInput>> waiting = new HashMap<>();
 
     private long lastTickNanos;
     private boolean isTicking;
 
     private StartPermitter(
-            ActorContext<Message> context, TimerScheduler<Message> timers, Duration patience, LongSupplier clock) {
+            ActorContext<Message> context, TimerScheduler<Message> timers, Duration permitTimeout, LongSupplier clock) {
         super(context);
         int processors = Runtime.getRuntime().availableProcessors();
         this.timers = timers;
         this.clock = clock;
-        this.order =
-                new StartQueue<>(FIRST_PER_PROCESSOR * processors, MAX_PER_PROCESSOR * processors, patience.toNanos());
+        this.queue = new StartQueue<>(
+                INITIAL_PER_PROCESSOR * processors, MAX_PER_PROCESSOR * processors, permitTimeout.toNanos());
     }
 
     /**
-     * The turns of a node.
+     * Creates the permitter of a node.
      *
-     * @param patience after which a group that finds no leader makes way for others
+     * @param permitTimeout the time after which a group without a leader gives up its permit
      * @param clock monotonic nanoseconds
      */
-    public static Behavior<Message> create(Duration patience, LongSupplier clock) {
+    public static Behavior<Message> create(Duration permitTimeout, LongSupplier clock) {
         return Behaviors.setup(
-                context -> Behaviors.withTimers(timers -> new StartPermitter(context, timers, patience, clock)));
+                context -> Behaviors.withTimers(timers -> new StartPermitter(context, timers, permitTimeout, clock)));
     }
 
     @Override
     public Receive<Message> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Waits.class, waits -> {
-                    getContext().watchWith(waits.raft(), new Through(waits.raft()));
-                    order.waits(waits.raft());
-                    waiting.put(waits.raft().path().toString(), waits.raft());
-                    return goOn();
+                .onMessage(RequestPermit.class, request -> {
+                    getContext().watchWith(request.raft(), new StartFinished(request.raft()));
+                    queue.add(request.raft());
+                    waiting.put(request.raft().path().toString(), request.raft());
+                    return grantPermits();
                 })
-                .onMessage(Called.class, called -> {
-                    order.isCalled(called.raft());
+                .onMessage(PeerContacted.class, contacted -> {
+                    queue.onPeerContact(contacted.raft());
                     return this;
                 })
-                .onMessage(Asked.class, asked -> {
-                    Optional.ofNullable(waiting.get(asked.raft().toString())).ifPresent(order::isAsked);
+                .onMessage(ClientWaiting.class, demand -> {
+                    Optional.ofNullable(waiting.get(demand.raft().toString())).ifPresent(queue::onClientDemand);
                     return this;
                 })
-                .onMessage(Through.class, through -> {
-                    order.isThrough(through.raft());
-                    waiting.remove(through.raft().path().toString(), through.raft());
-                    return goOn();
+                .onMessage(StartFinished.class, finished -> {
+                    queue.onFinished(finished.raft());
+                    waiting.remove(finished.raft().path().toString(), finished.raft());
+                    return grantPermits();
                 })
                 .onMessageEquals(Tick.INSTANCE, this::onTick)
                 .build();
     }
 
-    private Behavior<Message> goOn() {
-        for (ActorRef<RaftInput> raft : order.next(clock.getAsLong())) {
+    private Behavior<Message> grantPermits() {
+        for (ActorRef<RaftInput> raft : queue.next(clock.getAsLong())) {
             waiting.remove(raft.path().toString());
             raft.tell(RaftInput.StartPermit.INSTANCE);
         }
-        if (order.isAnybodyWaiting() && !isTicking) {
+        if (queue.hasWaiting() && !isTicking) {
             isTicking = true;
-            awaitTick();
+            scheduleTick();
         }
         return this;
     }
 
-    private void awaitTick() {
+    private void scheduleTick() {
         lastTickNanos = clock.getAsLong();
         timers.startSingleTimer(Tick.INSTANCE, INTERVAL);
     }
 
     private Behavior<Message> onTick() {
         long lateNanos = clock.getAsLong() - lastTickNanos - INTERVAL.toNanos();
-        if (lateNanos >= LATE.toNanos()) {
-            order.isLate(lateNanos);
+        if (lateNanos >= OVERLOAD_DELAY.toNanos()) {
+            queue.onOverload(lateNanos);
         }
-        isTicking = order.isAnybodyWaiting();
+        isTicking = queue.hasWaiting();
         if (isTicking) {
-            awaitTick();
+            scheduleTick();
         }
-        return goOn();
+        return grantPermits();
     }
 }

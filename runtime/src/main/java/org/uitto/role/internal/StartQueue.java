@@ -9,88 +9,90 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which of many begin when, and how many at a time. First go those that somebody waits for, then the others; among both, first those that other
- * nodes call for: nodes that begin with different ones would wait for each other. The number at a time grows with each that gets through, and
- * shrinks when the machine is late. Not thread-safe.
+ * Orders the groups that wait to start, and limits how many start concurrently. Groups that a client waits for go
+ * first. Within each priority, groups that peers have contacted go first, because nodes that start different groups
+ * would wait for each other. The limit grows with each finished start and is halved on overload. Not thread-safe.
  */
 final class StartQueue<T> {
-    private static final int MIN_AT_A_TIME = 8;
+    private static final int MIN_CONCURRENCY = 8;
 
-    private final int maxAtATime;
-    private final long patienceNanos;
+    private final int maxConcurrency;
+    private final long timeoutNanos;
     private final Set<T> waiting = new LinkedHashSet<>();
-    private final Set<T> called = new LinkedHashSet<>();
-    private final Set<T> asked = new LinkedHashSet<>();
-    private final Set<T> askedAndCalled = new LinkedHashSet<>();
-    private final List<Set<T>> queues = List.of(askedAndCalled, asked, called, waiting);
-    private final Map<T, Long> beganAtNanos = new HashMap<>();
-    private int atATime;
+    private final Set<T> contacted = new LinkedHashSet<>();
+    private final Set<T> demanded = new LinkedHashSet<>();
+    private final Set<T> demandedAndContacted = new LinkedHashSet<>();
+    private final List<Set<T>> queues = List.of(demandedAndContacted, demanded, contacted, waiting);
+    private final Map<T, Long> startedAtNanos = new HashMap<>();
+    private int concurrency;
 
     /**
-     * Nobody waits.
+     * Creates an empty queue.
      *
-     * @param firstAtATime how many begin at a time at first
-     * @param maxAtATime the most
-     * @param patienceNanos after which one that has not got through makes way: those that it needs may not be there
+     * @param initialConcurrency the initial limit of concurrent starts
+     * @param maxConcurrency the maximum of that limit
+     * @param timeoutNanos the time after which an unfinished start no longer counts, since its peers may be down
      */
-    StartQueue(int firstAtATime, int maxAtATime, long patienceNanos) {
-        this.atATime = firstAtATime;
-        this.maxAtATime = maxAtATime;
-        this.patienceNanos = patienceNanos;
+    StartQueue(int initialConcurrency, int maxConcurrency, long timeoutNanos) {
+        this.concurrency = initialConcurrency;
+        this.maxConcurrency = maxConcurrency;
+        this.timeoutNanos = timeoutNanos;
     }
 
-    void waits(T one) {
-        waiting.add(one);
+    void add(T group) {
+        waiting.add(group);
     }
 
-    /** Others are about to begin with {@code one}, on their nodes. */
-    void isCalled(T one) {
-        move(one, waiting, called);
-        move(one, asked, askedAndCalled);
+    /** Prioritizes {@code group} because other nodes are starting it. */
+    void onPeerContact(T group) {
+        move(group, waiting, contacted);
+        move(group, demanded, demandedAndContacted);
     }
 
-    /** Somebody waits for what {@code one} is to do. */
-    void isAsked(T one) {
-        move(one, waiting, asked);
-        move(one, called, askedAndCalled);
+    /** Prioritizes {@code group} because a client is waiting for it. */
+    void onClientDemand(T group) {
+        move(group, waiting, demanded);
+        move(group, contacted, demandedAndContacted);
     }
 
-    private void move(T one, Set<T> from, Set<T> to) {
-        if (from.remove(one)) {
-            to.add(one);
+    private void move(T group, Set<T> from, Set<T> to) {
+        if (from.remove(group)) {
+            to.add(group);
         }
     }
 
-    /** {@code one} has got through, or has ended. */
-    void isThrough(T one) {
-        queues.forEach(queue -> queue.remove(one));
-        if (beganAtNanos.remove(one) != null && isAnybodyWaiting()) {
-            atATime = Math.min(maxAtATime, atATime + 1);
+    /** Records that {@code group} has finished starting, or has stopped. */
+    void onFinished(T group) {
+        queues.forEach(queue -> queue.remove(group));
+        if (startedAtNanos.remove(group) != null && hasWaiting()) {
+            concurrency = Math.min(maxConcurrency, concurrency + 1);
         }
     }
 
-    /** The machine has been late by so much: fewer are enough, and that time does not count against those that have begun. */
-    void isLate(long lateNanos) {
-        atATime = Math.max(MIN_AT_A_TIME, atATime / 2);
-        beganAtNanos.replaceAll((one, began) -> began + lateNanos);
+    /**
+     * Reduces the concurrency after an overload, and extends the timeouts of the running starts by {@code lateNanos}.
+     */
+    void onOverload(long lateNanos) {
+        concurrency = Math.max(MIN_CONCURRENCY, concurrency / 2);
+        startedAtNanos.replaceAll((group, startedAt) -> startedAt + lateNanos);
     }
 
-    boolean isAnybodyWaiting() {
+    boolean hasWaiting() {
         return queues.stream().anyMatch(queue -> !queue.isEmpty());
     }
 
-    /** Those whose turn it is now. */
+    /** Removes and returns the groups that may start now. */
     List<T> next(long nowNanos) {
         List<T> next = new ArrayList<>();
-        if (isAnybodyWaiting()) {
-            beganAtNanos.values().removeIf(began -> nowNanos - began >= patienceNanos);
+        if (hasWaiting()) {
+            startedAtNanos.values().removeIf(startedAt -> nowNanos - startedAt >= timeoutNanos);
         }
         for (Set<T> queue : queues) {
-            for (Iterator<T> each = queue.iterator(); each.hasNext() && beganAtNanos.size() < atATime; ) {
-                T one = each.next();
+            for (Iterator<T> each = queue.iterator(); each.hasNext() && startedAtNanos.size() < concurrency; ) {
+                T group = each.next();
                 each.remove();
-                beganAtNanos.put(one, nowNanos);
-                next.add(one);
+                startedAtNanos.put(group, nowNanos);
+                next.add(group);
             }
         }
         return next;

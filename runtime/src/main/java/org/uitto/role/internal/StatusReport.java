@@ -17,7 +17,7 @@ import org.uitto.role.GroupStatus;
 import org.uitto.role.LogStatus;
 import org.uitto.role.PeerStatus;
 
-/** What a node knows, as users are told it in its status. */
+/** Converts a replica's internal state to the public status types. */
 final class StatusReport {
     private static final LogStatus UNKNOWN_LOG =
             new LogStatus(LogPosition.ZERO, LogPosition.ZERO, 0, 0, Optional.empty(), 0, 0);
@@ -25,11 +25,11 @@ final class StatusReport {
 
     private StatusReport() {}
 
-    /** Of a node that does not know its log: it has yet to read it, or can't. */
-    static GroupStatus withoutLog(RaftSetup given, GroupStatus.Role role, Optional<String> trouble) {
+    /** Returns the status of a replica whose log is not recovered yet or cannot be read. */
+    static GroupStatus withoutLog(RaftSetup setup, GroupStatus.Role role, Optional<String> trouble) {
         return new GroupStatus(
-                given.group(),
-                given.self(),
+                setup.group(),
+                setup.self(),
                 0,
                 role,
                 0,
@@ -37,16 +37,15 @@ final class StatusReport {
                 Optional.empty(),
                 UNKNOWN_LOG,
                 UNUSED_DISK,
-                given.configuration(),
+                setup.configuration(),
                 0,
                 List.of(),
                 Optional.empty(),
                 false,
                 trouble,
-                given.settings().version());
+                setup.settings().version());
     }
 
-    /** How far {@code log} reaches. */
     static LogStatus ofLog(LogWindow log, long commitIndex, long durableIndex) {
         return new LogStatus(
                 log.base(),
@@ -58,7 +57,7 @@ final class StatusReport {
                 log.lengthBytes());
     }
 
-    /** All that {@code state} knows of others, in the order of their ids; nothing unless it leads. */
+    /** Returns the status of all peers, ordered by id; empty unless {@code state} is a leader's. */
     static List<PeerStatus> ofPeers(RoleState state, LogView log, long nowNanos) {
         return state instanceof Leader leader
                 ? leader.progress().entrySet().stream()

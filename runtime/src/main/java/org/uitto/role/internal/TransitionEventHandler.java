@@ -26,34 +26,34 @@ import org.uitto.role.internal.RaftNotice.ReadsReady;
 import org.uitto.role.internal.RaftNotice.TransferAbandoned;
 import org.uitto.role.internal.RaftNotice.TransferBegun;
 
-/** Carries out what follows from a decision for others than the peers: each {@link Consequence} in its turn. */
+/** Handles the {@linkplain Consequence events} of a transition. */
 final class TransitionEventHandler implements Consequence.Handler {
     private final RoleContext node;
-    private final RaftSetup given;
+    private final RaftSetup setup;
     private final ElectionTimeout electionTimeout;
     private final ActorRef<RaftNotice> stateMachine;
     private final LogView log;
 
     TransitionEventHandler(RoleContext node, ElectionTimeout electionTimeout) {
         this.node = node;
-        this.given = node.setup;
+        this.setup = node.setup;
         this.electionTimeout = electionTimeout;
-        this.stateMachine = given.stateMachine();
+        this.stateMachine = setup.stateMachine();
         this.log = node.view().log();
     }
 
     @Override
     public void onQuiesced(Quiesced quiesced) {
         electionTimeout.stop();
-        boolean leads = quiesced.quiescent().leader().equals(given.self());
-        if (!leads || !quiesced.followers().isEmpty()) { // Else there is no other side.
-            given.transport().quiesce(quiesced.quiescent(), new TreeSet<>(quiesced.followers()), node.actor.getSelf());
+        boolean leads = quiesced.quiescent().leader().equals(setup.self());
+        if (!leads || !quiesced.followers().isEmpty()) { // A leader without followers has no one to notify.
+            setup.transport().quiesce(quiesced.quiescent(), new TreeSet<>(quiesced.followers()), node.actor.getSelf());
         }
     }
 
     @Override
     public void onWoken(Woken woken) {
-        given.transport().wake();
+        setup.transport().wake();
         if (!woken.leads()) {
             electionTimeout.restart();
         }
@@ -63,9 +63,9 @@ final class TransitionEventHandler implements Consequence.Handler {
     public void onSayWon(SayWon won) {
         node.logger()
                 .info(
-                        "Node {} has a say in group {} from now on, with storage {}",
-                        given.self(),
-                        given.group(),
+                        "Node {} was admitted to group {} with storage {}",
+                        setup.self(),
+                        setup.group(),
                         node.storages().record().own());
     }
 
@@ -74,11 +74,11 @@ final class TransitionEventHandler implements Consequence.Handler {
         node.dropPendingMessages();
         node.logger()
                 .error(
-                        "The data of node {} in group {} is not what it once was: it lacks what the other members"
-                                + " know it to have had. Was an old copy put in its place? The node has no say until a"
-                                + " leader has admitted it again, as storage {}; nothing has to be done.",
-                        given.self(),
-                        given.group(),
+                        "Node {} has lost data of group {}: it lacks what the other members"
+                                + " know it had. Was its disk restored from an old copy? The node does not vote until a"
+                                + " leader has readmitted it, as storage {}; no action is needed.",
+                        setup.self(),
+                        setup.group(),
                         node.storages().record().own());
     }
 
@@ -126,11 +126,11 @@ final class TransitionEventHandler implements Consequence.Handler {
     public void onDiskStalled(DiskStalled stalled) {
         node.logger()
                 .warn(
-                        "Node {} gives up leading group {}: nothing that it writes has become durable for {} ms. What it"
-                                + " has written is at index {}, its log ends at {}. Its own timers were at most {} ms"
-                                + " late meanwhile, so its processors keep up: look at the disk.",
-                        given.self(),
-                        given.group(),
+                        "Node {} steps down as leader of group {}: its disk has completed no write for {} ms. The"
+                                + " durable index is {}, and the log ends at {}. Its timers were at most {} ms"
+                                + " late meanwhile, so the CPUs are not overloaded: check the disk.",
+                        setup.self(),
+                        setup.group(),
                         TimeUnit.NANOSECONDS.toMillis(stalled.sinceNanos()),
                         stalled.durableIndex(),
                         log.last().index(),

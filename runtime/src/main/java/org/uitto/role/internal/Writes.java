@@ -14,34 +14,34 @@ import org.uitto.log.internal.StoredSnapshot;
 import org.uitto.log.store.LogNotice.Persisted;
 
 /**
- * What one node writes in one group: at once into the log in memory, and to the disk when it can. Writes are numbered, so that what must not be
- * said before one is durable can wait for it. Not thread-safe.
+ * Applies one replica's writes: immediately to the in-memory log, and asynchronously to the disk. Writes are numbered
+ * so that messages can wait for a write to become durable. Not thread-safe.
  */
 final class Writes implements LogMutation.Handler {
-    /** Who is concerned by what is written. */
-    interface Concerned {
-        /** {@code mutations} are to become durable, behind all that was written before. */
-        void toDisk(long writeNumber, List<LogMutation> mutations);
+    /** Receives the effects of a write. */
+    interface Listener {
+        /** Persists {@code mutations} after all earlier writes. */
+        void persist(long writeNumber, List<LogMutation> mutations);
 
-        /** The log has other entries, and may have another configuration. */
-        void logChanged();
+        /** Called when the entries of the log have changed, and so possibly its configuration. */
+        void onLogChanged();
 
-        /** {@code snapshot} is what the log builds on, once the write of this number is durable. */
-        void logBuildsOn(StoredSnapshot snapshot, long writeNumber);
+        /** Called when the log will build on {@code snapshot} once the write {@code writeNumber} is durable. */
+        void onSnapshotAdopted(StoredSnapshot snapshot, long writeNumber);
     }
 
     private final LogWindow log;
     private final PeerIncarnations storages;
-    private final Concerned concerned;
+    private final Listener listener;
     private final DiskProgress disk;
     private long last;
-    private long lastTerm;
+    private long lastTermWrite;
 
-    /** Nothing was written yet behind {@code log}, all of which is durable. */
-    Writes(LogWindow log, PeerIncarnations storages, Concerned concerned) {
+    /** Creates the writer for {@code log}, all of which is durable. */
+    Writes(LogWindow log, PeerIncarnations storages, Listener listener) {
         this.log = log;
         this.storages = storages;
-        this.concerned = concerned;
+        this.listener = listener;
         this.disk = new DiskProgress(log.last());
     }
 
@@ -50,12 +50,14 @@ final class Writes implements LogMutation.Handler {
         return last;
     }
 
-    /** The number of the last write that has to be durable before any message leaves: it says in which term, and on which storage, this node is. */
-    long lastTerm() {
-        return lastTerm;
+    /**
+     * The number of the last write of the term, vote or storage record, which must be durable before any message is
+     * sent.
+     */
+    long lastTermWrite() {
+        return lastTermWrite;
     }
 
-    /** How far the disk is. */
     DiskProgress disk() {
         return disk;
     }
@@ -70,11 +72,11 @@ final class Writes implements LogMutation.Handler {
         for (LogMutation mutation : mutations) {
             mutation.accept(this);
         }
-        concerned.toDisk(last, mutations);
+        listener.persist(last, mutations);
     }
 
-    /** A write, and all before it, is durable. */
-    void durable(Persisted persisted, long nowNanos) {
+    /** Records that a write and all earlier ones are durable. */
+    void onDurable(Persisted persisted, long nowNanos) {
         disk.onWriteCompleted(persisted, log, nowNanos);
     }
 
@@ -82,41 +84,41 @@ final class Writes implements LogMutation.Handler {
     public void onEntriesAppended(EntriesAppended appended) {
         disk.replacedAfter(appended.prev().index());
         log.apply(appended);
-        concerned.logChanged();
+        listener.onLogChanged();
     }
 
     @Override
     public void onPrefixCompacted(PrefixCompacted compacted) {
         log.apply(compacted);
-        concerned.logBuildsOn(compacted.snapshot(), last);
+        listener.onSnapshotAdopted(compacted.snapshot(), last);
     }
 
     @Override
     public void onSnapshotInstalled(SnapshotInstalled installed) {
         disk.replacedAfter(0);
         log.apply(installed);
-        concerned.logChanged();
-        concerned.logBuildsOn(installed.snapshot(), last);
+        listener.onLogChanged();
+        listener.onSnapshotAdopted(installed.snapshot(), last);
     }
 
     @Override
     public void onTermAndVoteSaved(TermAndVoteSaved saved) {
-        lastTerm = last;
+        lastTermWrite = last;
     }
 
     @Override
     public void onStorageSaved(StorageSaved saved) {
         storages.apply(saved);
-        lastTerm = last; // Nothing leaves under a name that may be forgotten.
+        lastTermWrite = last; // No message may be sent under a storage id that a crash could lose.
     }
 
     @Override
     public void onStarted(Started started) {
-        throw new IllegalStateException("A start is counted before a node has a role: " + started);
+        throw new IllegalStateException("A start must be recorded before the node has a role: " + started);
     }
 
     @Override
     public void onLogDiscarded(LogDiscarded discarded) {
-        throw new IllegalStateException("A log is given up before a node has a role");
+        throw new IllegalStateException("A log can only be discarded before the node has a role");
     }
 }

@@ -1,11 +1,12 @@
 /**
- * The roles of Raft as Pekko typed behaviors: {@code Recovering}, then {@code FollowerBehavior}, {@code
- * PreCandidateBehavior}, {@code CandidateBehavior} and {@code LeaderBehavior} in turns, and {@code Halted} when the disk or
- * an invariant fails. Each hears its inputs, has the rules of {@code org.uitto.core} decide, and has {@code RoleContext}
- * carry the decision out; changing role is returning the next behavior. {@code Writes}, {@code Outbox}, {@code TransitionEventHandler} and {@code
- * ElectionTimeout} each carry out a part of it: what is written, what is said, what follows for others, and the timer.
+ * The Raft roles as Pekko typed behaviors. A replica starts in {@code Recovering}, moves between
+ * {@code FollowerBehavior}, {@code PreCandidateBehavior}, {@code CandidateBehavior} and {@code LeaderBehavior}, and
+ * ends in {@code Halted} if the disk fails or an invariant is violated. Each behavior passes its inputs to the rules in
+ * {@code org.uitto.core} and has {@code RoleContext} execute the resulting transition; a role change returns the next
+ * behavior. {@code Writes}, {@code Outbox}, {@code TransitionEventHandler} and {@code ElectionTimeout} execute the
+ * writes, messages, events and timer action of a transition.
  *
- * <p>One actor owns the term, the vote, the log and the commit index of one group on one node. It may change with every release.
+ * <p>One actor owns the term, vote, log and commit index of one group on one node. Not part of the API.
  */
 @NullMarked
 package org.uitto.role.internal;

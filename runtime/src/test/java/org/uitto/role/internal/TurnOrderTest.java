@@ -14,7 +14,7 @@ class TurnOrderTest {
     private final StartQueue<Integer> order = new StartQueue<>(10, 20, 1_000);
 
     private void waits(int count) {
-        IntStream.range(0, count).forEach(order::waits);
+        IntStream.range(0, count).forEach(order::add);
     }
 
     @Test
@@ -23,18 +23,18 @@ class TurnOrderTest {
 
         assertEquals(IntStream.range(0, 10).boxed().toList(), order.next(0));
         assertEquals(List.of(), order.next(1));
-        order.isThrough(3);
-        order.isThrough(5);
+        order.onFinished(3);
+        order.onFinished(5);
         assertEquals(List.of(10, 11), order.next(2));
-        assertFalse(order.isAnybodyWaiting());
+        assertFalse(order.hasWaiting());
     }
 
     @Test
     void thoseWhomOthersCallForGoFirst() {
         waits(30);
-        order.isCalled(29);
-        order.isCalled(28);
-        order.isCalled(99);
+        order.onPeerContact(29);
+        order.onPeerContact(28);
+        order.onPeerContact(99);
 
         assertEquals(List.of(29, 28, 0, 1, 2, 3, 4, 5, 6, 7), order.next(0));
     }
@@ -42,23 +42,23 @@ class TurnOrderTest {
     @Test
     void thoseThatSomebodyWaitsForGoBeforeAllOthers() {
         waits(30);
-        order.isCalled(29);
-        order.isCalled(28);
-        order.isAsked(20);
-        order.isAsked(28);
-        order.isAsked(99);
+        order.onPeerContact(29);
+        order.onPeerContact(28);
+        order.onClientDemand(20);
+        order.onClientDemand(28);
+        order.onClientDemand(99);
 
         assertEquals(List.of(28, 20, 29, 0, 1, 2, 3, 4, 5, 6), order.next(0));
-        order.isAsked(0);
+        order.onClientDemand(0);
         assertEquals(List.of(), order.next(1));
     }
 
     @Test
     void whenAllAreAskedForThoseWhomOthersCallForStillGoFirst() {
         waits(30);
-        order.isCalled(29);
-        IntStream.range(0, 30).forEach(order::isAsked);
-        order.isCalled(28);
+        order.onPeerContact(29);
+        IntStream.range(0, 30).forEach(order::onClientDemand);
+        order.onPeerContact(28);
 
         assertEquals(List.of(29, 28, 0, 1, 2, 3, 4, 5, 6, 7), order.next(0));
     }
@@ -69,7 +69,7 @@ class TurnOrderTest {
         order.next(0);
 
         assertEquals(List.of(), order.next(999));
-        order.isLate(500);
+        order.onOverload(500);
         assertEquals(List.of(), order.next(1_499), "it has had 999 of its own");
         assertEquals(8, order.next(1_500).size());
     }
@@ -79,16 +79,16 @@ class TurnOrderTest {
         waits(1_000);
         List<Integer> underWay = new ArrayList<>(order.next(0));
         for (int i = 0; i < 100; i++) {
-            order.isThrough(underWay.remove(0));
+            order.onFinished(underWay.remove(0));
             underWay.addAll(order.next(0));
         }
         assertEquals(20, underWay.size());
 
-        order.isLate(1);
-        order.isLate(1);
-        order.isLate(1);
+        order.onOverload(1);
+        order.onOverload(1);
+        order.onOverload(1);
         for (int i = 0; i < 12; i++) {
-            order.isThrough(underWay.remove(0));
+            order.onFinished(underWay.remove(0));
         }
         assertTrue(order.next(0).size() <= 12, "fewer begin than have got through, until it is late no more");
     }
@@ -96,7 +96,7 @@ class TurnOrderTest {
     @Test
     void whoeverEndsBeforeItsTurnIsForgotten() {
         waits(11);
-        order.isThrough(0);
+        order.onFinished(0);
 
         assertEquals(IntStream.range(1, 11).boxed().toList(), order.next(0));
     }

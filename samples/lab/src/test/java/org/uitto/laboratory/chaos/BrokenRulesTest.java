@@ -22,8 +22,8 @@ class BrokenRulesTest {
     @Test
     void aNodeThatHaltedWithABrokenRuleIsFoundThoughItIsWellAgain() throws IOException {
         String halted =
-                "10:00:00.000 ERROR RoleContext: Node a takes no further part in group kv: a rule failed: a: the leader b"
-                        + " has another entry at 7 than this node (State Machine Safety). This is a bug in Uitto or damage on a disk.";
+                "10:00:00.000 ERROR RoleContext: Node a halted its replica of group kv: a rule failed: a: the leader b"
+                        + " has another entry at 7 than this node (State Machine Safety). This is a bug in Uitto or a corrupt disk.";
 
         assertEquals(Optional.of("node a said: " + halted), saidBy("a", "node a: ready", halted, "node a: ready"));
     }
@@ -40,9 +40,7 @@ class BrokenRulesTest {
     void whatFaultsBringAboutIsNoBrokenRule() throws IOException {
         assertEquals(
                 Optional.empty(),
-                saidBy(
-                        "a",
-                        "ERROR RoleContext: Node a takes no further part in group kv: its log can't be written: EIO"));
+                saidBy("a", "ERROR RoleContext: Node a halted its replica of group kv: its log can't be written: EIO"));
         assertEquals(Optional.empty(), InvariantViolations.saidBy("b", folder.resolve("b.out")));
     }
 }

@@ -6,14 +6,14 @@ import org.apache.pekko.persistence.journal.Tagged;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * An event and its tags. Pekko hands them over wrapped into each other; what is stored, and comes back, is the event.
+ * An event and its tags, unwrapped from Pekko's {@code Tagged}. A replay returns the event without the wrapper.
  *
- * @param tags in order; none if it has none
+ * @param tags sorted; may be empty
  */
-record Untagged(Object event, Set<String> tags) {
-    static Untagged of(Object payload) {
+record EventWithTags(Object event, Set<String> tags) {
+    static EventWithTags of(Object payload) {
         if (!(payload instanceof Tagged)) {
-            return new Untagged(payload, Set.of());
+            return new EventWithTags(payload, Set.of());
         }
         Set<String> tags = new TreeSet<>();
         Object event = payload;
@@ -21,6 +21,6 @@ record Untagged(Object event, Set<String> tags) {
             tags.addAll(CollectionConverters.asJava(tagged.tags()));
             event = tagged.payload();
         }
-        return new Untagged(event, tags);
+        return new EventWithTags(event, tags);
     }
 }

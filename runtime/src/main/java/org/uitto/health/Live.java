@@ -8,25 +8,27 @@ import org.apache.pekko.actor.ActorSystem;
 import org.uitto.journal.JournalWatch;
 
 /**
- * Whether this process has a future: no restart would help it. {@code pekko.management.health-checks.liveness-checks.uitto =
- * "org.uitto.health.Live"}. What a node recovers from by itself, and a leader that is missing, is no matter for this.
+ * A liveness check that fails only if the process needs a restart:
+ * {@code pekko.management.health-checks.liveness-checks.uitto = "org.uitto.health.Live"}. A missing leader, and
+ * failures that a node recovers from on its own, do not fail it.
  */
 public final class Live implements Supplier<CompletionStage<Boolean>> {
     private final ActorSystem system;
 
-    /** Made by Pekko Management. */
+    /** Called by Pekko Management. */
     public Live(ActorSystem system) {
         this.system = system;
     }
 
-    /** Why only a restart of the process that runs {@code system} helps, in a sentence; empty if it goes on without. */
+    /** Returns why the process that runs {@code system} needs a restart; empty if it does not. */
     public static Optional<String> obstacle(ActorSystem system) {
         return JournalWatch.of(system).shut();
     }
 
     /**
-     * Answers on the threads that consensus runs on: where they are all blocked for ever, there is no answer. Those of an application's
-     * handlers may wait for something outside, which no restart brings back.
+     * Runs the check on the Raft dispatcher, so that it never completes if all of that dispatcher's threads are
+     * blocked. The application's dispatcher is not checked: its handlers may be waiting for an external system, which a
+     * restart would not fix.
      */
     @Override
     public CompletionStage<Boolean> get() {

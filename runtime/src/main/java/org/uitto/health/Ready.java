@@ -10,16 +10,17 @@ import org.uitto.Raft;
 import org.uitto.Readiness;
 
 /**
- * Whether this node can be relied on, see {@link org.uitto.Operations#readiness}; a system that hosts no replica always can:
- * {@code pekko.management.health-checks.readiness-checks.uitto = "org.uitto.health.Ready"}.
+ * A readiness check based on {@link org.uitto.Operations#readiness}:
+ * {@code pekko.management.health-checks.readiness-checks.uitto = "org.uitto.health.Ready"}. A client, which hosts no
+ * replicas, is always ready.
  */
 public final class Ready implements Supplier<CompletionStage<Boolean>> {
-    /** Less than Pekko Management waits, whose words would not say what is missing. */
-    private static final Duration WITHIN = Duration.ofMillis(400);
+    /** Shorter than Pekko Management's own timeout, whose message would not give the reason. */
+    private static final Duration TIMEOUT = Duration.ofMillis(400);
 
     private final ActorSystem system;
 
-    /** Made by Pekko Management. */
+    /** Called by Pekko Management. */
     public Ready(ActorSystem system) {
         this.system = system;
     }
@@ -29,6 +30,6 @@ public final class Ready implements Supplier<CompletionStage<Boolean>> {
         Raft raft = Raft.get(Adapter.toTyped(system));
         return raft.node().isEmpty()
                 ? CompletableFuture.completedFuture(true)
-                : raft.operations().readiness(WITHIN).thenApply(Readiness::isReady);
+                : raft.operations().readiness(TIMEOUT).thenApply(Readiness::isReady);
     }
 }

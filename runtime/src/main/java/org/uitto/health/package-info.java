@@ -1,6 +1,6 @@
 /**
- * Health checks for Pekko Management, by their names in the settings: {@link org.uitto.health.Ready} and {@link org.uitto.health.Live}. They
- * need nothing of it.
+ * Health checks for Pekko Management, configured by class name: {@link org.uitto.health.Ready} and
+ * {@link org.uitto.health.Live}. They do not depend on Pekko Management.
  */
 @NullMarked
 package org.uitto.health;

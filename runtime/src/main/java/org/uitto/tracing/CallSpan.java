@@ -39,9 +39,9 @@ final class CallSpan implements Call {
         if (isRead) {
             return; // A read has no session.
         }
-        span.setAttribute(Names.SESSION, session);
-        span.setAttribute(Names.NUMBER, number);
-        span.addEvent("sent", Attributes.of(Names.TERM, term));
+        span.setAttribute(SpanAttributes.SESSION, session);
+        span.setAttribute(SpanAttributes.NUMBER, number);
+        span.addEvent("sent", Attributes.of(SpanAttributes.TERM, term));
     }
 
     @Override

@@ -55,10 +55,10 @@ final class DiskWrites {
                 SpanBuilder span = tracer.spanBuilder("uitto.write")
                         .setParent(contexts.get(i))
                         .setStartTimestamp(offsetNanos + appended.getAsLong(), TimeUnit.NANOSECONDS)
-                        .setAttribute(Names.GROUP, entry.group().value())
-                        .setAttribute(Names.NODE, self.value())
-                        .setAttribute(Names.TERM, entry.term())
-                        .setAttribute(Names.INDEX, entry.index());
+                        .setAttribute(SpanAttributes.GROUP, entry.group().value())
+                        .setAttribute(SpanAttributes.NODE, self.value())
+                        .setAttribute(SpanAttributes.TERM, entry.term())
+                        .setAttribute(SpanAttributes.INDEX, entry.index());
                 List<Context> others =
                         i == 0 ? contexts.subList(1, Math.min(contexts.size(), MAX_LINKS + 1)) : contexts.subList(0, 1);
                 others.forEach(other -> span.addLink(Span.fromContext(other).getSpanContext()));

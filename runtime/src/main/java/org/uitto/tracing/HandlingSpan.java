@@ -40,22 +40,22 @@ final class HandlingSpan implements Handling {
         this.onCommitted = onCommitted;
         this.startNanos = times.now();
         this.offsetNanos = times.offsetNanos();
-        span.setAttribute(Names.NODE, place.node().value());
-        span.setAttribute(Names.TERM, place.term());
-        span.setAttribute(Names.SESSION, place.session());
-        span.setAttribute(Names.NUMBER, place.number());
+        span.setAttribute(SpanAttributes.NODE, place.node().value());
+        span.setAttribute(SpanAttributes.TERM, place.term());
+        span.setAttribute(SpanAttributes.SESSION, place.session());
+        span.setAttribute(SpanAttributes.NUMBER, place.number());
     }
 
     @Override
     public void committed(long atIndex) {
         index = atIndex;
-        span.setAttribute(Names.INDEX, atIndex);
+        span.setAttribute(SpanAttributes.INDEX, atIndex);
     }
 
     @Override
     public void ended(String outcome) {
         long endNanos = times.now();
-        span.setAttribute(Names.OUTCOME, outcome);
+        span.setAttribute(SpanAttributes.OUTCOME, outcome);
         if (!outcome.equals("answered") && !outcome.equals("repeated")) {
             span.setStatus(StatusCode.ERROR, outcome);
         }
@@ -80,10 +80,10 @@ final class HandlingSpan implements Handling {
             tracer.spanBuilder(name)
                     .setParent(Context.root().with(span))
                     .setStartTimestamp(offsetNanos + fromNanos.getAsLong(), TimeUnit.NANOSECONDS)
-                    .setAttribute(Names.GROUP, place.group().value())
-                    .setAttribute(Names.NODE, place.node().value())
-                    .setAttribute(Names.TERM, place.term())
-                    .setAttribute(Names.INDEX, index)
+                    .setAttribute(SpanAttributes.GROUP, place.group().value())
+                    .setAttribute(SpanAttributes.NODE, place.node().value())
+                    .setAttribute(SpanAttributes.TERM, place.term())
+                    .setAttribute(SpanAttributes.INDEX, index)
                     .startSpan()
                     .end(offsetNanos + toNanos.getAsLong(), TimeUnit.NANOSECONDS);
         }

@@ -12,12 +12,16 @@ import org.uitto.ProtocolEvent;
 import org.uitto.ProtocolEvent.LogMoved;
 import org.uitto.log.GroupId;
 
-/** Hears from the groups of a node when their logs move. Thread-safe. */
+/** Records when the logs of a node's groups advance. Thread-safe. */
 final class LogProgressObserver implements Consumer<ProtocolEvent> {
     private final Map<GroupId, LogTimestamps> groups = new ConcurrentHashMap<>();
     private final LongSupplier clock;
 
-    /** @param clock monotonic nanoseconds */
+    /**
+     * Creates an observer.
+     *
+     * @param clock monotonic nanoseconds
+     */
     LogProgressObserver(LongSupplier clock) {
         this.clock = clock;
     }
@@ -25,7 +29,7 @@ final class LogProgressObserver implements Consumer<ProtocolEvent> {
     @Override
     public void accept(ProtocolEvent event) {
         if (event instanceof LogMoved moved) {
-            of(moved.group()).moved(new LogTimestamps.Move(now(), moved.last(), moved.durable(), moved.commitIndex()));
+            of(moved.group()).add(new LogTimestamps.Sample(now(), moved.last(), moved.durable(), moved.commitIndex()));
         }
     }
 
@@ -33,22 +37,22 @@ final class LogProgressObserver implements Consumer<ProtocolEvent> {
         return groups.computeIfAbsent(group, added -> new LogTimestamps());
     }
 
-    /** Empty if nothing was heard of the group: it has no replica here, or one that does nothing. */
+    /** Returns the timestamps of a group; empty if it has no replica here, or an idle one. */
     Optional<LogTimestamps> find(GroupId group) {
         return Optional.ofNullable(groups.get(group));
     }
 
-    /** Forgets all groups but {@code hosted}. */
+    /** Removes all groups except {@code hosted}. */
     void keepOnly(Collection<GroupId> hosted) {
         groups.keySet().retainAll(hosted);
     }
 
-    /** By the clock of all these times. */
+    /** Returns the current time on the clock of the timestamps. */
     long now() {
         return clock.getAsLong();
     }
 
-    /** What to add to such a time for nanoseconds since 1970. */
+    /** Returns the offset from that clock to epoch nanoseconds. */
     long offsetNanos() {
         Instant now = Instant.now();
         return TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano() - now();

@@ -9,33 +9,33 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.uitto.log.LogPosition;
 
-/** When the log of one group came to which entry on this node, for its latest moves. Thread-safe. */
+/** The times at which one group's log recently advanced on this node. Thread-safe. */
 final class LogTimestamps {
-    /** A busy group makes some thousand moves a second, and is asked for those of the last few milliseconds. */
-    private static final int MOST_MOVES = 256;
+    /** A busy group advances a few thousand times per second, and only the last few milliseconds are queried. */
+    private static final int MAX_SAMPLES = 256;
 
-    /** Who waits for a disk that hangs shall not wait in a queue without end. */
-    private static final int MOST_WAITING = 1000;
+    /** Bounds the number of callbacks that wait for a hanging disk. */
+    private static final int MAX_WAITING = 1000;
 
-    /** At {@code atNanos} the log went up to {@code last}, that on disk to {@code durable}, and what is committed to {@code committed}. */
-    record Move(long atNanos, LogPosition last, LogPosition durable, long committed) {}
+    /** The last, durable and committed positions of the log at {@code atNanos}. */
+    record Sample(long atNanos, LogPosition last, LogPosition durable, long committed) {}
 
     private record Waiting(LogPosition entry, Runnable then) {}
 
-    private final Deque<Move> moves = new ArrayDeque<>();
+    private final Deque<Sample> samples = new ArrayDeque<>();
     private final List<Waiting> waiting = new ArrayList<>();
-    private boolean isFirstKnown = true;
+    private boolean hasFirstSample = true;
 
-    void moved(Move move) {
+    void add(Sample sample) {
         List<Runnable> ready = new ArrayList<>();
         synchronized (this) {
-            moves.add(move);
-            if (moves.size() > MOST_MOVES) {
-                moves.remove();
-                isFirstKnown = false;
+            samples.add(sample);
+            if (samples.size() > MAX_SAMPLES) {
+                samples.remove();
+                hasFirstSample = false;
             }
             waiting.removeIf(one -> {
-                boolean isReady = reaches(move.durable(), one.entry());
+                boolean isReady = reaches(sample.durable(), one.entry());
                 if (isReady) {
                     ready.add(one.then());
                 }
@@ -45,54 +45,62 @@ final class LogTimestamps {
         ready.forEach(Runnable::run);
     }
 
-    /** Whether a log that ends with {@code last} can have {@code entry}: what was at its index in an earlier term is another one. */
+    /**
+     * Returns whether a log that ends with {@code last} can contain {@code entry}. An entry at that index from an
+     * earlier term is a different one.
+     */
     private static boolean reaches(LogPosition last, LogPosition entry) {
         return last.index() >= entry.index() && last.term() >= entry.term();
     }
 
-    /** When {@code entry} came into the log. */
+    /** Returns when {@code entry} was appended. */
     synchronized OptionalLong appended(LogPosition entry) {
-        OptionalLong since = since(move -> reaches(move.last(), entry));
-        // What was not on disk at the first move that was heard of had just come.
-        return since.isEmpty() && isFirstKnown && !moves.isEmpty() && isBetween(entry, moves.element())
-                ? OptionalLong.of(moves.element().atNanos())
+        OptionalLong since = since(sample -> reaches(sample.last(), entry));
+        // An entry that was not yet durable in the very first sample had just been appended.
+        return since.isEmpty() && hasFirstSample && !samples.isEmpty() && isBetween(entry, samples.element())
+                ? OptionalLong.of(samples.element().atNanos())
                 : since;
     }
 
-    private static boolean isBetween(LogPosition entry, Move move) {
-        return !reaches(move.durable(), entry) && reaches(move.last(), entry);
+    private static boolean isBetween(LogPosition entry, Sample sample) {
+        return !reaches(sample.durable(), entry) && reaches(sample.last(), entry);
     }
 
-    /** When this node had {@code entry} on its disk. */
+    /** Returns when {@code entry} became durable on this node. */
     synchronized OptionalLong durable(LogPosition entry) {
-        return since(move -> reaches(move.durable(), entry));
+        return since(sample -> reaches(sample.durable(), entry));
     }
 
-    /** When this node knew that the entry at {@code index} is committed. */
+    /** Returns when this node learned that the entry at {@code index} is committed. */
     synchronized OptionalLong committed(long index) {
-        return since(move -> move.committed() >= index);
+        return since(sample -> sample.committed() >= index);
     }
 
-    /** From which move on all have {@code reached} it; empty if the last has not, or if all that are remembered have. */
-    private OptionalLong since(Predicate<Move> reached) {
+    /**
+     * Returns the time from which all samples satisfy {@code reached}; empty if the latest does not, or if all retained
+     * ones do.
+     */
+    private OptionalLong since(Predicate<Sample> reached) {
         OptionalLong since = OptionalLong.empty();
-        Iterator<Move> backwards = moves.descendingIterator();
+        Iterator<Sample> backwards = samples.descendingIterator();
         while (backwards.hasNext()) {
-            Move move = backwards.next();
-            if (!reached.test(move)) {
+            Sample sample = backwards.next();
+            if (!reached.test(sample)) {
                 return since;
             }
-            since = OptionalLong.of(move.atNanos());
+            since = OptionalLong.of(sample.atNanos());
         }
         return OptionalLong.empty();
     }
 
-    /** Runs {@code then} once this node has {@code entry} on its disk, perhaps at once, perhaps on the group's own thread. */
+    /**
+     * Runs {@code then} once {@code entry} is durable on this node, either immediately or on the group's own thread.
+     */
     void whenDurable(LogPosition entry, Runnable then) {
         synchronized (this) {
-            boolean isDurable = !moves.isEmpty() && reaches(moves.getLast().durable(), entry);
+            boolean isDurable = !samples.isEmpty() && reaches(samples.getLast().durable(), entry);
             if (!isDurable) {
-                if (waiting.size() < MOST_WAITING) {
+                if (waiting.size() < MAX_WAITING) {
                     waiting.add(new Waiting(entry, then));
                 }
                 return;

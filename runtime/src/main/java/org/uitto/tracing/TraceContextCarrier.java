@@ -6,7 +6,9 @@ import io.opentelemetry.context.propagation.TextMapGetter;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The context of a span as it travels between nodes: the headers of W3C Trace Context, in one line of text with tabs between them. */
+/**
+ * Encodes a span context for propagation between nodes: the W3C Trace Context headers in one line, separated by tabs.
+ */
 final class TraceContextCarrier {
     private static final W3CTraceContextPropagator HEADERS = W3CTraceContextPropagator.getInstance();
 
@@ -25,7 +27,7 @@ final class TraceContextCarrier {
         return line.toString();
     }
 
-    /** What {@link #write} made; a context without a span if it is nothing of the kind. */
+    /** Decodes the output of {@link #write}. Malformed input gives a context without a span. */
     static Context read(String line) {
         Map<String, String> headers = new TreeMap<>();
         for (String header : line.split("\t", -1)) {

@@ -8,10 +8,10 @@ import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 
 /**
- * An entry of a log that is a command's, and where that is traced. As text, in which nodes tell it each other: group, term, index and
- * context, with spaces between them.
+ * A log entry with the trace context of its command. Nodes exchange it as text: group, term, index and context,
+ * separated by spaces.
  *
- * @param context as {@link TraceContextCarrier} writes it
+ * @param context the context, encoded by {@link TraceContextCarrier}
  */
 record TracedEntry(GroupId group, long term, long index, String context) implements NoSerializationVerificationNeeded {
     private static final Pattern TEXT =
@@ -25,7 +25,7 @@ record TracedEntry(GroupId group, long term, long index, String context) impleme
         return group + " " + term + " " + index + " " + context;
     }
 
-    /** Empty if {@code text} is nothing of the kind. */
+    /** Parses the text form; empty if it is malformed. */
     static Optional<TracedEntry> ofText(String text) {
         Matcher found = TEXT.matcher(text);
         return found.matches()

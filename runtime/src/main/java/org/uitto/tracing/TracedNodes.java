@@ -24,28 +24,28 @@ import org.uitto.concurrent.internal.Stages;
 import org.uitto.failure.internal.UserFailures;
 
 /**
- * Runs on each node that is traced, and has all of them know which entries of their logs are on which traces: so each tells when it has
- * written them. They talk in plain text, and only to those where this actor is found: nodes that are not traced, or of a version that
- * knows nothing of traces, hear nothing.
+ * The actor on each traced node that announces which log entries belong to which traces, so that every node can report
+ * its own disk write. The actors exchange plain strings, and only with nodes where this actor exists: untraced nodes
+ * and older versions receive nothing.
  */
 final class TracedNodes extends AbstractBehavior<Object> {
     /**
-     * Has the actor do its work.
+     * Activates the actor.
      *
-     * @param members where nodes would have this actor, this one included
+     * @param members this actor's path on each node, including this one
      */
-    record Begin(List<ActorSelection> members, LogProgressObserver times, DiskWrites writes)
+    record Start(List<ActorSelection> members, LogProgressObserver times, DiskWrites writes)
             implements NoSerializationVerificationNeeded {}
 
-    /** Has the actor rest until it is to begin again. */
-    enum End implements NoSerializationVerificationNeeded {
+    /** Deactivates the actor until the next {@link Start}. */
+    enum Stop implements NoSerializationVerificationNeeded {
         INSTANCE
     }
 
     private static final String NAME = "uitto-traces";
     private static final Id ID = new Id();
 
-    private enum Look implements NoSerializationVerificationNeeded {
+    private enum Discover implements NoSerializationVerificationNeeded {
         INSTANCE
     }
 
@@ -53,18 +53,18 @@ final class TracedNodes extends AbstractBehavior<Object> {
         INSTANCE
     }
 
-    private record Found(ActorSelection node, boolean isThere) implements NoSerializationVerificationNeeded {}
+    private record Discovered(ActorSelection node, boolean isThere) implements NoSerializationVerificationNeeded {}
 
     private record OnDisk(TracedEntry entry) implements NoSerializationVerificationNeeded {}
 
-    /** What a node says to another that it has just found, so that it is found too. */
-    private static final String HERE = "here";
+    /** Sent to a newly discovered node, so that it discovers the sender too. */
+    private static final String HELLO = "here";
 
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
-    private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(3);
+    private static final Duration DISCOVERY_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration RESOLVE_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Well below the smallest frame. */
-    private static final int MOST_CHARACTERS = 16 * 1024;
+    /** Well below the smallest frame size. */
+    private static final int MAX_BATCH_CHARACTERS = 16 * 1024;
 
     private final TimerScheduler<Object> timers;
     private final List<ActorSelection> members;
@@ -72,35 +72,38 @@ final class TracedNodes extends AbstractBehavior<Object> {
     private final DiskWrites writes;
     private final Set<ActorSelection> traced = new LinkedHashSet<>();
     private final List<TracedEntry> onDisk = new ArrayList<>();
-    private StringBuilder news = new StringBuilder();
+    private StringBuilder announcements = new StringBuilder();
     private boolean flushScheduled;
 
-    private TracedNodes(ActorContext<Object> context, TimerScheduler<Object> timers, Begin given) {
+    private TracedNodes(ActorContext<Object> context, TimerScheduler<Object> timers, Start start) {
         super(context);
         this.timers = timers;
-        this.members = given.members();
-        this.times = given.times();
-        this.writes = given.writes();
-        timers.startTimerWithFixedDelay(Look.INSTANCE, Duration.ZERO, LOOK_EVERY);
+        this.members = start.members();
+        this.times = start.times();
+        this.writes = start.writes();
+        timers.startTimerWithFixedDelay(Discover.INSTANCE, Duration.ZERO, DISCOVERY_INTERVAL);
     }
 
-    /** The actor of {@code system}, at rest if it is new; an {@link TracedEntry} that it is told is committed. */
+    /**
+     * Returns the actor of {@code system}, which starts inactive. Send it each {@link TracedEntry} once that is
+     * committed.
+     */
     static ActorRef<Object> of(ActorSystem<?> system) {
         return ID.apply(system).actor;
     }
 
-    /** Where the actor of the node at {@code contact} is, if it has one. */
+    /** Returns a selection of this actor on the node at {@code contact}. */
     static ActorSelection at(String contact, ActorSystem<?> system, String systemName) {
         return Adapter.toClassic(system).actorSelection("pekko://" + systemName + "@" + contact + "/system/" + NAME);
     }
 
-    private static Behavior<Object> atRest() {
+    private static Behavior<Object> inactive() {
         return Behaviors.receive(Object.class)
                 .onMessage(
-                        Begin.class,
-                        begin -> Behaviors.setup(
-                                context -> Behaviors.withTimers(timers -> new TracedNodes(context, timers, begin))))
-                .onAnyMessage(unheard -> Behaviors.same())
+                        Start.class,
+                        start -> Behaviors.setup(
+                                context -> Behaviors.withTimers(timers -> new TracedNodes(context, timers, start))))
+                .onAnyMessage(ignored -> Behaviors.same())
                 .build();
     }
 
@@ -108,47 +111,47 @@ final class TracedNodes extends AbstractBehavior<Object> {
     public Receive<Object> createReceive() {
         return newReceiveBuilder()
                 .onMessage(TracedEntry.class, this::onCommitted)
-                .onMessage(String.class, this::onNews)
+                .onMessage(String.class, this::onAnnouncements)
                 .onMessage(OnDisk.class, this::onDisk)
-                .onMessage(Found.class, this::onFound)
+                .onMessage(Discovered.class, this::onDiscovered)
                 .onMessageEquals(Flush.INSTANCE, this::onFlush)
-                .onMessageEquals(Look.INSTANCE, this::onLook)
-                .onMessageEquals(End.INSTANCE, this::onEnd)
+                .onMessageEquals(Discover.INSTANCE, this::onDiscover)
+                .onMessageEquals(Stop.INSTANCE, this::onStop)
                 .build();
     }
 
-    private Behavior<Object> onEnd() {
+    private Behavior<Object> onStop() {
         timers.cancelAll();
-        return atRest();
+        return inactive();
     }
 
-    private Behavior<Object> onLook() {
+    private Behavior<Object> onDiscover() {
         times.keepOnly(Set.copyOf(Raft.get(getContext().getSystem()).groups()));
         for (ActorSelection member : members) {
             getContext()
                     .pipeToSelf(
-                            Stages.direct(member.resolveOne(ANSWERED_WITHIN)),
-                            (found, failure) -> new Found(member, failure == null && isElsewhere(found)));
+                            Stages.direct(member.resolveOne(RESOLVE_TIMEOUT)),
+                            (found, failure) -> new Discovered(member, failure == null && isRemote(found)));
         }
         return this;
     }
 
-    private static boolean isElsewhere(org.apache.pekko.actor.ActorRef found) {
+    private static boolean isRemote(org.apache.pekko.actor.ActorRef found) {
         return !found.path().address().hasLocalScope();
     }
 
-    private Behavior<Object> onFound(Found found) {
+    private Behavior<Object> onDiscovered(Discovered found) {
         if (!found.isThere()) {
             traced.remove(found.node());
         } else if (traced.add(found.node())) {
-            tell(found.node(), HERE);
+            tell(found.node(), HELLO);
         }
         return this;
     }
 
-    private Behavior<Object> onNews(String text) {
-        if (text.equals(HERE)) {
-            return onLook();
+    private Behavior<Object> onAnnouncements(String text) {
+        if (text.equals(HELLO)) {
+            return onDiscover();
         }
         text.lines().forEach(line -> TracedEntry.ofText(line).ifPresent(this::awaitDisk));
         return this;
@@ -156,10 +159,10 @@ final class TracedNodes extends AbstractBehavior<Object> {
 
     private Behavior<Object> onCommitted(TracedEntry entry) {
         awaitDisk(entry);
-        if (news.length() > MOST_CHARACTERS) {
-            tellNews();
+        if (announcements.length() > MAX_BATCH_CHARACTERS) {
+            sendAnnouncements();
         }
-        news.append(entry.toText()).append('\n');
+        announcements.append(entry.toText()).append('\n');
         scheduleFlush();
         return this;
     }
@@ -176,7 +179,7 @@ final class TracedNodes extends AbstractBehavior<Object> {
         return this;
     }
 
-    /** Behind what is already in the mailbox, so that it all goes together. */
+    /** Flushes after the messages that are already in the mailbox, so that they form one batch. */
     private void scheduleFlush() {
         if (!flushScheduled) {
             flushScheduled = true;
@@ -186,21 +189,21 @@ final class TracedNodes extends AbstractBehavior<Object> {
 
     private Behavior<Object> onFlush() {
         flushScheduled = false;
-        tellNews();
+        sendAnnouncements();
         try {
             writes.trace(onDisk);
-        } catch (Throwable e) { // Of a sampler or processor that a user has given to OpenTelemetry.
-            getContext().getLog().debug("Writes to the disk can't be traced", UserFailures.contain(e));
+        } catch (Throwable e) { // Thrown by a user's OpenTelemetry sampler or processor.
+            getContext().getLog().debug("Cannot trace disk writes", UserFailures.contain(e));
         }
         onDisk.clear();
         return this;
     }
 
-    private void tellNews() {
-        if (news.length() > 0) {
-            String text = news.toString();
+    private void sendAnnouncements() {
+        if (announcements.length() > 0) {
+            String text = announcements.toString();
             traced.forEach(node -> tell(node, text));
-            news = new StringBuilder();
+            announcements = new StringBuilder();
         }
     }
 
@@ -208,13 +211,13 @@ final class TracedNodes extends AbstractBehavior<Object> {
         node.tell(text, org.apache.pekko.actor.ActorRef.noSender());
     }
 
-    /** Keeps the one actor of an actor system: others know it by its name, which no second can have. */
-    private record Kept(ActorRef<Object> actor) implements Extension {}
+    /** Holds the system's single instance of the actor, whose name must be unique. */
+    private record ActorHolder(ActorRef<Object> actor) implements Extension {}
 
-    private static final class Id extends ExtensionId<Kept> {
+    private static final class Id extends ExtensionId<ActorHolder> {
         @Override
-        public Kept createExtension(ActorSystem<?> system) {
-            return new Kept(system.systemActorOf(atRest(), NAME, DispatcherSelector.defaultDispatcher()));
+        public ActorHolder createExtension(ActorSystem<?> system) {
+            return new ActorHolder(system.systemActorOf(inactive(), NAME, DispatcherSelector.defaultDispatcher()));
         }
     }
 }

@@ -12,23 +12,23 @@ import org.uitto.Raft;
 import org.uitto.log.NodeId;
 
 /**
- * The ways of commands as traces of OpenTelemetry: {@code UittoTracing.bind(system, openTelemetry)}. Needs {@code
- * io.opentelemetry:opentelemetry-api}. Which spans there are, and what they say: {@code docs/operate/tracing.md}. Thread-safe.
+ * Traces commands with OpenTelemetry: {@code UittoTracing.bind(system, openTelemetry)}. Requires
+ * {@code io.opentelemetry:opentelemetry-api}. The spans are listed in {@code docs/operate/tracing.md}. Thread-safe.
  */
 public final class UittoTracing implements AutoCloseable {
-    private final Runnable ends;
-    private final AtomicBoolean hasEnded = new AtomicBoolean();
+    private final Runnable onClose;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    private UittoTracing(Runnable ends) {
-        this.ends = ends;
+    private UittoTracing(Runnable onClose) {
+        this.onClose = onClose;
     }
 
     /**
-     * Traces what callers on {@code system} ask of replicated actors, and what its replicas do for callers anywhere, until the system
-     * ends or what is returned is closed.
+     * Traces the calls that {@code system} makes to replicated actors, and the commands that its replicas handle for
+     * any caller, until the system terminates or the result is closed.
      *
      * @param system a node or a client
-     * @throws IllegalStateException if it is traced already
+     * @throws IllegalStateException if the system is already traced
      */
     public static UittoTracing bind(ActorSystem<?> system, OpenTelemetry openTelemetry) {
         Raft raft = Raft.get(system);
@@ -36,17 +36,17 @@ public final class UittoTracing implements AutoCloseable {
         Tracer tracer = openTelemetry.getTracer("org.uitto");
         LogProgressObserver times = new LogProgressObserver(System::nanoTime);
         if (raft.node().isEmpty()) {
-            return new UittoTracing(operations.follow(new Spans(tracer, times, entry -> {})));
+            return new UittoTracing(operations.follow(new OpenTelemetryTracer(tracer, times, entry -> {})));
         }
         NodeId self = raft.node().get();
         ActorRef<Object> nodes = TracedNodes.of(system);
-        Runnable endsFollowing = operations.follow(new Spans(tracer, times, nodes::tell));
-        Runnable endsTap = operations.tapProgress(times);
-        nodes.tell(new TracedNodes.Begin(members(system, operations), times, new DiskWrites(tracer, self, times)));
+        Runnable removeTracer = operations.follow(new OpenTelemetryTracer(tracer, times, nodes::tell));
+        Runnable unsubscribe = operations.tapProgress(times);
+        nodes.tell(new TracedNodes.Start(members(system, operations), times, new DiskWrites(tracer, self, times)));
         return new UittoTracing(() -> {
-            endsFollowing.run();
-            endsTap.run();
-            nodes.tell(TracedNodes.End.INSTANCE);
+            removeTracer.run();
+            unsubscribe.run();
+            nodes.tell(TracedNodes.Stop.INSTANCE);
         });
     }
 
@@ -57,11 +57,11 @@ public final class UittoTracing implements AutoCloseable {
                 .toList();
     }
 
-    /** Ends it. Commands that are under way are not traced to their end. */
+    /** Stops tracing. The traces of commands in flight remain incomplete. */
     @Override
     public void close() {
-        if (hasEnded.compareAndSet(false, true)) { // By now another may be at work.
-            ends.run();
+        if (isClosed.compareAndSet(false, true)) { // A second close must not stop a later binding.
+            onClose.run();
         }
     }
 }

@@ -1,5 +1,6 @@
 /**
- * Traces for OpenTelemetry: {@link org.uitto.tracing.UittoTracing} is the door. Nothing else knows of them, or of OpenTelemetry.
+ * OpenTelemetry tracing. The entry point is {@link org.uitto.tracing.UittoTracing}. No other package depends on this
+ * one or on OpenTelemetry.
  */
 @NullMarked
 package org.uitto.tracing;

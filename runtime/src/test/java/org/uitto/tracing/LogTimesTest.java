@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.LogPosition;
-import org.uitto.tracing.LogTimestamps.Move;
+import org.uitto.tracing.LogTimestamps.Sample;
 
 class LogTimesTest {
     private final LogTimestamps times = new LogTimestamps();
@@ -17,7 +17,7 @@ class LogTimesTest {
     }
 
     private void moved(long atNanos, long last, long durable, long committed) {
-        times.moved(new Move(atNanos, at(1, last), at(1, durable), committed));
+        times.add(new Sample(atNanos, at(1, last), at(1, durable), committed));
     }
 
     @Test
@@ -50,11 +50,11 @@ class LogTimesTest {
     void doesNotTakeAnEntryForWhatWasAtItsIndexInAnEarlierTerm() {
         moved(90, 5, 5, 5);
         moved(100, 8, 8, 5); // Of a leader that was deposed then.
-        times.moved(new Move(110, at(2, 8), at(1, 8), 5));
+        times.add(new Sample(110, at(2, 8), at(1, 8), 5));
         assertEquals(OptionalLong.of(110), times.appended(at(2, 7)));
         assertEquals(OptionalLong.empty(), times.durable(at(2, 7)));
 
-        times.moved(new Move(120, at(2, 8), at(2, 8), 5));
+        times.add(new Sample(120, at(2, 8), at(2, 8), 5));
 
         assertEquals(OptionalLong.of(110), times.appended(at(2, 7)));
         assertEquals(OptionalLong.of(120), times.durable(at(2, 7)));

@@ -140,15 +140,17 @@ class TracesTest {
         SpanData handle = span(caller, "uitto.handle");
         assertEquals(caller.getSpanContext().getSpanId(), ask.getParentSpanId());
         assertEquals(SpanKind.CLIENT, ask.getKind());
-        assertEquals(Counter.Increment.class.getName(), ask.getAttributes().get(Names.COMMAND));
+        assertEquals(Counter.Increment.class.getName(), ask.getAttributes().get(SpanAttributes.COMMAND));
         assertEquals(ask.getSpanId(), handle.getParentSpanId());
         assertEquals(SpanKind.SERVER, handle.getKind());
-        assertEquals("answered", handle.getAttributes().get(Names.OUTCOME));
+        assertEquals("answered", handle.getAttributes().get(SpanAttributes.OUTCOME));
         assertEquals(
-                ask.getAttributes().get(Names.SESSION), handle.getAttributes().get(Names.SESSION));
+                ask.getAttributes().get(SpanAttributes.SESSION),
+                handle.getAttributes().get(SpanAttributes.SESSION));
         assertEquals(
-                ask.getAttributes().get(Names.NUMBER), handle.getAttributes().get(Names.NUMBER));
-        long index = handle.getAttributes().get(Names.INDEX);
+                ask.getAttributes().get(SpanAttributes.NUMBER),
+                handle.getAttributes().get(SpanAttributes.NUMBER));
+        long index = handle.getAttributes().get(SpanAttributes.INDEX);
         List<SpanData> parts = spans(caller).stream()
                 .filter(span -> span.getParentSpanId().equals(handle.getSpanId())
                         && !span.getName().equals(WRITE))
@@ -158,10 +160,11 @@ class TracesTest {
                 List.of("uitto.propose", "uitto.replicate", "uitto.apply"),
                 parts.stream().map(SpanData::getName).toList());
         for (SpanData part : parts) {
-            assertEquals("counter", part.getAttributes().get(Names.GROUP));
+            assertEquals("counter", part.getAttributes().get(SpanAttributes.GROUP));
             assertEquals(
-                    handle.getAttributes().get(Names.NODE), part.getAttributes().get(Names.NODE));
-            assertEquals(index, part.getAttributes().get(Names.INDEX));
+                    handle.getAttributes().get(SpanAttributes.NODE),
+                    part.getAttributes().get(SpanAttributes.NODE));
+            assertEquals(index, part.getAttributes().get(SpanAttributes.INDEX));
             assertTrue(part.getEndEpochNanos() >= part.getStartEpochNanos(), part.toString());
         }
     }
@@ -189,8 +192,8 @@ class TracesTest {
         for (SpanData write : writes(caller)) {
             SpanData command = Objects.requireNonNull(handled.get(write.getParentSpanId()));
             assertEquals(
-                    command.getAttributes().get(Names.INDEX),
-                    write.getAttributes().get(Names.INDEX));
+                    command.getAttributes().get(SpanAttributes.INDEX),
+                    write.getAttributes().get(SpanAttributes.INDEX));
             assertTrue(write.getEndEpochNanos() >= write.getStartEpochNanos(), write.toString());
             write.getLinks()
                     .forEach(link -> assertTrue(
@@ -201,7 +204,7 @@ class TracesTest {
             assertEquals(
                     50,
                     writes(caller).stream()
-                            .filter(write -> node.equals(write.getAttributes().get(Names.NODE)))
+                            .filter(write -> node.equals(write.getAttributes().get(SpanAttributes.NODE)))
                             .count());
         }
     }
@@ -216,7 +219,7 @@ class TracesTest {
         traceAll();
         Span before = inSpan(() -> increment().toCompletableFuture().join());
         SpanData first = span(before, "uitto.handle");
-        String leader = first.getAttributes().get(Names.NODE);
+        String leader = first.getAttributes().get(SpanAttributes.NODE);
 
         CoordinatedShutdown.get(cluster.system(leader)) // As a crash: it hands nothing over.
                 .run(CoordinatedShutdown.unknownReason(), Optional.of(CoordinatedShutdown.PhaseActorSystemTerminate()))
@@ -227,7 +230,7 @@ class TracesTest {
 
         List<SpanData> handled = spans(during).stream()
                 .filter(span -> span.getName().equals("uitto.handle"))
-                .filter(span -> !span.getAttributes().get(Names.NODE).equals(leader))
+                .filter(span -> !span.getAttributes().get(SpanAttributes.NODE).equals(leader))
                 .toList();
         SpanData ask = spans(during).stream()
                 .filter(span -> span.getName().equals("uitto.ask"))
@@ -241,15 +244,15 @@ class TracesTest {
                         .toList(),
                 "what the proxy tells itself is no command");
         assertEquals(ask.getSpanId(), handled.get(0).getParentSpanId());
-        long term = handled.get(0).getAttributes().get(Names.TERM);
-        assertNotEquals(first.getAttributes().get(Names.TERM), term);
+        long term = handled.get(0).getAttributes().get(SpanAttributes.TERM);
+        assertNotEquals(first.getAttributes().get(SpanAttributes.TERM), term);
         assertEquals(
                 term,
-                ask.getEvents().get(ask.getEvents().size() - 1).getAttributes().get(Names.TERM));
+                ask.getEvents().get(ask.getEvents().size() - 1).getAttributes().get(SpanAttributes.TERM));
     }
 
     private static boolean isIncrement(SpanData ask) {
-        return Counter.Increment.class.getName().equals(ask.getAttributes().get(Names.COMMAND));
+        return Counter.Increment.class.getName().equals(ask.getAttributes().get(SpanAttributes.COMMAND));
     }
 
     @Test
@@ -270,7 +273,7 @@ class TracesTest {
         });
 
         assertEquals(StatusCode.ERROR, span(caller, "uitto.ask").getStatus().getStatusCode());
-        assertEquals("rejected", span(caller, "uitto.handle").getAttributes().get(Names.OUTCOME));
+        assertEquals("rejected", span(caller, "uitto.handle").getAttributes().get(SpanAttributes.OUTCOME));
         assertEquals(StatusCode.UNSET, span(caller, "uitto.read").getStatus().getStatusCode());
     }
 

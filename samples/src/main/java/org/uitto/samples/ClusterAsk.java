@@ -78,6 +78,6 @@ final class ClusterAsk implements AutoCloseable {
 
     @Override
     public void close() {
-        ActorSystems.leave(system);
+        ActorSystems.stopClient(system);
     }
 }

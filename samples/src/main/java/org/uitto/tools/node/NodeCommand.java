@@ -28,13 +28,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code node}: runs one node until it is told to end. */
+/** {@code node}: runs one node until the process is stopped. */
 @Command(
         name = "node",
         description =
-                "Runs a node of a cluster until it is ended (SIGTERM or Ctrl-C). Says in one line when it is ready,"
-                        + " and at each change of its role. At its address in uitto-web.addresses it serves pages for people, and"
-                        + " /metrics for Prometheus, /ready and /live for orchestrators.")
+                "Runs a node of a cluster until it is stopped (SIGTERM or Ctrl-C). Prints one line when it is ready, and one at each role change. At its address in uitto-web.addresses it serves the web pages, /metrics for Prometheus, and /ready and /live for orchestrators.")
 public final class NodeCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -42,7 +40,7 @@ public final class NodeCommand implements Callable<Integer> {
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "The node's settings, such as config/node-a.conf." + EnvironmentSettings.DEFAULT)
+            description = "The node's configuration, such as config/node-a.conf." + EnvironmentSettings.DEFAULT)
     private @Nullable Path config;
 
     @Option(
@@ -51,33 +49,34 @@ public final class NodeCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "ACTOR",
             completionCandidates = SampleActorNames.class,
-            description = "The replicated actors to run, one or several with commas: ${COMPLETION-CANDIDATES}."
-                    + " Default: ${DEFAULT-VALUE}.")
+            description =
+                    "The replicated actors to run, separated by commas: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     private List<SampleActor> actors = List.of(SampleActor.COUNTER);
 
     @Option(
             names = "--end-with-parent",
             hidden = true,
-            description = "End when standard input does, which is when the process that holds its other end is gone.")
-    private boolean endWithParent;
+            description = "Exit when standard input is closed, which happens when the parent process exits.")
+    private boolean exitWithParent;
 
     @Override
     public Integer call() throws InterruptedException {
         Config settings = EnvironmentSettings.ofNode(spec, config);
         PrintWriter out = spec.commandLine().getOut();
-        CompletableFuture<Done> refused = new CompletableFuture<>();
+        CompletableFuture<Done> startFailure = new CompletableFuture<>();
         ActorSystem<NodeGuardian.Input> system =
-                ActorSystems.start(settings, NodeGuardian.create(actors, refused, line -> {
+                ActorSystems.start(settings, NodeGuardian.create(actors, startFailure, line -> {
                     out.println(line);
                     out.flush();
                 }));
-        if (endWithParent) {
+        if (exitWithParent) {
             Optional<InducedFaults> faults =
                     InducedFaults.areLetIn(settings) ? Optional.of(new InducedFaults(system)) : Optional.empty();
-            endWith(System.in, line -> faults.ifPresent(told -> told.obey(line)));
+            exitAtEndOf(System.in, line -> faults.ifPresent(induced -> induced.obey(line)));
         }
         try {
-            refused.applyToEitherAsync(system.getWhenTerminated(), ended -> ended, Runnable::run)
+            startFailure
+                    .applyToEitherAsync(system.getWhenTerminated(), ended -> ended, Runnable::run)
                     .get();
             return wasStopped(system) ? ExitCode.OK : ExitCode.FAILED;
         } catch (ExecutionException e) {
@@ -92,14 +91,12 @@ public final class NodeCommand implements Callable<Integer> {
         }
         PrintWriter err = spec.commandLine().getErr();
         err.println(
-                "The actors of this node have ended, and nobody has stopped this process. Whoever reaches the port for"
-                        + " remoting can do so: let only members and clients reach it, see docs/operate/security.md. Start the node again: its"
-                        + " data are as they were.");
+                "The actor system of this node terminated unexpectedly. A remote message may have stopped it: restrict the remoting port to members and clients, see docs/operate/security.md. Start the node again: its data is unchanged.");
         err.flush();
         return false;
     }
 
-    private static void endWith(InputStream input, Consumer<String> lines) {
+    private static void exitAtEndOf(InputStream input, Consumer<String> lines) {
         Thread watch = new Thread(
                 () -> {
                     try (BufferedReader reader =
@@ -108,7 +105,7 @@ public final class NodeCommand implements Callable<Integer> {
                             lines.accept(line);
                         }
                     } catch (IOException e) {
-                        // As good as its end.
+                        // Treated as the end of the input.
                     }
                     System.exit(ExitCode.OK);
                 },

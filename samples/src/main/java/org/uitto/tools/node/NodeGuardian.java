@@ -38,9 +38,9 @@ import org.uitto.tools.commandline.AgentTraces;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.web.WebAddress;
 
-/** Runs a node's replicas and tells its operator how it fares. */
+/** Runs a node's replicas, and reports their role changes to the operator. */
 final class NodeGuardian extends AbstractBehavior<NodeGuardian.Input> {
-    /** What the guardian hears. */
+    /** The guardian's messages. */
     sealed interface Input extends NoSerializationVerificationNeeded {}
 
     private record Changed(RoleChanged change) implements Input {}
@@ -50,38 +50,38 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Input> {
 
     private record Status(SampleActor actor, Optional<ReplicaStatus> status) implements Input {}
 
-    private enum Ask implements Input {
+    private enum PollStatus implements Input {
         INSTANCE
     }
 
-    private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(200);
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
     private final TimerScheduler<Input> timers;
     private final List<SampleActor> actors;
-    private final CompletableFuture<Done> refused;
-    private final Consumer<String> operator;
+    private final CompletableFuture<Done> startFailure;
+    private final Consumer<String> output;
     private final Raft raft;
     private final String node;
-    private final String contact;
+    private final String ownAddress;
     private boolean ready;
-    private final Map<GroupId, RoleChanged> lastOf = new HashMap<>();
+    private final Map<GroupId, RoleChanged> lastChanges = new HashMap<>();
 
     private NodeGuardian(
             ActorContext<Input> context,
             TimerScheduler<Input> timers,
             List<SampleActor> actors,
-            CompletableFuture<Done> refused,
-            Consumer<String> operator) {
+            CompletableFuture<Done> startFailure,
+            Consumer<String> output) {
         super(context);
         this.timers = timers;
         this.actors = List.copyOf(actors);
-        this.refused = refused;
-        this.operator = operator;
+        this.startFailure = startFailure;
+        this.output = output;
         ActorRef<RoleChanged> changes = context.messageAdapter(RoleChanged.class, Changed::new);
         context.getSystem().eventStream().tell(new EventStream.Subscribe<>(RoleChanged.class, changes));
         this.raft = Raft.get(context.getSystem());
-        AgentTraces.begin(context.getSystem());
+        AgentTraces.bindIfPresent(context.getSystem());
         actors.forEach(actor -> actor.start(context.getSystem()));
         if (actors.contains(SampleActor.ETCD)) {
             EmbeddedEtcd.serve(context.getSystem());
@@ -91,8 +91,8 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Input> {
         }
         this.node = raft.node().orElseThrow().value();
         Config canonical = settings().getConfig("pekko.remote.artery.canonical");
-        this.contact = canonical.getString("hostname") + ":" + canonical.getInt("port");
-        context.getSelf().tell(Ask.INSTANCE);
+        this.ownAddress = canonical.getString("hostname") + ":" + canonical.getInt("port");
+        context.getSelf().tell(PollStatus.INSTANCE);
         if (isChat()) { // Its groups are started with its pages.
             servePages();
         }
@@ -103,8 +103,8 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Input> {
     }
 
     /**
-     * If it can be, once the data is known to be this node's: who can't have it is told so first. Loading the server takes
-     * seconds on a busy machine; meanwhile the operator hears how the groups fare.
+     * Starts the web server, if possible only after the data folder has been accepted, so that a storage error is
+     * reported first. Runs in the background, because loading the server takes seconds on a busy machine.
      */
     private void servePages() {
         ActorSystem<?> system = getContext().getSystem();
@@ -117,24 +117,24 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Input> {
     }
 
     /**
-     * The guardian of a node.
+     * Creates the guardian of a node.
      *
-     * @param refused fails with {@link SettingsRefused} if the node can't start
-     * @param operator is told in lines
+     * @param startFailure fails with {@link SettingsRefused} if the node cannot start
+     * @param output receives the lines for the operator
      */
     static Behavior<Input> create(
-            List<SampleActor> actors, CompletableFuture<Done> refused, Consumer<String> operator) {
+            List<SampleActor> actors, CompletableFuture<Done> startFailure, Consumer<String> output) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             try {
-                return new NodeGuardian(context, timers, actors, refused, operator);
+                return new NodeGuardian(context, timers, actors, startFailure, output);
             } catch (ConfigurationException | ConfigException | SettingsRefused e) {
-                refused.completeExceptionally(inTheOperatorsWords(e));
+                startFailure.completeExceptionally(asSettingsError(e));
                 return Behaviors.empty();
             }
         }));
     }
 
-    private static Throwable inTheOperatorsWords(Throwable failure) {
+    private static Throwable asSettingsError(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         return cause instanceof ConfigurationException || cause instanceof ConfigException
@@ -146,7 +146,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Input> {
     public Receive<Input> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Changed.class, changed -> onChanged(changed.change()))
-                .onMessageEquals(Ask.INSTANCE, this::ask)
+                .onMessageEquals(PollStatus.INSTANCE, this::pollStatus)
                 .onMessage(Status.class, this::onStatus)
                 .onMessage(PagesServed.class, this::onPagesServed)
                 .build();
@@ -154,38 +154,38 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Input> {
 
     private Behavior<Input> onPagesServed(PagesServed served) {
         if (served.failure() != null) {
-            refused.completeExceptionally(inTheOperatorsWords(served.failure()));
+            startFailure.completeExceptionally(asSettingsError(served.failure()));
         }
-        served.address().ifPresent(address -> tell("pages at " + address.url() + "/"));
+        served.address().ifPresent(address -> print("pages at " + address.url() + "/"));
         return this;
     }
 
     private Behavior<Input> onChanged(RoleChanged change) {
         if (actors.stream().noneMatch(actor -> actor.id().equals(change.group().value()))) {
-            return this; // A room of the chat: there may be many.
+            return this; // A chat room, of which there may be many.
         } else if (change.role() == Role.HALTED) {
-            return ask(); // Why, only the status says.
+            return pollStatus(); // Only the status has the reason.
         }
         if (!ready) {
             ready = true;
             if (!isChat()) {
                 servePages();
             }
-            tell("ready at " + contact
+            print("ready at " + ownAddress
                     + dataFolder().map(folder -> ", data in " + folder).orElse("") + ", "
                     + raft.operations().connections());
         }
-        RoleChanged last = lastOf.put(change.group(), change);
+        RoleChanged last = lastChanges.put(change.group(), change);
         boolean sameRole = last != null && last.role() == change.role();
         boolean sameLeader =
                 change.leader().isEmpty() || (last != null && last.leader().equals(change.leader()));
         if (!sameRole || !sameLeader || (last != null && change.role() == Role.LEADER)) {
-            tell(groupPrefix(change.group().value()) + inWords(change));
+            print(groupPrefix(change.group().value()) + describe(change));
         }
         return this;
     }
 
-    private static String inWords(RoleChanged change) {
+    private static String describe(RoleChanged change) {
         String role = change.role().name().toLowerCase(Locale.ROOT).replace('_', '-');
         String leader = change.role() != Role.FOLLOWER
                 ? ""
@@ -193,32 +193,32 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Input> {
         return role + leader + ", term " + change.term();
     }
 
-    private Behavior<Input> ask() {
+    private Behavior<Input> pollStatus() {
         for (SampleActor actor : actors) {
             getContext()
                     .pipeToSelf(
-                            raft.operations().status(actor.id(), contact, ANSWER_WITHIN),
+                            raft.operations().status(actor.id(), ownAddress, STATUS_TIMEOUT),
                             (status, failure) -> new Status(actor, Optional.ofNullable(status)));
         }
         return this;
     }
 
-    private Behavior<Input> onStatus(Status answer) {
-        Optional<String> trouble = answer.status()
+    private Behavior<Input> onStatus(Status reply) {
+        Optional<String> haltReason = reply.status()
                 .map(ReplicaStatus::group)
                 .filter(group -> group.role() == Role.HALTED)
                 .flatMap(GroupStatus::trouble);
-        if (trouble.isPresent() && !ready) {
-            refused.completeExceptionally(new SettingsRefused(trouble.get()));
-        } else if (trouble.isPresent()) {
-            tell(groupPrefix(answer.actor().id()) + "takes no part any more: " + trouble.get());
+        if (haltReason.isPresent() && !ready) {
+            startFailure.completeExceptionally(new SettingsRefused(haltReason.get()));
+        } else if (haltReason.isPresent()) {
+            print(groupPrefix(reply.actor().id()) + "halted: " + haltReason.get());
         } else if (!ready) {
-            timers.startSingleTimer(Ask.INSTANCE, ASK_AGAIN_AFTER);
+            timers.startSingleTimer(PollStatus.INSTANCE, POLL_INTERVAL);
         }
         return this;
     }
 
-    /** Which group a line is about, where that is not clear. */
+    /** Returns the prefix that names a line's group, if the node runs several. */
     private String groupPrefix(String group) {
         return actors.size() == 1 ? "" : group + ": ";
     }
@@ -235,7 +235,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Input> {
         return getContext().getSystem().settings().config();
     }
 
-    private void tell(String line) {
-        operator.accept("node " + node + ": " + line);
+    private void print(String line) {
+        output.accept("node " + node + ": " + line);
     }
 }

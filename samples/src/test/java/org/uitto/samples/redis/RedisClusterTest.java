@@ -163,7 +163,7 @@ class RedisClusterTest {
 
             assertEquals(List.of("jobs", "this"), job.get());
         } finally {
-            ActorSystems.leave(operator);
+            ActorSystems.stopClient(operator);
         }
     }
 

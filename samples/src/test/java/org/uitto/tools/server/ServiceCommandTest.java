@@ -29,7 +29,7 @@ class ServiceCommandTest {
         }
 
         @Override
-        protected Config single(Path data) {
+        protected Config singleNodeConfig(Path data) {
             return ActorSystems.withServerDefaults(ConfigFactory.parseString(settings));
         }
 

@@ -28,13 +28,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code journal}: what to do with the journal of a node that is stopped. */
+/** {@code journal}: offline tools for the journal of a stopped node. */
 @Command(
         name = "journal",
-        description = "Verifies, prints or repairs the journal of a node that is stopped.",
+        description = "Verifies, prints or repairs the journal of a stopped node.",
         synopsisSubcommandLabel = "(verify | dump | repair)")
 public final class JournalCommand {
-    private static final String DIRECTORY = "The folder that uitto.journal.directory of the node says.";
+    private static final String DIRECTORY = "The node's journal folder (uitto.journal.directory).";
 
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
@@ -42,18 +42,17 @@ public final class JournalCommand {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** Called by the command line. */
+    /** Called by picocli. */
     public JournalCommand() {}
 
     @Command(
             name = "verify",
             mixinStandardHelpOptions = true,
             description =
-                    "Verifies every byte and changes nothing. Returns 0 if all that was acknowledged is there, 1 if"
-                            + " not.")
+                    "Verifies every byte and changes nothing. Exits with 0 if all acknowledged data is intact, and with 1 if the journal is corrupt.")
     int verify(
             @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY) Path directory,
-            @Option(names = "--json", description = "Print one object of JSON.") boolean json) {
+            @Option(names = "--json", description = "Print one JSON object.") boolean json) {
         return inspect(directory, inspection -> {
             JournalReport report = inspection.verify();
             if (json) {
@@ -68,12 +67,11 @@ public final class JournalCommand {
     @Command(
             name = "dump",
             mixinStandardHelpOptions = true,
-            description = "Prints every record that can be read as a line of JSON, in the order of the files, deleted"
-                    + " events and older copies among them. Changes nothing. Returns 1 if there is damage, and says on"
-                    + " standard error where.")
+            description =
+                    "Prints every readable record as a line of JSON, in file order, including deleted events and older copies. Changes nothing. If the journal is corrupt, prints the locations on standard error and exits with 1.")
     int dump(
             @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY) Path directory,
-            @Option(names = "--persistence-id", paramLabel = "ID", description = "Only what belongs to this one.")
+            @Option(names = "--persistence-id", paramLabel = "ID", description = "Only records of this persistence id.")
                     @Nullable
                     String persistenceId,
             @Option(
@@ -93,7 +91,7 @@ public final class JournalCommand {
             try (RecordLines lines = new RecordLines(spec.commandLine().getOut(), selection)) {
                 JournalReport report = inspection.records(lines::print);
                 report.findings().forEach(finding -> spec.commandLine().getErr().println(finding));
-                lines.absence().ifPresent(spec.commandLine().getErr()::println);
+                lines.noMatchMessage().ifPresent(spec.commandLine().getErr()::println);
                 return report.isSound() ? ExitCode.OK : ExitCode.FAILED;
             }
         });
@@ -102,29 +100,25 @@ public final class JournalCommand {
     @Command(
             name = "repair",
             mixinStandardHelpOptions = true,
-            description = "Makes a damaged journal one that opens again, and says what is lost. Nothing is deleted: the"
-                    + " old files are moved to a folder damaged-... within DIRECTORY. A persistence id that lost"
-                    + " acknowledged events is refused from then on, until it is discarded. Without --yes this only"
-                    + " says what it would do, and returns 1 if there is anything.")
+            description =
+                    "Repairs a corrupt journal so that it opens again, and reports what is lost. Nothing is deleted: the old files are moved to a folder damaged-... within DIRECTORY. A persistence id that lost acknowledged events is refused from then on, until it is discarded. Without --yes this is a dry run, which exits with 1 if there is anything to repair.")
     int repair(
-            @Mixin OutputFormat answer,
+            @Mixin OutputFormat format,
             @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY) Path directory,
-            @Option(names = "--yes", description = "Do it.") boolean yes,
+            @Option(names = "--yes", description = "Apply the repair.") boolean yes,
             @Option(
                             names = "--discard",
                             paramLabel = "PERSISTENCE_ID",
-                            description = "Give up all events of this one, so that its actor starts empty, or from its"
-                                    + " last snapshot, without the events behind it. Its highest sequence number stays."
-                                    + " For a Raft log only once the node's replica was removed from the group. Can be"
-                                    + " given several times.")
+                            description =
+                                    "Discard all events of this persistence id, so that its actor starts empty, or from its last snapshot without the later events. Its highest sequence number is kept. For a Raft log, use this only after the node's replica was removed from the group. Can be repeated.")
                     @Nullable
                     List<String> discard) {
         Set<String> discarded = discard == null ? Set.of() : new TreeSet<>(discard);
         PrintWriter out = spec.commandLine().getOut();
-        return guarded(directory, () -> {
+        return withErrorMapping(directory, () -> {
             try (JournalRepair repair = yes ? JournalRepair.toChange(directory) : JournalRepair.toLookAt(directory)) {
                 JournalRepair.Plan plan = repair.plan(discarded);
-                if (!answer.isJson()) {
+                if (!format.isJson()) {
                     ReportText.plan(out, plan);
                 }
                 plan.discarded().forEach((id, highest) -> {
@@ -132,21 +126,21 @@ public final class JournalCommand {
                         spec.commandLine()
                                 .getErr()
                                 .println("No record of persistence id \"" + id + "\" can be read."
-                                        + NearestName.question(id, plan.kept()));
+                                        + NearestName.didYouMean(id, plan.kept()));
                     }
                 });
                 if (plan.kind() == JournalRepair.Kind.NONE) {
-                    answer.tell(out, () -> RepairJson.of(plan, false, Optional.empty()));
+                    format.printJson(out, () -> RepairJson.of(plan, false, Optional.empty()));
                     return ExitCode.OK;
                 }
                 if (!yes) {
-                    answer.tell(out, () -> RepairJson.of(plan, false, Optional.empty()));
-                    answer.say(out, "Nothing was changed. To do this, run it again with --yes.");
+                    format.printJson(out, () -> RepairJson.of(plan, false, Optional.empty()));
+                    format.printText(out, "Nothing was changed. To do this, run it again with --yes.");
                     return ExitCode.FAILED;
                 }
                 Optional<Path> old = repair.run(discarded, STAMP.format(Instant.now()), UUID.randomUUID());
-                answer.tell(out, () -> RepairJson.of(plan, true, old));
-                answer.say(
+                format.printJson(out, () -> RepairJson.of(plan, true, old));
+                format.printText(
                         out,
                         "Done."
                                 + old.map(path -> " The old files are in " + path + ".")
@@ -156,22 +150,22 @@ public final class JournalCommand {
         });
     }
 
-    private static int inspect(Path directory, Inspecting task) {
-        return guarded(directory, () -> {
+    private static int inspect(Path directory, InspectionTask task) {
+        return withErrorMapping(directory, () -> {
             try (JournalInspection inspection = JournalInspection.of(new ReadOnlyDirectory(directory))) {
                 return task.run(inspection);
             }
         });
     }
 
-    private static int guarded(Path directory, Task task) {
+    private static int withErrorMapping(Path directory, Task task) {
         try {
             return task.run();
         } catch (JournalRefusedException e) {
             throw new SettingsRefused(e.getMessage());
         } catch (IOException e) {
-            throw new SettingsRefused(
-                    directory + " cannot be read or written: " + e + ". Check the disk, and whose files they are.");
+            throw new SettingsRefused(directory + " cannot be read or written: " + e
+                    + ". Check the disk and the ownership of the files.");
         }
     }
 
@@ -179,7 +173,7 @@ public final class JournalCommand {
         int run() throws IOException;
     }
 
-    private interface Inspecting {
+    private interface InspectionTask {
         int run(JournalInspection inspection) throws IOException;
     }
 }

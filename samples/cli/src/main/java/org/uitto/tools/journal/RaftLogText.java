@@ -15,8 +15,8 @@ import org.uitto.log.store.LogMutations;
 import scala.util.Try;
 
 /**
- * Says in words what an event of Raft's log is. Serializers need an actor system: it is started with the first event that
- * may be one, with Uitto's defaults and whatever the user's settings are.
+ * Decodes the journal events of a Raft log to text. The serializers need an actor system, which is started for the
+ * first candidate event, with Uitto's defaults and regardless of the user's settings.
  */
 final class RaftLogText implements AutoCloseable {
     private static final int KRYO = 710;
@@ -36,7 +36,7 @@ final class RaftLogText implements AutoCloseable {
         }
     }
 
-    /** The changes that the event holds, or empty if it is no event of Raft's log that can be read. */
+    /** Returns the mutations in the event; empty if it is not a readable Raft log event. */
     Optional<String> of(EncodedEvent.Content payload) {
         if (payload.serializerId() != KRYO) {
             return Optional.empty();

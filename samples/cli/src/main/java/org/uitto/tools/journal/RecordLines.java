@@ -17,19 +17,19 @@ import org.uitto.journal.segment.RecordType;
 import org.uitto.tools.commandline.NearestName;
 import org.uitto.tools.terminal.LinePrinter;
 
-/** Prints records of a journal, each as one line of JSON. */
+/** Prints journal records, each as one line of JSON. */
 final class RecordLines implements AutoCloseable {
     private final JsonFactory json = new JsonFactory();
     private final RaftLogText raftLog = new RaftLogText();
     private final PrintWriter out;
     private final Selection selection;
-    private final Set<String> others = new HashSet<>();
-    private boolean isThere;
+    private final Set<String> otherIds = new HashSet<>();
+    private boolean hasMatchingId;
     private boolean hasPrinted;
 
-    /** Which records are to be printed, by whose they are and by bounds of sequence numbers, both inclusive. */
+    /** The filter for records: a persistence id and an inclusive range of sequence numbers. */
     record Selection(Optional<String> persistenceId, long from, long to) {
-        private boolean isOf(JournalRecord found) {
+        private boolean matchesId(JournalRecord found) {
             return persistenceId.isEmpty() || persistenceId.equals(found.persistenceId());
         }
 
@@ -37,7 +37,7 @@ final class RecordLines implements AutoCloseable {
             return from > 1 || to < Long.MAX_VALUE;
         }
 
-        private boolean takes(JournalRecord found) {
+        private boolean matchesRange(JournalRecord found) {
             return !isBounded()
                     || (found.type() == RecordType.EVENTS
                             && found.firstSequenceNr() <= to
@@ -51,12 +51,12 @@ final class RecordLines implements AutoCloseable {
     }
 
     void print(JournalRecord found) throws IOException {
-        if (!selection.isOf(found)) {
-            found.persistenceId().ifPresent(others::add);
+        if (!selection.matchesId(found)) {
+            found.persistenceId().ifPresent(otherIds::add);
             return;
         }
-        isThere = true;
-        if (!selection.takes(found)) {
+        hasMatchingId = true;
+        if (!selection.matchesRange(found)) {
             return;
         }
         hasPrinted = true;
@@ -82,23 +82,23 @@ final class RecordLines implements AutoCloseable {
         LinePrinter.checkIsHeard(out);
     }
 
-    /** Why nothing was printed, in words for whoever asked for something; empty if something was. */
-    Optional<String> absence() {
+    /** Returns why the filter matched nothing; empty if something was printed or there is no filter. */
+    Optional<String> noMatchMessage() {
         if (hasPrinted || (selection.persistenceId.isEmpty() && !selection.isBounded())) {
             return Optional.empty();
         }
-        String whose = selection
+        String ofId = selection
                 .persistenceId
                 .map(id -> " of persistence id \"" + id + "\"")
                 .orElse("");
         return Optional.of(
-                isThere
-                        ? "The journal has records" + whose + ", but no event from " + selection.from + " to "
+                hasMatchingId
+                        ? "The journal has records" + ofId + ", but no event from " + selection.from + " to "
                                 + selection.to + "."
-                        : "The journal has no record" + whose + "."
+                        : "The journal has no record" + ofId + "."
                                 + selection
                                         .persistenceId
-                                        .map(id -> NearestName.question(id, others))
+                                        .map(id -> NearestName.didYouMean(id, otherIds))
                                         .orElse(""));
     }
 
@@ -134,9 +134,9 @@ final class RecordLines implements AutoCloseable {
         }
         byte[] payload = event.payload().toArray();
         generator.writeNumberField("payloadBytes", payload.length);
-        Optional<String> words = raftLog.of(event.payload());
-        if (words.isPresent()) {
-            generator.writeStringField("raftLog", words.get());
+        Optional<String> text = raftLog.of(event.payload());
+        if (text.isPresent()) {
+            generator.writeStringField("raftLog", text.get());
         }
         generator.writeBinaryField("payload", payload);
         generator.writeEndObject();

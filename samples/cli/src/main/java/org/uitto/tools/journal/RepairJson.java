@@ -9,7 +9,7 @@ import org.uitto.journal.segment.JournalFinding;
 import org.uitto.journal.segment.JournalRepair;
 import org.uitto.tools.commandline.JsonLine;
 
-/** What a repair would do, or has done, for programs. */
+/** Renders the plan or result of a repair as JSON. */
 final class RepairJson {
     private RepairJson() {}
 

@@ -10,13 +10,13 @@ import org.uitto.journal.segment.JournalFinding;
 import org.uitto.journal.segment.JournalRepair;
 import org.uitto.journal.segment.JournalReport;
 
-/** Prints what an inspection found, for people or for programs. */
+/** Prints the findings of a journal inspection, as text or JSON. */
 final class ReportText {
     private ReportText() {}
 
     static void lines(PrintWriter out, JournalReport report) {
         report.findings().forEach(finding -> out.println(line(finding)));
-        out.println((report.isSound() ? "Sound: " : "DAMAGED: ") + report.segmentCount() + " segments, "
+        out.println((report.isSound() ? "Intact: " : "CORRUPT: ") + report.segmentCount() + " segments, "
                 + report.readBytes() + " bytes, " + report.eventCount() + " events of " + report.persistenceIds()
                 + " persistence ids.");
     }
@@ -26,20 +26,19 @@ final class ReportText {
         switch (plan.kind()) {
             case NONE -> out.println("There is nothing to repair.");
             case MEND ->
-                out.println("No event is lost. What is not whole is made anew; its old files are moved aside.");
-            case REWRITE -> out.println("Old files are moved aside, and what can be read is written anew.");
+                out.println("No event is lost. The corrupt parts are rebuilt, and their old files are moved aside.");
+            case REWRITE -> out.println("The old files are moved aside, and all readable records are rewritten.");
         }
         plan.lost()
                 .forEach(range -> out.println("Lost: " + range + "; the persistence id is refused from then on, unless"
                         + " it is discarded."));
         if (plan.refusesEveryone()) {
             out.println(
-                    "It cannot be told whose events are lost: every persistence id is refused from then on, unless it"
-                            + " is discarded.");
+                    "The lost events cannot be attributed to a persistence id: every persistence id is refused from then on, unless it is discarded.");
         }
         plan.discarded()
-                .forEach((id, highest) -> out.println("Given up: all events of persistence id \"" + id
-                        + "\"; its highest sequence number, " + highest + ", stays."));
+                .forEach((id, highest) -> out.println("Discarded: all events of persistence id \"" + id
+                        + "\"; its highest sequence number, " + highest + ", is kept."));
         if (plan.kind() == JournalRepair.Kind.REWRITE) {
             out.println((plan.refusesEveryone() ? "Kept, as far as they can be read: " : "Kept with all their events: ")
                     + plan.kept().size() + " persistence ids.");
@@ -47,11 +46,11 @@ final class ReportText {
     }
 
     private static String line(JournalFinding finding) {
-        return word(finding) + ": " + finding.file() + " at offset " + finding.offset()
+        return severity(finding) + ": " + finding.file() + " at offset " + finding.offset()
                 + finding.events().map(events -> ", " + events).orElse("") + ": " + finding.what() + ".";
     }
 
-    private static String word(JournalFinding finding) {
+    private static String severity(JournalFinding finding) {
         return finding.severity() == JournalFinding.Severity.DAMAGE
                 ? "DAMAGE"
                 : finding.severity().name().toLowerCase(Locale.ROOT);

@@ -1,4 +1,4 @@
-/** {@code journal}: looks into a node's journal while the node is stopped, and repairs it. */
+/** {@code journal}: inspects and repairs the journal of a stopped node. */
 @NullMarked
 package org.uitto.tools.journal;
 

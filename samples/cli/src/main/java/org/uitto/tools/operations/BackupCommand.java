@@ -147,12 +147,12 @@ public final class BackupCommand implements Callable<Integer> {
             boolean mayLackGroups =
                     wanted.actors().isEmpty() && !report.silent().isEmpty() && !allowUnreachable;
             boolean isComplete = report.failed().isEmpty() && !mayLackGroups;
-            answer.tell(out, () -> BackupJson.made(name, report, isComplete));
+            answer.printJson(out, () -> BackupJson.made(name, report, isComplete));
             report.wholeAgain()
-                    .forEach(each -> answer.say(
+                    .forEach(each -> answer.printText(
                             out,
                             each + ": written as a whole, for its log does not reach back to the earlier backup."));
-            answer.say(out, BackupText.written(name, report));
+            answer.printText(out, BackupText.written(name, report));
             report.silent()
                     .forEach(contact -> err.println("The node at " + contact
                             + " does not answer. Groups that only it knows of are not in the backup."
@@ -162,7 +162,7 @@ public final class BackupCommand implements Callable<Integer> {
         } catch (CompletionException | IOException e) {
             Throwable cause = e instanceof CompletionException ? e.getCause() : e;
             String reason = BackupText.reason(cause instanceof UncheckedIOException io ? io.getCause() : cause);
-            answer.tell(out, () -> BackupJson.failed(name, reason));
+            answer.printJson(out, () -> BackupJson.failed(name, reason));
             err.println("No backup was made. " + reason);
             return ExitCode.FAILED;
         }

@@ -100,7 +100,7 @@ public final class BalanceCommand implements Callable<Integer> {
             BalancePlan plan = plan(balancing, goal);
             if (plan.obstacle().isPresent()) {
                 String reason = plan.obstacle().get();
-                answer.tell(out(), () -> line(null, "refused", reason));
+                answer.printJson(out(), () -> line(null, "refused", reason));
                 complain("Refused, and nothing has changed: " + reason);
                 return ExitCode.FAILED;
             }
@@ -142,7 +142,7 @@ public final class BalanceCommand implements Callable<Integer> {
         if (!answer.isJson()) {
             BalanceTable.of(plan).forEach(out()::println);
         }
-        answer.say(
+        answer.printText(
                 out(),
                 plan.moves().isEmpty()
                         ? "Each node has its share: nothing is to move."
@@ -164,7 +164,7 @@ public final class BalanceCommand implements Callable<Integer> {
             Move move = left.get(0);
             int count = asked.size() + left.size();
             asked.add(move.group());
-            answer.say(out(), asked.size() + " of " + count + ": " + inWords(move) + ".");
+            answer.printText(out(), asked.size() + " of " + count + ": " + inWords(move) + ".");
             carryOut(balancing, move);
             plan = plan(balancing, goal);
         }
@@ -174,9 +174,9 @@ public final class BalanceCommand implements Callable<Integer> {
         if (plan.obstacle().isEmpty()
                 && plan.moves().isEmpty()
                 && plan.remarks().isEmpty()) {
-            answer.say(out(), "Each node has its share." + released);
+            answer.printText(out(), "Each node has its share." + released);
             if (!coming.isEmpty() || leaving != null) {
-                answer.say(
+                answer.printText(
                         out(),
                         "Let uitto.members name " + plan.shares().keySet() + " on each of them at its next restart.");
             }
@@ -225,7 +225,7 @@ public final class BalanceCommand implements Callable<Integer> {
     }
 
     private void tell(Move move, String result, String reason) {
-        answer.tell(out(), () -> line(move, result, reason));
+        answer.printJson(out(), () -> line(move, result, reason));
     }
 
     /** @param move null if there is none for any group */

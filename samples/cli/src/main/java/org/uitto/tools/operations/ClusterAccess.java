@@ -51,7 +51,7 @@ final class ClusterAccess {
         try {
             return question.apply(Raft.get(system));
         } finally {
-            ActorSystems.leave(system);
+            ActorSystems.stopClient(system);
         }
     }
 }

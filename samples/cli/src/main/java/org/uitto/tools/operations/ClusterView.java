@@ -241,7 +241,7 @@ record ClusterView(
         }
         List<String> known = groups().stream().map(GroupId::value).toList();
         String missed = absent.isEmpty() ? "" : " " + absent + " do not answer, and may have it.";
-        String nearest = NearestName.question(group.value(), known);
+        String nearest = NearestName.didYouMean(group.value(), known);
         String others = !nearest.isEmpty() || known.size() > MAX_NAMED ? "" : " The groups are " + known + ".";
         return Optional.of("No replica of " + group + " answers." + nearest + others + missed);
     }

@@ -48,16 +48,16 @@ public final class GroupsCommand implements Callable<Integer> {
             Optional<String> leader =
                     view.leader(group).map(replica -> replica.node().value());
             rows.add(List.of(group.value(), leader.orElse("-"), String.join(" ", nodes)));
-            answer.tell(
+            answer.printJson(
                     out,
                     () -> new JsonLine()
                             .put("group", group)
                             .put("leader", leader)
                             .put("replicas", nodes));
         }
-        (byNodes ? GroupMap.of(view) : StatusTable.aligned(rows)).forEach(row -> answer.say(out, row));
+        (byNodes ? GroupMap.of(view) : StatusTable.aligned(rows)).forEach(row -> answer.printText(out, row));
         if (byNodes) {
-            answer.say(out, GroupMap.LEGEND);
+            answer.printText(out, GroupMap.LEGEND);
         }
         List<String> troubles = view.troubles();
         troubles.forEach(spec.commandLine().getErr()::println);

@@ -109,10 +109,10 @@ public final class MembersCommand {
             }
             leader.ifPresent(found -> {
                 rows.addAll(rows(found, view.unheard(each)));
-                MembersJson.of(found, view.unheard(each)).forEach(member -> answer.tell(out, () -> member));
+                MembersJson.of(found, view.unheard(each)).forEach(member -> answer.printJson(out, () -> member));
             });
         }
-        StatusTable.aligned(rows).forEach(row -> answer.say(out, row));
+        StatusTable.aligned(rows).forEach(row -> answer.printText(out, row));
         if (groups.isEmpty() && !view.troubles().isEmpty()) {
             view.troubles().forEach(this::complain);
             exitCode = ExitCode.FAILED;
@@ -310,7 +310,7 @@ public final class MembersCommand {
             return told(changing, group, change, outcome, "");
         });
         if (!removed.isEmpty()) {
-            changing.answer.say(
+            changing.answer.printText(
                     spec.commandLine().getOut(),
                     new FormerMembers(done, view).inWords(removed).strip());
         }
@@ -354,7 +354,7 @@ public final class MembersCommand {
     }
 
     private void tell(Changing changing, GroupId group, MembershipOutcome outcome) {
-        changing.answer.tell(spec.commandLine().getOut(), () -> MembersJson.of(group, outcome));
+        changing.answer.printJson(spec.commandLine().getOut(), () -> MembersJson.of(group, outcome));
     }
 
     /** @param removed printed after a change that is done: what may become of the nodes that were removed */
@@ -363,7 +363,7 @@ public final class MembersCommand {
         tell(changing, group, outcome);
         String which = group.equals(changing.group) ? "" : group + ": ";
         switch (outcome.result()) {
-            case DONE -> changing.answer.say(spec.commandLine().getOut(), done(group, change, outcome) + removed);
+            case DONE -> changing.answer.printText(spec.commandLine().getOut(), done(group, change, outcome) + removed);
             case UNDER_WAY ->
                 complain("Begun, and not done yet; " + group + " goes on with it by itself. " + outcome.reason()
                         + " Look at \"members list " + group + "\".");
@@ -389,7 +389,7 @@ public final class MembersCommand {
                 .filter(node -> Member.UNKNOWN.equals(change.voters().get(node)));
         return Stream.concat(change.removed().stream(), promoted)
                 .filter(node -> !members.contains(node.value()))
-                .map(node -> NearestName.question(node.value(), members))
+                .map(node -> NearestName.didYouMean(node.value(), members))
                 .findFirst()
                 .orElse("");
     }

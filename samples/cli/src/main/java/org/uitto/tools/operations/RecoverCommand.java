@@ -109,7 +109,7 @@ public final class RecoverCommand implements Callable<Integer> {
         }));
         if (!yes && !possible.isEmpty()) {
             possible.forEach(plan -> tell(plan, "preview", ""));
-            answer.say(
+            answer.printText(
                     out(),
                     "Nothing was changed. Copy the data folders of these nodes first, if you can. To do this, run it again with --yes.");
             return isOk ? ExitCode.OK : ExitCode.FAILED;
@@ -122,7 +122,7 @@ public final class RecoverCommand implements Callable<Integer> {
             isOk &= outcome.result() == RecoveryOutcome.Result.DONE;
             tell(plan, StatusTable.inWords(outcome.result()), outcome.reason());
             switch (outcome.result()) {
-                case DONE -> answer.say(out(), RecoveryText.done(plan));
+                case DONE -> answer.printText(out(), RecoveryText.done(plan));
                 case PARTLY_DONE -> complain(plan.actor() + " goes on, and not all is done. " + outcome.reason());
                 case REFUSED -> complain(plan.actor() + ": refused, and nothing has changed. " + outcome.reason());
                 case UNKNOWN -> complain(plan.actor() + ": " + outcome.reason());
@@ -135,7 +135,7 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     private void tell(RecoveryPlan plan, String result, String reason) {
-        answer.tell(out(), () -> RecoveryJson.of(plan, result, reason));
+        answer.printJson(out(), () -> RecoveryJson.of(plan, result, reason));
     }
 
     private PrintWriter out() {

@@ -123,7 +123,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 if (!answer.isJson()) {
                     BackupText.print(spec.commandLine().getOut(), backup);
                 }
-                answer.tell(spec.commandLine().getOut(), () -> BackupJson.preview(backup));
+                answer.printJson(spec.commandLine().getOut(), () -> BackupJson.preview(backup));
                 return ExitCode.OK;
             }
             Config settings = EnvironmentSettings.ofNode(spec, config);
@@ -134,22 +134,22 @@ public final class RestoreCommand implements Callable<Integer> {
                     .toList();
             int count = restored.actors().size();
             PrintWriter out = spec.commandLine().getOut();
-            answer.tell(out, () -> BackupJson.restored(restored, others));
-            answer.say(
+            answer.printJson(out, () -> BackupJson.restored(restored, others));
+            answer.printText(
                     out,
                     "Restored " + count + (count == 1 ? " group" : " groups") + " to node " + restored.node()
                             + ". Start it"
                             + (others.isEmpty() ? "." : ", and " + others + " with empty data folders."));
             if (!restored.folders().isEmpty()) {
                 Path log = restored.folders().get(restored.folders().size() - 1);
-                answer.say(
+                answer.printText(
                         out,
                         "When it starts it has to say \"data in " + log
                                 + "\". If not, stop all nodes at once: it was started from another folder, and has nothing.");
             }
             restored.elsewhere()
                     .forEach(
-                            (name, first) -> answer.say(
+                            (name, first) -> answer.printText(
                                     out,
                                     name + " begins on node " + first
                                             + ": restore it there too, with the settings of that node, before any node is started."));
@@ -158,11 +158,11 @@ public final class RestoreCommand implements Callable<Integer> {
             String reason = pipe != null && e instanceof UnusableBackupException
                     ? BackupText.reason(e).replace(pipe.file().toString(), "The input")
                     : BackupText.reason(e);
-            answer.tell(spec.commandLine().getOut(), () -> BackupJson.refused(reason));
+            answer.printJson(spec.commandLine().getOut(), () -> BackupJson.refused(reason));
             spec.commandLine().getErr().println("Nothing was restored. " + reason);
             return ExitCode.REFUSED;
         } catch (SettingsRefused e) {
-            answer.tell(spec.commandLine().getOut(), () -> BackupJson.refused(BackupText.reason(e)));
+            answer.printJson(spec.commandLine().getOut(), () -> BackupJson.refused(BackupText.reason(e)));
             throw e;
         }
     }

@@ -95,7 +95,7 @@ public final class SnapshotCommand implements Callable<Integer> {
                 .flatMap(configuration -> configuration.members().keySet().stream())
                 .map(NodeId::value)
                 .toList();
-        return "Its members are " + known + "." + NearestName.question(String.valueOf(node), known);
+        return "Its members are " + known + "." + NearestName.didYouMean(String.valueOf(node), known);
     }
 
     /** How many members were not there to be asked; each is named. */
@@ -143,7 +143,7 @@ public final class SnapshotCommand implements Callable<Integer> {
     }
 
     private void tell(GroupId group, @Nullable NodeId on, String result, Optional<Long> index, String reason) {
-        answer.tell(
+        answer.printJson(
                 spec.commandLine().getOut(),
                 () -> new JsonLine()
                         .put("group", group)
@@ -154,7 +154,7 @@ public final class SnapshotCommand implements Callable<Integer> {
     }
 
     private void say(String words) {
-        answer.say(spec.commandLine().getOut(), words);
+        answer.printText(spec.commandLine().getOut(), words);
     }
 
     private void complain(String words) {

@@ -89,12 +89,12 @@ public final class TransferCommand implements Callable<Integer> {
         String leader = outcome.leader().map(NodeId::value).orElse("nobody known");
         if (target.isPresent() && target.equals(outcome.leader())) {
             tell(group, StatusTable.inWords(TransferOutcome.Result.TRANSFERRED), outcome.leader(), "");
-            answer.say(spec.commandLine().getOut(), leader + " leads " + group + ".");
+            answer.printText(spec.commandLine().getOut(), leader + " leads " + group + ".");
             return ExitCode.OK; // Whether or not it did before.
         }
         tell(group, StatusTable.inWords(outcome.result()), outcome.leader(), outcome.reason());
         switch (outcome.result()) {
-            case TRANSFERRED -> answer.say(spec.commandLine().getOut(), leader + " leads " + group + ".");
+            case TRANSFERRED -> answer.printText(spec.commandLine().getOut(), leader + " leads " + group + ".");
             case ABANDONED ->
                 complain(leader + " leads " + group + " on: nothing came of it in time. " + outcome.reason()
                         + " Look at \"status " + group + "\" and try again.");
@@ -118,7 +118,7 @@ public final class TransferCommand implements Callable<Integer> {
     }
 
     private void tell(GroupId group, String result, Optional<NodeId> leader, String reason) {
-        answer.tell(
+        answer.printJson(
                 spec.commandLine().getOut(),
                 () -> new JsonLine()
                         .put("group", group)

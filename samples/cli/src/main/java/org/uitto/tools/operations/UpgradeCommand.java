@@ -60,7 +60,7 @@ public final class UpgradeCommand implements Callable<Integer> {
                 return ExitCode.FAILED;
             } else if (plan.due().isEmpty()) {
                 view.groups().forEach(group -> tell(group, "done", UpgradePlan.agreed(view, group), ""));
-                answer.say(out(), "All groups have agreed on version " + plan.version() + ".");
+                answer.printText(out(), "All groups have agreed on version " + plan.version() + ".");
                 return ExitCode.OK;
             } else if (!plan.obstacles().isEmpty()) {
                 String reasons = String.join(" ", plan.obstacles());
@@ -76,14 +76,14 @@ public final class UpgradeCommand implements Callable<Integer> {
         plan.due().forEach(group -> {
             int agreed = UpgradePlan.agreed(view, group);
             tell(group, "preview", agreed, "");
-            answer.say(
+            answer.printText(
                     out(),
                     group + " goes by version " + agreed + ", and all its nodes speak version " + plan.version() + ".");
         });
         if (!answer.isJson()) {
             LinePrinter.lines(out(), MEANING);
         }
-        answer.say(out(), "Nothing was changed. To do this, run it again with --yes.");
+        answer.printText(out(), "Nothing was changed. To do this, run it again with --yes.");
         return ExitCode.OK;
     }
 
@@ -104,7 +104,7 @@ public final class UpgradeCommand implements Callable<Integer> {
                     isDone ? plan.version() : UpgradePlan.agreed(view, group),
                     outcome.reason());
             if (isDone) {
-                answer.say(out(), group + " has agreed on version " + plan.version() + ".");
+                answer.printText(out(), group + " has agreed on version " + plan.version() + ".");
             } else {
                 complain(group + " has not agreed on version " + plan.version() + " yet. " + outcome.reason()
                         + " Run the same command again.");
@@ -116,7 +116,7 @@ public final class UpgradeCommand implements Callable<Integer> {
     }
 
     private void tell(GroupId group, String result, int agreed, String reason) {
-        answer.tell(
+        answer.printJson(
                 out(),
                 () -> new JsonLine()
                         .put("group", group)

@@ -38,7 +38,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
 
     /** Returns the settings of a single-node cluster. */
     static Config single(Path data) {
-        return ServingNode.alone(data, "etcd");
+        return ServingNode.singleNodeConfig(data, "etcd");
     }
 
     /**
@@ -91,7 +91,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
 
     /** Returns the error, if the server stopped because its replica failed. */
     Optional<String> trouble() {
-        return node.trouble();
+        return node.haltReason();
     }
 
     /** Stops the server. Its data is kept. */

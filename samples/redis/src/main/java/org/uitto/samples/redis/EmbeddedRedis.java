@@ -37,7 +37,7 @@ public final class EmbeddedRedis implements AutoCloseable {
 
     /** Returns the settings of a single-node cluster. */
     static Config single(Path data) {
-        return ServingNode.alone(data, "redis");
+        return ServingNode.singleNodeConfig(data, "redis");
     }
 
     /**

@@ -20,7 +20,7 @@ public final class RedisCommand extends ServiceCommand {
     }
 
     @Override
-    protected Config single(Path data) {
+    protected Config singleNodeConfig(Path data) {
         return EmbeddedRedis.single(data);
     }
 

@@ -69,9 +69,9 @@ record RedisSettings(
         String cluster = all.settings().getString(all.path("cluster"));
         if (!cluster.matches("on|off|auto|true|false")) {
             throw new SettingsRefused(
-                    all.place(all.path("cluster")) + "\"" + cluster + "\" is neither on, off nor auto.");
+                    all.location(all.path("cluster")) + "\"" + cluster + "\" is neither on, off nor auto.");
         } else if (cluster.matches("off|false") && all.settings().getLong(all.path("groups")) > 1) {
-            throw new SettingsRefused(all.place(all.path("cluster")) + "it can't be off while " + all.path("groups")
+            throw new SettingsRefused(all.location(all.path("cluster")) + "it can't be off while " + all.path("groups")
                     + " is more than 1: only Redis Cluster clients can find the leaders of several groups.");
         }
         return cluster;

@@ -18,7 +18,9 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.Raft;
 
-/** Actor systems of the samples: made from an operator's file, or refused with words for the operator. */
+/**
+ * Starts and stops the actor systems of the commands, and turns configuration errors into messages for the operator.
+ */
 public final class ActorSystems {
     private static final String SYSTEM_NAME = "uitto.system-name";
     private static final String NODE = "uitto.node";
@@ -26,31 +28,31 @@ public final class ActorSystems {
     private static final String PORT = "pekko.remote.artery.canonical.port";
     private static final String BIND_TIMEOUT = "pekko.remote.artery.bind.bind-timeout";
     private static final long TERMINATION_SECONDS = 60;
-    private static final long LEAVE_SECONDS = 5;
+    private static final long CLIENT_TERMINATION_SECONDS = 5;
 
     private ActorSystems() {}
 
     /**
-     * What is in {@code file} and what it includes, over what belongs to the samples' own code.
+     * Loads {@code file} and its includes over the defaults.
      *
-     * @throws SettingsRefused if it can't be read
+     * @throws SettingsRefused if it cannot be read or parsed
      */
     public static Config load(Path file) {
         if (!Files.isRegularFile(file)) {
-            throw new SettingsRefused(file + ": there is no such file. Name a file such as config/node-a.conf.");
+            throw new SettingsRefused(file + ": no such file. Specify a file such as config/node-a.conf.");
         }
         FileEncoding.problem(file).ifPresent(problem -> {
             throw new SettingsRefused(problem);
         });
         try {
-            // Absolute, so that what it includes is looked for beside it.
+            // Absolute, so that includes are resolved relative to the file.
             Config own = ConfigFactory.parseFile(
                     file.toAbsolutePath().toFile(),
                     ConfigParseOptions.defaults().setAllowMissing(false).setIncluder(FileEncoding.checkingIncluder()));
             return withDefaults(own);
         } catch (ConfigException.IO e) {
-            throw new SettingsRefused(file + ": it, or a file that it includes, can't be read: " + e.getMessage()
-                    + ". Included files are looked for beside the one that includes them.");
+            throw new SettingsRefused(file + ": cannot read it, or a file that it includes: " + e.getMessage()
+                    + ". Includes are resolved relative to the including file.");
         } catch (ConfigException e) {
             throw new SettingsRefused(FileEncoding.problem(e).orElse(String.valueOf(e.getMessage())));
         }
@@ -67,9 +69,9 @@ public final class ActorSystems {
     }
 
     /**
-     * An actor system that hosts no replica.
+     * Starts an actor system that hosts no replica.
      *
-     * @throws SettingsRefused if it can't be started with {@code settings}
+     * @throws SettingsRefused if it cannot be started with {@code settings}
      */
     public static ActorSystem<Void> startClient(Config settings) {
         if (!settings.getString(NODE).isEmpty()) {
@@ -80,7 +82,7 @@ public final class ActorSystems {
         ActorSystem<Void> system = start(settings, Behaviors.empty());
         try {
             Raft.get(system);
-            AgentTraces.begin(system);
+            AgentTraces.bindIfPresent(system);
             return system;
         } catch (ConfigurationException | ConfigException e) {
             stop(system);
@@ -89,34 +91,37 @@ public final class ActorSystems {
     }
 
     /**
-     * An actor system with {@code guardian}.
+     * Starts an actor system with {@code guardian}.
      *
-     * @throws SettingsRefused if it can't be started with {@code settings}
+     * @throws SettingsRefused if it cannot be started with {@code settings}
      */
     public static <T> ActorSystem<T> start(Config settings, Behavior<T> guardian) {
         try {
             String name = settings.getString(SYSTEM_NAME);
             return ActorSystem.create(guardian, name.isEmpty() ? "uitto" : name, settings);
         } catch (RuntimeException e) {
-            throw refusal(settings, e).orElseThrow(() -> e);
+            throw settingsError(settings, e).orElseThrow(() -> e);
         }
     }
 
-    private static Optional<SettingsRefused> refusal(Config settings, RuntimeException failure) {
+    private static Optional<SettingsRefused> settingsError(Config settings, RuntimeException failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof BindException) {
-                return Optional.of(new SettingsRefused(PORT + " ("
-                        + settings.getValue(PORT).origin().description() + "): can't listen at "
-                        + settings.getString(HOST) + ":" + settings.getString(PORT) + ": "
-                        + String.valueOf(cause.getMessage()).replaceFirst("^\\[.*] ", "")
-                        + ". Is another process there, perhaps this very node? End it, or give this node another"
-                        + " address here and in uitto.members of every node."));
+                return Optional.of(
+                        new SettingsRefused(
+                                PORT + " (" + settings.getValue(PORT).origin().description() + "): can't listen at "
+                                        + settings.getString(HOST) + ":" + settings.getString(PORT) + ": "
+                                        + String.valueOf(cause.getMessage()).replaceFirst("^\\[.*] ", "")
+                                        + ". Is another process using the port, perhaps this same node? Stop it, or give this node another address here and in uitto.members of every node."));
             } else if (cause instanceof TimeoutException) {
-                return Optional.of(new SettingsRefused(BIND_TIMEOUT + " ("
-                        + settings.getValue(BIND_TIMEOUT).origin().description()
-                        + "): the address was not taken within "
-                        + settings.getString(BIND_TIMEOUT) + ", for this machine is very busy. Start the node again, or"
-                        + " set this longer, such as 30 s."));
+                return Optional.of(
+                        new SettingsRefused(
+                                BIND_TIMEOUT + " ("
+                                        + settings.getValue(BIND_TIMEOUT)
+                                                .origin()
+                                                .description() + "): binding the address timed out after "
+                                        + settings.getString(BIND_TIMEOUT)
+                                        + ", because this machine is very busy. Start the node again, or raise this timeout, for example to 30 s."));
             } else if (cause instanceof ConfigException || cause instanceof ConfigurationException) {
                 return Optional.of(new SettingsRefused(String.valueOf(cause.getMessage())));
             }
@@ -124,7 +129,7 @@ public final class ActorSystems {
         return Optional.empty();
     }
 
-    /** Whether this process was asked to end: nothing in it ends the actors before. */
+    /** Returns whether the system terminated because the JVM was asked to exit, which is the only expected cause. */
     public static boolean wasStopped(ActorSystem<?> system) {
         return CoordinatedShutdown.get(system)
                 .getShutdownReason()
@@ -132,22 +137,22 @@ public final class ActorSystems {
                 .isPresent();
     }
 
-    /** Ends {@code system} and waits for that, for a while. */
+    /** Terminates {@code system}, and waits for up to a minute. */
     public static void stop(ActorSystem<?> system) {
-        end(system, TERMINATION_SECONDS)
-                .ifPresent(failure -> system.log().warn("The actor system did not end properly", failure));
+        terminate(system, TERMINATION_SECONDS)
+                .ifPresent(failure -> system.log().warn("The actor system did not terminate cleanly", failure));
     }
 
     /**
-     * Ends a client that has its answer, so that nothing is lost if it does not end in good order: Pekko may wait in vain for
-     * connections that were refused.
+     * Terminates a client that has its reply, and waits only briefly: nothing can be lost, and Pekko may wait for
+     * refused connections until it times out.
      */
-    public static void leave(ActorSystem<?> client) {
-        end(client, LEAVE_SECONDS)
-                .ifPresent(failure -> client.log().debug("The actor system did not end properly", failure));
+    public static void stopClient(ActorSystem<?> client) {
+        terminate(client, CLIENT_TERMINATION_SECONDS)
+                .ifPresent(failure -> client.log().debug("The actor system did not terminate cleanly", failure));
     }
 
-    private static Optional<Exception> end(ActorSystem<?> system, long seconds) {
+    private static Optional<Exception> terminate(ActorSystem<?> system, long seconds) {
         system.terminate();
         try {
             system.getWhenTerminated().toCompletableFuture().get(seconds, TimeUnit.SECONDS);

@@ -4,12 +4,12 @@ import io.opentelemetry.api.GlobalOpenTelemetry;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.tracing.UittoTracing;
 
-/** Traces of a process that was started with OpenTelemetry's Java agent. */
+/** Enables tracing in a process that was started with the OpenTelemetry Java agent. */
 public final class AgentTraces {
     private AgentTraces() {}
 
-    /** Traces what {@code system} asks and does, if there is an agent to tell. */
-    public static void begin(ActorSystem<?> system) {
+    /** Traces {@code system} if the agent is present. */
+    public static void bindIfPresent(ActorSystem<?> system) {
         if (GlobalOpenTelemetry.isSet()) {
             UittoTracing.bind(system, GlobalOpenTelemetry.get());
         }

@@ -8,17 +8,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code completion}: has a shell complete the commands of the command line that it belongs to. */
+/** {@code completion}: prints a shell completion script for the enclosing command line. */
 @Command(
         name = "completion",
         description =
-                "Prints a script with which bash and zsh complete commands, options, files and names that are fixed. To"
-                        + " have it in a shell: source <(${ROOT-COMMAND-NAME} completion)")
+                "Prints a bash and zsh completion script for commands, options, files and fixed names. To enable it in a shell: source <(${ROOT-COMMAND-NAME} completion)")
 public final class CompletionCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** Called by the command line. */
+    /** Called by picocli. */
     public CompletionCommand() {}
 
     @Override

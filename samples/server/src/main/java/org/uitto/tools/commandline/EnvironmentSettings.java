@@ -18,9 +18,9 @@ import picocli.CommandLine.ParameterException;
 
 /** Builds the settings of a node or a client from environment variables, for commands that are given no {@code --config}. */
 public final class EnvironmentSettings {
-    /** Ends the description of an option {@code --config}. */
+    /** The suffix for the description of a {@code --config} option. */
     public static final String DEFAULT =
-            " Default: environment variables such as UITTO_MEMBERS, see docs/operate/runbook.md.";
+            " Default: environment variables such as UITTO_MEMBERS, see docs/operate/deployment.md.";
 
     private static final String NODE = "UITTO_NODE";
     private static final String MEMBERS = "UITTO_MEMBERS";

@@ -2,26 +2,26 @@ package org.uitto.tools.commandline;
 
 import org.uitto.replicated.ReplicationException;
 
-/** What the commands of this jar return to the shell. */
+/** The exit codes of the commands. */
 public final class ExitCode {
-    /** It is done. */
+    /** Success. */
     public static final int OK = 0;
-    /** It failed, or what was to be shown was not so, or the journal is damaged. */
+    /** The command failed, a check did not pass, or the journal is corrupt. */
     public static final int FAILED = 1;
-    /** The command line is wrong. */
+    /** The command line is invalid. */
     public static final int USAGE = 2;
-    /** The settings, the port or the data folder were refused; nothing was started or changed. */
+    /** The configuration, the port or the data folder was rejected; nothing was started or changed. */
     public static final int REFUSED = 3;
-    /** No leader took the command; it had no effect. */
+    /** No leader accepted the command; it had no effect. */
     public static final int NO_LEADER = 4;
-    /** Too many commands wait; this one had no effect. */
+    /** Too many commands are pending; this one had no effect. */
     public static final int OVERLOADED = 5;
-    /** Nobody can tell whether the command took effect. */
+    /** The outcome is unknown: the command may or may not have taken effect. */
     public static final int UNKNOWN = 6;
 
     private ExitCode() {}
 
-    /** How to tell a shell of {@code failure}. */
+    /** Returns the exit code for {@code failure}. */
     public static int of(ReplicationException failure) {
         if (failure instanceof ReplicationException.NotLeader) {
             return NO_LEADER;

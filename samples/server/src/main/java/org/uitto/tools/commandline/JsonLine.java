@@ -11,16 +11,19 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** An object of JSON for programs, on one line, with its fields in the order in which they are put. */
+/** A JSON object that prints on one line, with its fields in insertion order. */
 public final class JsonLine {
     private static final JsonFactory JSON = new JsonFactory();
 
     private final Map<String, @Nullable Object> fields = new LinkedHashMap<>();
 
-    /** One without fields. */
+    /** Creates an empty object. */
     public JsonLine() {}
 
-    /** Adds a field: a number, a truth, another line, a map, a collection or a text; what is not known is null. */
+    /**
+     * Adds a field. The value may be a number, a boolean, a string, another object, a map or a collection; null and an
+     * empty {@code Optional} print as null.
+     */
     public JsonLine put(String field, @Nullable Object value) {
         fields.put(field, value);
         return this;
@@ -59,7 +62,7 @@ public final class JsonLine {
         try (JsonGenerator generator = JSON.createGenerator(text)) {
             write(generator, fields);
         } catch (IOException e) {
-            throw new UncheckedIOException("A text can't fail", e);
+            throw new UncheckedIOException("Writing to a string failed", e);
         }
         return text.toString();
     }

@@ -4,28 +4,32 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the name that was meant, when one was misspelt. */
+/** Suggests a known name for a misspelled one. */
 public final class NearestName {
     private NearestName() {}
 
-    /** A question with the one name of {@code known} that {@code wanted} differs little from, with a blank before it; else nothing. */
-    public static String question(String wanted, Collection<String> known) {
-        return of(wanted, known).map(name -> " Did you mean " + name + "?").orElse("");
+    /**
+     * Returns a "Did you mean" sentence, with a leading space, if exactly one known name is closest to {@code given}
+     * and similar enough; otherwise an empty string.
+     */
+    public static String didYouMean(String given, Collection<String> known) {
+        return of(given, known).map(name -> " Did you mean " + name + "?").orElse("");
     }
 
-    static Optional<String> of(String wanted, Collection<String> known) {
-        int bound = Math.max(1, wanted.length() / 3);
-        if (wanted.length() < 3 || known.contains(wanted)) {
-            return Optional.empty(); // Of such short names each is like every other.
+    static Optional<String> of(String given, Collection<String> known) {
+        int bound = Math.max(1, given.length() / 3);
+        if (given.length() < 3 || known.contains(given)) {
+            return Optional.empty(); // All very short names are similar to each other.
         }
-        int least =
-                known.stream().mapToInt(name -> distance(wanted, name)).min().orElse(Integer.MAX_VALUE);
-        List<String> nearest =
-                known.stream().filter(name -> distance(wanted, name) == least).toList();
-        return least <= bound && nearest.size() == 1 ? Optional.of(nearest.get(0)) : Optional.empty();
+        int minDistance =
+                known.stream().mapToInt(name -> distance(given, name)).min().orElse(Integer.MAX_VALUE);
+        List<String> nearest = known.stream()
+                .filter(name -> distance(given, name) == minDistance)
+                .toList();
+        return minDistance <= bound && nearest.size() == 1 ? Optional.of(nearest.get(0)) : Optional.empty();
     }
 
-    /** How many letters have to be added, left out or replaced, whatever their case. */
+    /** Returns the case-insensitive Levenshtein distance. */
     private static int distance(String one, String other) {
         int[] before = new int[other.length() + 1];
         for (int at = 0; at <= other.length(); at++) {

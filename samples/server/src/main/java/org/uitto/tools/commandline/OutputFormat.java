@@ -4,28 +4,28 @@ import java.io.PrintWriter;
 import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
-/** {@code --json}: whether a command answers people, in words, or programs, in lines of JSON. Complaints are words either way. */
+/** The {@code --json} option, which switches a command's output from text to JSON lines. Errors are always text. */
 public final class OutputFormat {
-    @Option(names = "--json", description = "Print JSON for programs instead of words.")
+    @Option(names = "--json", description = "Print JSON instead of text.")
     private boolean json;
 
-    /** Called by the command line. */
+    /** Called by picocli. */
     public OutputFormat() {}
 
-    /** Whether programs read it. */
+    /** Returns whether the output is JSON. */
     public boolean isJson() {
         return json;
     }
 
-    /** Says something to people. */
-    public void say(PrintWriter out, String words) {
+    /** Prints {@code text}, unless the output is JSON. */
+    public void printText(PrintWriter out, String text) {
         if (!json) {
-            out.println(words);
+            out.println(text);
         }
     }
 
-    /** Says something to programs. */
-    public void tell(PrintWriter out, Supplier<JsonLine> line) {
+    /** Prints {@code line} if the output is JSON. */
+    public void printJson(PrintWriter out, Supplier<JsonLine> line) {
         if (json) {
             out.println(line.get());
         }

@@ -1,10 +1,17 @@
 package org.uitto.tools.commandline;
 
-/** A process can't run with what an operator has given it. The message is for the operator, and all there is to say. */
+/**
+ * Signals that a process cannot run with the given configuration or arguments. The message is complete, and is printed
+ * without a stack trace.
+ */
 public final class SettingsRefused extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** @param message where it is wrong, what is, and what would be right */
+    /**
+     * Creates the exception.
+     *
+     * @param message the location, the problem and the fix
+     */
     public SettingsRefused(String message) {
         super(message);
     }

@@ -1,4 +1,7 @@
-/** What the commands have in common: settings and how they are refused, exit codes, and the start and the end of an actor system. */
+/**
+ * Code shared by all commands: loading and validating the configuration, exit codes, and starting and stopping actor
+ * systems.
+ */
 @NullMarked
 package org.uitto.tools.commandline;
 

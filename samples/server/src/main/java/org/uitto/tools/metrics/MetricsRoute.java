@@ -36,15 +36,16 @@ import org.uitto.metrics.UittoMetrics;
 import org.uitto.tools.web.WebAddress;
 
 /**
- * The meters of a node in Prometheus' format, from the first scrape on: a node that nobody scrapes measures nothing. Whoever scrapes knows the
- * node by its address, which is in the settings or a number. A page from elsewhere that has a browser ask comes by another name.
+ * Serves a node's metrics in the Prometheus format. Meters are registered at the first scrape, so a node that is never
+ * scraped measures nothing. The {@code Host} header must be a configured name or an IP address, which prevents DNS
+ * rebinding from a foreign web page.
  */
 public final class MetricsRoute {
     private static final ContentType TYPE = ContentTypes.parse("text/plain; version=0.0.4; charset=utf-8");
-    private static final Pattern NUMBER = Pattern.compile("[0-9.]+|\\[?[0-9a-fA-F.]*:[0-9a-fA-F:.]*]?");
+    private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]+|\\[?[0-9a-fA-F.]*:[0-9a-fA-F:.]*]?");
 
-    /** How long the first scrape waits for what the groups tell. */
-    private static final long FIRST_WITHIN_NANOS = Duration.ofSeconds(2).toNanos();
+    /** How long the first scrape waits for the groups' meters. */
+    private static final long FIRST_SCRAPE_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final ActorSystem<?> system;
     private final Executor blocking;
@@ -59,19 +60,19 @@ public final class MetricsRoute {
     }
 
     /**
-     * The route, for a path of its own.
+     * Returns the route, to be mounted under its own path.
      *
-     * @param known by which names the nodes are known, besides numbers
+     * @param known the addresses whose host names are accepted, in addition to IP addresses
      */
     public static Route of(ActorSystem<?> system, List<WebAddress> known) {
         MetricsRoute metrics = new MetricsRoute(
                 system,
                 Stream.concat(known.stream().map(WebAddress::host), Stream.of("localhost"))
                         .toList());
-        return pathEndOrSingleSlash(() -> get(() -> extractHost(metrics::answer)));
+        return pathEndOrSingleSlash(() -> get(() -> extractHost(metrics::respond)));
     }
 
-    /** For one scrape at a time. */
+    /** Returns the registry, creating it on first use. Called by one scrape at a time. */
     private PrometheusMeterRegistry meters() {
         if (registry == null) {
             PrometheusMeterRegistry first = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -90,25 +91,24 @@ public final class MetricsRoute {
     private void awaitGroups(PrometheusMeterRegistry first) {
         int count = Math.min(
                 Raft.get(system).groups().size(), system.settings().config().getInt("uitto.metrics.max-groups"));
-        long beganNanos = System.nanoTime();
+        long startNanos = System.nanoTime();
         while (first.find("uitto.group.role").gauges().size() < count
-                && System.nanoTime() - beganNanos < FIRST_WITHIN_NANOS) {
+                && System.nanoTime() - startNanos < FIRST_SCRAPE_TIMEOUT_NANOS) {
             LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
         }
     }
 
-    private Route answer(String host) {
-        return hosts.contains(host) || NUMBER.matcher(host).matches()
-                ? completeWithFuture(next())
+    private Route respond(String host) {
+        return hosts.contains(host) || IP_ADDRESS.matcher(host).matches()
+                ? completeWithFuture(sharedScrape())
                 : complete(
                         StatusCodes.MISDIRECTED_REQUEST,
-                        "This is not " + host
-                                + ". Scrape this node by the address that uitto-web.addresses gives it, by another"
-                                + " name in uitto-web.origins, or by its number.\n");
+                        "Unknown host " + host
+                                + ". Scrape this node by its address in uitto-web.addresses, by a name in uitto-web.origins, or by its IP address.\n");
     }
 
-    /** Whoever asks during a scrape gets what comes of it: however many ask, one thread is at work. */
-    private synchronized CompletableFuture<HttpResponse> next() {
+    /** Concurrent requests share the scrape in progress, so it never takes more than one thread. */
+    private synchronized CompletableFuture<HttpResponse> sharedScrape() {
         if (last.isDone()) {
             last = CompletableFuture.supplyAsync(this::scrape, blocking);
         }

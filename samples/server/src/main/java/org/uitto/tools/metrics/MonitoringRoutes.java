@@ -20,7 +20,7 @@ import org.uitto.tools.web.WebSettings;
 
 /** The routes {@code /ready}, {@code /live} and {@code /metrics} of a node. */
 public final class MonitoringRoutes {
-    private static final Duration READY_WITHIN = Duration.ofSeconds(1);
+    private static final Duration READINESS_TIMEOUT = Duration.ofSeconds(1);
 
     private MonitoringRoutes() {}
 
@@ -49,17 +49,18 @@ public final class MonitoringRoutes {
     }
 
     /**
-     * For an orchestrator, which asks by whatever address it knows: so nothing is said but yes or no. {@code status} tells why not.
+     * The readiness probe. It accepts any {@code Host} header, so it reveals only yes or no; the {@code status} command
+     * gives the reason.
      */
     private static Route ready(ActorSystem<?> system) {
         return pathEndOrSingleSlash(() -> get(() -> onSuccess(
-                Raft.get(system).operations().readiness(READY_WITHIN),
+                Raft.get(system).operations().readiness(READINESS_TIMEOUT),
                 readiness -> readiness.isReady()
                         ? complete("ready\n")
                         : complete(StatusCodes.SERVICE_UNAVAILABLE, "not ready\n"))));
     }
 
-    /** For an orchestrator as well, which restarts the process if there is no yes for long. */
+    /** The liveness probe. An orchestrator restarts the process if it keeps failing. */
     private static Route live(ActorSystem<?> system) {
         return pathEndOrSingleSlash(() -> get(() -> onSuccess(
                 new Live(Adapter.toClassic(system)).get(),

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** What a process holds in memory. */
+/** Reads the resident set size of a process. */
 public final class ResidentMemory {
     private ResidentMemory() {}
 
-    /** What Linux says of the process {@code pid}; other systems are not asked, and 0 is no process. */
+    /** Returns the resident set size of {@code pid}; empty on systems other than Linux, and for pid 0. */
     public static Optional<Long> bytes(long pid) {
         Path status = Path.of("/proc", Long.toString(pid), "status");
         try {
@@ -20,7 +20,7 @@ public final class ResidentMemory {
                     .map(line -> Long.parseLong(line.replaceAll("\\D", "")) * 1024)
                     .findFirst();
         } catch (IOException e) {
-            return Optional.empty(); // The process has just ended.
+            return Optional.empty(); // The process has just exited.
         }
     }
 }

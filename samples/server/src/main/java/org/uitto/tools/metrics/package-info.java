@@ -1,4 +1,4 @@
-/** What a node measures of itself, for Prometheus. */
+/** A node's monitoring endpoints: Prometheus metrics and health probes. */
 @NullMarked
 package org.uitto.tools.metrics;
 

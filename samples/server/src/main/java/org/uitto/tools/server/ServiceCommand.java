@@ -19,9 +19,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Runs a node that serves clients of another system, such as etcd's, until it is told to end: what all such commands have. */
+/**
+ * The base class of commands that run a node for clients of another protocol, such as etcd's, until the process is
+ * stopped.
+ */
 public abstract class ServiceCommand implements Callable<Integer> {
-    /** Where it listens unless something else is asked for: nobody but this machine reaches it. */
+    /** The default listen address, which only this machine can reach. */
     public static final String LOOPBACK = "127.0.0.1";
 
     private final String name;
@@ -34,65 +37,68 @@ public abstract class ServiceCommand implements Callable<Integer> {
             names = "--port",
             paramLabel = "PORT",
             description =
-                    "Where it listens for clients; 0: at any free port. Default: the port that its clients expect, or"
-                            + " with --config what the addresses there say.")
+                    "The port to listen on for clients; 0 for any free port. Default: the protocol's standard port, or with --config the one in the configured addresses.")
     private @Nullable Integer port;
 
     @Option(
             names = "--host",
             paramLabel = "ADDRESS",
-            description = "The address of this machine at which it listens. Default: " + LOOPBACK
-                    + ", or with --config what the addresses there say. Whoever reaches another can read and write all, unless"
-                    + " there is a --trusted-ca-file, or a password in the settings.")
+            description =
+                    "The local address to listen on. Default: " + LOOPBACK
+                            + ", or with --config the one in the configured addresses. On any other address, anyone who can reach the port can read and write all data, unless --trusted-ca-file or a password is configured.")
     private @Nullable String host;
 
     @Option(
             names = "--cert-file",
             paramLabel = "FILE",
-            description = "Clients must speak TLS: this node's certificate.")
+            description = "Require TLS from clients, with this server certificate.")
     private String certificate = "";
 
-    @Option(names = "--key-file", paramLabel = "FILE", description = "The key of that certificate.")
+    @Option(names = "--key-file", paramLabel = "FILE", description = "The private key of that certificate.")
     private String key = "";
 
     @Option(
             names = "--trusted-ca-file",
             paramLabel = "FILE",
-            description = "Only clients with a certificate of this authority are let in.")
-    private String authority = "";
+            description = "Accept only clients with a certificate signed by this CA.")
+    private String trustedCa = "";
 
     @ArgGroup
-    private Place place = new Place();
+    private DataOrConfig source = new DataOrConfig();
 
-    /** Where the data and the other settings are. */
-    static final class Place {
+    /** The mutually exclusive options {@code --data} and {@code --config}. */
+    static final class DataOrConfig {
         @Option(
                 names = "--data",
                 paramLabel = "DIR",
-                description = "The folder for the data of a node by itself. Default: the command's own in data.")
+                description = "The data folder of a single node. Default: a folder in data, named after the command.")
         private @Nullable Path data;
 
         @Option(
                 names = "--config",
                 paramLabel = "FILE",
-                description = "The settings of one node of a cluster, such as config/node-a.conf."
+                description = "The configuration of one node of a cluster, such as config/node-a.conf."
                         + EnvironmentSettings.DEFAULT)
         private @Nullable Path config;
     }
 
-    /** @param name of the command; its settings are in the block {@code uitto-NAME} */
+    /**
+     * Creates the command.
+     *
+     * @param name the command's name; its settings are in the block {@code uitto-NAME}
+     */
     protected ServiceCommand(String name, int defaultPort) {
         this.name = name;
         this.defaultPort = defaultPort;
     }
 
-    /** The settings of a node by itself. */
-    protected abstract Config single(Path data);
+    /** Returns the configuration of a single node. */
+    protected abstract Config singleNodeConfig(Path data);
 
-    /** Where {@code settings} say that nodes serve clients; refuses those that can't be. */
+    /** Returns each node's configured client address, and rejects invalid ones. */
     protected abstract Map<String, Contact> addresses(Config settings);
 
-    /** Starts a node, and returns when it serves. */
+    /** Starts a node, and returns once it is serving. */
     protected abstract ServingNode start(Config settings, String atHost, int atPort);
 
     @Override
@@ -117,8 +123,8 @@ public abstract class ServiceCommand implements Callable<Integer> {
             if (ActorSystems.wasStopped(node.system())) {
                 return ExitCode.OK;
             }
-            String reason = node.trouble().orElse("nobody knows why. Start it again: its data are as they were.");
-            spec.commandLine().getErr().println(name + ": ended, for this node takes no part any more: " + reason);
+            String reason = node.haltReason().orElse("the cause is unknown. Start it again: its data is unchanged.");
+            spec.commandLine().getErr().println(name + ": stopped, because this node has halted: " + reason);
             return ExitCode.FAILED;
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
@@ -142,14 +148,14 @@ public abstract class ServiceCommand implements Callable<Integer> {
     }
 
     private boolean isConfigured() {
-        return place.config != null || (place.data == null && EnvironmentSettings.areGiven());
+        return source.config != null || (source.data == null && EnvironmentSettings.areGiven());
     }
 
     private Config settings() {
         Config settings = isConfigured()
-                ? EnvironmentSettings.ofNode(spec, place.config)
-                : single(place.data == null ? Path.of("data", name) : place.data);
-        Map<String, String> tls = Map.of("cert-file", certificate, "key-file", key, "trusted-ca-file", authority);
+                ? EnvironmentSettings.ofNode(spec, source.config)
+                : singleNodeConfig(source.data == null ? Path.of("data", name) : source.data);
+        Map<String, String> tls = Map.of("cert-file", certificate, "key-file", key, "trusted-ca-file", trustedCa);
         for (Map.Entry<String, String> file : tls.entrySet()) {
             if (!file.getValue().isEmpty()) {
                 settings = settings.withValue(

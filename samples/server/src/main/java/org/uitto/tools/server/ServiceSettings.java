@@ -14,61 +14,61 @@ import org.uitto.node.Contact;
 import org.uitto.tools.commandline.SettingsRefused;
 
 /**
- * The block of a node's settings about clients that it serves, such as etcd's: what all such blocks have.
+ * The settings common to all services that a node offers to clients, such as etcd.
  *
- * @param root the name of the block
+ * @param root the name of the service's block
  */
 public record ServiceSettings(Config settings, String root) {
     /**
-     * What {@code reading} makes of it.
+     * Runs {@code reader}, and translates its exceptions.
      *
-     * @throws SettingsRefused if a setting is out of its range, or of another form
+     * @throws SettingsRefused if a setting is out of range or malformed
      */
-    public <T> T read(Callable<T> reading) {
+    public <T> T read(Callable<T> reader) {
         try {
-            return reading.call();
+            return reader.call();
         } catch (SettingsRefused e) {
             throw e;
         } catch (ConfigException e) {
             throw new SettingsRefused(String.valueOf(e.getMessage()));
         } catch (IllegalArgumentException | SSLException e) {
             throw new SettingsRefused(root + ".tls.cert-file, its key-file or " + root + ".tls.trusted-ca-file: "
-                    + e.getMessage() + ". They must be there, in PEM.");
+                    + e.getMessage() + ". They must exist, and be in PEM format.");
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
     }
 
-    /** The full path of {@code name}. */
+    /** Returns the full path of {@code name}. */
     public String path(String name) {
         return root + "." + name;
     }
 
-    /** A size in bytes. */
-    public long bytes(String name, long least, long most) {
-        return within(name, settings.getBytes(path(name)), least, most);
+    /** Returns a size in bytes, checked against an inclusive range. */
+    public long bytes(String name, long min, long max) {
+        return within(name, settings.getBytes(path(name)), min, max);
     }
 
-    /** A number. */
-    public long number(String name, long least, long most) {
-        return within(name, settings.getLong(path(name)), least, most);
+    /** Returns a number, checked against an inclusive range. */
+    public long number(String name, long min, long max) {
+        return within(name, settings.getLong(path(name)), min, max);
     }
 
-    /** Gives {@code value} if it is from {@code least} to {@code most}. */
-    public long within(String name, long value, long least, long most) {
-        if (value < least || value > most) {
+    /** Returns {@code value} if it is from {@code min} to {@code max}, inclusive. */
+    public long within(String name, long value, long min, long max) {
+        if (value < min || value > max) {
             String unit = name.endsWith("bytes") ? " bytes" : name.endsWith("interval") ? " ms" : "";
-            throw new SettingsRefused(place(path(name)) + value + unit + " is not from " + least + " to " + most + ".");
+            throw new SettingsRefused(location(path(name)) + value + unit + " is not from " + min + " to " + max + ".");
         }
         return value;
     }
 
-    /** Where the setting at {@code path} is, for messages. */
-    public String place(String path) {
+    /** Returns the path and origin of a setting, as a prefix for error messages. */
+    public String location(String path) {
         return path + " (" + settings.getValue(path).origin().description() + "): ";
     }
 
-    /** Where each node serves clients, as far as that is said. */
+    /** Returns the client address of each node that has one configured. */
     public Map<String, Contact> addresses() {
         Map<String, Contact> addresses = new TreeMap<>();
         settings.getObject(path("addresses")).forEach((node, value) -> {
@@ -76,20 +76,20 @@ public record ServiceSettings(Config settings, String root) {
             addresses.put(
                     node,
                     Contact.parse(text)
-                            .orElseThrow(() -> new SettingsRefused(
-                                    place(ConfigUtil.joinPath(root, "addresses", node)) + "\"" + text
-                                            + "\" is no address. Write it as \"127.0.0.1:2379\", with a port from 1 to"
-                                            + " 65535.")));
+                            .orElseThrow(
+                                    () -> new SettingsRefused(
+                                            location(ConfigUtil.joinPath(root, "addresses", node)) + "\"" + text
+                                                    + "\" is not an address. Write it as \"127.0.0.1:2379\", with a port from 1 to 65535.")));
         });
         return addresses;
     }
 
-    /** The same settings for a node that listens elsewhere than they say. */
+    /** Returns the settings without this node's address, for a node that listens on another one. */
     public Config withoutOwnAddress() {
         return settings.withoutPath(ConfigUtil.joinPath(root, "addresses", settings.getString("uitto.node")));
     }
 
-    /** How clients write {@code address}. */
+    /** Returns {@code address} in the form that clients use. */
     public static Contact contact(InetSocketAddress address) {
         String host = address.getHostString();
         return new Contact(host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host, address.getPort());
@@ -105,13 +105,13 @@ public record ServiceSettings(Config settings, String root) {
     /** Returns the TLS files, or empty if clients connect without TLS. */
     public Optional<TlsFiles> tls() {
         Config files = settings.getConfig(path("tls"));
-        String authority = files.getString("trusted-ca-file");
-        if ((files.getString("cert-file") + files.getString("key-file") + authority).isEmpty()) {
+        String trustedCa = files.getString("trusted-ca-file");
+        if ((files.getString("cert-file") + files.getString("key-file") + trustedCa).isEmpty()) {
             return Optional.empty();
         }
         return Optional.of(new TlsFiles(
                 new File(files.getString("cert-file")),
                 new File(files.getString("key-file")),
-                authority.isEmpty() ? Optional.empty() : Optional.of(new File(authority))));
+                trustedCa.isEmpty() ? Optional.empty() : Optional.of(new File(trustedCa))));
     }
 }

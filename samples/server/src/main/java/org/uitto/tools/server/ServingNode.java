@@ -21,7 +21,10 @@ import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.metrics.MonitoringRoutes;
 import org.uitto.tools.web.WebSettings;
 
-/** A node in this process that serves clients of some protocol from a replica: a system of its own, which ends with the replica. */
+/**
+ * An in-process node that serves clients of some protocol from a replica. It has its own actor system, which terminates
+ * if the replica halts.
+ */
 public final class ServingNode implements AutoCloseable {
     private final ActorSystem<Void> system;
     private final URI uri;
@@ -40,7 +43,7 @@ public final class ServingNode implements AutoCloseable {
      * @param data the data directory
      * @param service {@code redis} or {@code etcd}
      */
-    public static Config alone(Path data, String service) {
+    public static Config singleNodeConfig(Path data, String service) {
         Path folder = data.toAbsolutePath();
         Config application = ConfigFactory.parseResources("application.conf")
                 .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true))
@@ -68,13 +71,13 @@ public final class ServingNode implements AutoCloseable {
     }
 
     /**
-     * Starts one, and returns when it serves: in a cluster that takes a majority.
+     * Starts a node, and returns once it is serving. In a cluster, that requires a majority.
      *
-     * @param name what it is, for messages
-     * @param scheme what the address of the node begins with for its clients
-     * @param address where it is to listen
-     * @param serve begins to serve there
-     * @throws SettingsRefused if it can't be
+     * @param name the service's name, for messages
+     * @param scheme the prefix of the URI for clients
+     * @param address the address to listen on
+     * @param serve starts the service
+     * @throws SettingsRefused if the configuration or the address is unusable
      */
     public static ServingNode start(
             String name,
@@ -88,16 +91,16 @@ public final class ServingNode implements AutoCloseable {
             ReplicaWatch replica = serve.apply(system);
             serveMonitoring(system);
             replica.ready().get();
-            // Clients find another node, and whoever looks after this one notices.
+            // Clients then fail over to another node, and the process supervisor notices.
             replica.halted().thenRun(system::terminate);
             return new ServingNode(system, URI.create(scheme + ServiceSettings.contact(address)), replica);
         } catch (InterruptedException e) {
             ActorSystems.stop(system);
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("Interrupted while it started", e);
+            throw new IllegalStateException("Interrupted during startup", e);
         } catch (ExecutionException | RuntimeException e) {
             ActorSystems.stop(system);
-            throw refusal(name, e);
+            throw startupError(name, e);
         }
     }
 
@@ -118,7 +121,7 @@ public final class ServingNode implements AutoCloseable {
         }
     }
 
-    private static RuntimeException refusal(String name, Exception failure) {
+    private static RuntimeException startupError(String name, Exception failure) {
         Throwable cause = failure;
         while ((cause instanceof ExecutionException || cause instanceof CompletionException)
                 && cause.getCause() != null) {
@@ -141,31 +144,31 @@ public final class ServingNode implements AutoCloseable {
         }
     }
 
-    /** What to say when a node can't listen for clients. */
+    /** Returns the error for a failure to bind the client port. */
     public static SettingsRefused cannotListen(String name, InetSocketAddress address, Throwable failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        return new SettingsRefused("Can't listen at " + address.getHostString() + ":" + address.getPort() + ": "
-                + cause.getMessage()
-                + ". Is " + name + " there already, perhaps this very node? End it, or choose another address with"
-                + " --port and --host.");
+        return new SettingsRefused(
+                "Can't listen at " + address.getHostString() + ":" + address.getPort() + ": " + cause.getMessage()
+                        + ". Is " + name
+                        + " already running there, perhaps this same node? Stop it, or choose another address with --port and --host.");
     }
 
-    /** Where clients find it. */
+    /** Returns the URI for clients. */
     public URI uri() {
         return uri;
     }
 
-    /** Its actor system. */
+    /** Returns the node's actor system. */
     public ActorSystem<Void> system() {
         return system;
     }
 
-    /** Why it has ended, if that was because its replica takes no part any more. */
-    public Optional<String> trouble() {
+    /** Returns why the replica has halted, if it has. */
+    public Optional<String> haltReason() {
         return Optional.ofNullable(replica.halted().toCompletableFuture().getNow(null));
     }
 
-    /** Ends it. Its data stay. */
+    /** Stops the node, and keeps its data. */
     @Override
     public void close() {
         ActorSystems.stop(system);

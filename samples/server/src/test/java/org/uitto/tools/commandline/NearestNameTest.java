@@ -14,12 +14,12 @@ class NearestNameTest {
     @ParameterizedTest
     @CsvSource({"countr, counter", "Counter, counter", "conuter, counter", "order, orders"})
     void aNameThatDiffersLittleIsMeant(String wanted, String meant) {
-        assertEquals(" Did you mean " + meant + "?", NearestName.question(wanted, KNOWN));
+        assertEquals(" Did you mean " + meant + "?", NearestName.didYouMean(wanted, KNOWN));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"counter", "none-such", "node-3", "b", "accounts"})
     void elseNothingIsGuessed(String wanted) {
-        assertEquals("", NearestName.question(wanted, KNOWN));
+        assertEquals("", NearestName.didYouMean(wanted, KNOWN));
     }
 }

@@ -9,14 +9,18 @@ import java.util.function.Consumer;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.internal.tracing.CommandTracer;
 
-/** Makes the spans of commands, of those that the sampler wants. */
-final class Spans implements CommandTracer {
+/** Creates the spans of sampled commands. */
+final class OpenTelemetryTracer implements CommandTracer {
     private final Tracer tracer;
     private final LogProgressObserver times;
     private final Consumer<TracedEntry> committed;
 
-    /** @param committed is told of entries whose writes to disks belong to a trace */
-    Spans(Tracer tracer, LogProgressObserver times, Consumer<TracedEntry> committed) {
+    /**
+     * Creates a tracer.
+     *
+     * @param committed receives the committed entries whose disk writes belong to a trace
+     */
+    OpenTelemetryTracer(Tracer tracer, LogProgressObserver times, Consumer<TracedEntry> committed) {
         this.tracer = tracer;
         this.times = times;
         this.committed = committed;
@@ -27,11 +31,11 @@ final class Spans implements CommandTracer {
         Span span = tracer.spanBuilder(isRead ? "uitto.read" : "uitto.ask")
                 .setSpanKind(SpanKind.CLIENT)
                 .startSpan();
-        if (!span.isRecording()) { // Most are not: nothing more is made for them.
+        if (!span.isRecording()) { // Most commands are not sampled, and allocate nothing more.
             return Optional.empty();
         }
-        span.setAttribute(Names.GROUP, group.value());
-        span.setAttribute(Names.COMMAND, command.getClass().getName());
+        span.setAttribute(SpanAttributes.GROUP, group.value());
+        span.setAttribute(SpanAttributes.COMMAND, command.getClass().getName());
         return Optional.of(new CallSpan(span, isRead));
     }
 
@@ -40,7 +44,7 @@ final class Spans implements CommandTracer {
         Span span = tracer.spanBuilder("uitto.handle")
                 .setParent(TraceContextCarrier.read(new String(context, StandardCharsets.UTF_8)))
                 .setSpanKind(SpanKind.SERVER)
-                .setAttribute(Names.GROUP, place.group().value())
+                .setAttribute(SpanAttributes.GROUP, place.group().value())
                 .startSpan();
         return span.isRecording() ? new HandlingSpan(span, place, tracer, times, committed) : Handling.NONE;
     }

@@ -2,8 +2,8 @@ package org.uitto.tracing;
 
 import io.opentelemetry.api.common.AttributeKey;
 
-/** What spans say of themselves, as {@code docs/operate/tracing.md} lists it. */
-final class Names {
+/** The span attribute keys, as listed in {@code docs/operate/tracing.md}. */
+final class SpanAttributes {
     static final AttributeKey<String> GROUP = AttributeKey.stringKey("uitto.group");
     static final AttributeKey<String> NODE = AttributeKey.stringKey("uitto.node");
     static final AttributeKey<String> COMMAND = AttributeKey.stringKey("uitto.command");
@@ -13,5 +13,5 @@ final class Names {
     static final AttributeKey<Long> SESSION = AttributeKey.longKey("uitto.session");
     static final AttributeKey<Long> NUMBER = AttributeKey.longKey("uitto.number");
 
-    private Names() {}
+    private SpanAttributes() {}
 }

@@ -22,12 +22,12 @@ import scala.math.Ordering$;
  */
 public final class Entities implements KryoSerializable {
     static final Entities NONE = new Entities(
-            Slots.empty(SliceTable.EMPTY), emptySet(), emptySet(), Slots.empty(IdTrie.empty()), null, null);
+            EntityMap.empty(SliceTable.EMPTY), emptySet(), emptySet(), EntityMap.empty(IdTrie.empty()), null, null);
 
     /** The approximate maximum total length of the ids in one page. */
     private static final int MAX_PAGE_CHARS = 30_000;
 
-    private final Slots<EntityRecord> records;
+    private final EntityMap<EntityRecord> records;
 
     /** The next timer of each entity that has timers. */
     private final TreeSet<NextTimer> timers;
@@ -36,7 +36,7 @@ public final class Entities implements KryoSerializable {
     private final TreeSet<String> failedIds;
 
     /** The import offset of each imported entity, including those that were deleted since. */
-    private final Slots<ImportOffset> imports;
+    private final EntityMap<ImportOffset> imports;
 
     /** The codec of the entities that were read from a snapshot. */
     private final @Nullable KryoCodec codec;
@@ -45,10 +45,10 @@ public final class Entities implements KryoSerializable {
     private final @Nullable SliceRange range;
 
     private Entities(
-            Slots<EntityRecord> records,
+            EntityMap<EntityRecord> records,
             TreeSet<NextTimer> timers,
             TreeSet<String> failedIds,
-            Slots<ImportOffset> imports,
+            EntityMap<ImportOffset> imports,
             @Nullable KryoCodec codec,
             @Nullable SliceRange range) {
         this.records = records;
@@ -93,13 +93,13 @@ public final class Entities implements KryoSerializable {
         return range == null ? 0 : range.groups();
     }
 
-    /** Prefetches these entities into the CPU cache. Returns the result of {@link SliceTable#fetch}. */
+    /** Prefetches these entities into the CPU cache. Returns the result of {@link SliceTable#prefetch}. */
     int prefetch(EntityTypeKey<?> key, List<String> ids) {
         List<SliceTable> tables = new ArrayList<>(ids.size());
         for (String id : ids) {
-            tables.add((SliceTable) records.slot(key.slotOf(id)));
+            tables.add((SliceTable) records.slice(key.slotOf(id)));
         }
-        return SliceTable.fetch(tables, ids);
+        return SliceTable.prefetch(tables, ids);
     }
 
     /** Returns the number of entities. */
@@ -127,7 +127,7 @@ public final class Entities implements KryoSerializable {
     }
 
     private Entities with(
-            Slots<EntityRecord> newRecords,
+            EntityMap<EntityRecord> newRecords,
             String entityId,
             @Nullable EntityRecord before,
             @Nullable EntityRecord after) {
@@ -155,7 +155,7 @@ public final class Entities implements KryoSerializable {
     }
 
     /** Returns the import offset of each imported entity, including those that were deleted since. */
-    Slots<ImportOffset> imports() {
+    EntityMap<ImportOffset> imports() {
         return imports;
     }
 
@@ -165,7 +165,7 @@ public final class Entities implements KryoSerializable {
         if (offset == null && isNew) {
             return this;
         }
-        Slots<ImportOffset> changed =
+        EntityMap<ImportOffset> changed =
                 offset == null ? imports.without(slice, entityId) : imports.with(slice, entityId, offset, isNew);
         return new Entities(records, timers, failedIds, changed, codec, rangeOrAll());
     }
@@ -197,7 +197,7 @@ public final class Entities implements KryoSerializable {
 
     /** Returns the entities of a slice, sorted by id. */
     List<Map.Entry<String, EntityRecord>> entitiesIn(int slice) {
-        return records.slot(slice).inOrder();
+        return records.slice(slice).sortedEntries();
     }
 
     /**
@@ -231,8 +231,8 @@ public final class Entities implements KryoSerializable {
         return other instanceof Entities entities
                 && Objects.equals(range, entities.range)
                 && timers.equals(entities.timers)
-                && imports.isLike(entities.imports, ImportOffset::equals)
-                && records.isLike(entities.records, codec == null ? entities::isSame : this::isSame);
+                && imports.isEquivalent(entities.imports, ImportOffset::equals)
+                && records.isEquivalent(entities.records, codec == null ? entities::isSame : this::isSame);
     }
 
     private boolean isSame(EntityRecord one, EntityRecord other) {

@@ -72,10 +72,10 @@ final class EntitiesSerializer extends ImmutableSerializer<Entities> {
      * or null if it equals the previous one), and the last sequence number times 2, plus 1 if the import is closed
      * (varint).
      */
-    private void writeImports(Output output, Slots<ImportOffset> imports, int first, int end) {
+    private void writeImports(Output output, EntityMap<ImportOffset> imports, int first, int end) {
         String source = null;
         for (int slice = first; slice < end; slice++) {
-            List<Map.Entry<String, ImportOffset>> offsets = imports.slot(slice).inOrder();
+            List<Map.Entry<String, ImportOffset>> offsets = imports.slice(slice).sortedEntries();
             limits.writeCount(output, offsets.size());
             for (Map.Entry<String, ImportOffset> each : offsets) {
                 ImportOffset offset = each.getValue();

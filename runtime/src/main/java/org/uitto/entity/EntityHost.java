@@ -94,7 +94,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     /** What the events of the last command come to, in their order: they are about to happen, and need not be applied twice. */
     private final Queue<Foreseen> foreseen = new ArrayDeque<>();
 
-    /** See {@link SliceTable#fetch}. */
+    /** See {@link SliceTable#prefetch}. */
     @SuppressWarnings("UnusedVariable")
     private int fetched;
 

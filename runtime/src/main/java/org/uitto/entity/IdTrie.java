@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> the value type
  */
-final class IdTrie<V> implements Slot<V> {
+final class IdTrie<V> implements SliceMap<V> {
     static final int BITS = 4;
     static final int BRANCHES = 1 << BITS;
     static final int FIRST_SHIFT = Integer.SIZE - BITS;
@@ -186,7 +186,7 @@ final class IdTrie<V> implements Slot<V> {
     }
 
     @Override
-    public List<Map.Entry<String, V>> inOrder() {
+    public List<Map.Entry<String, V>> sortedEntries() {
         List<Map.Entry<String, V>> all = new ArrayList<>(size);
         collect(root, all);
         all.sort(Map.Entry.comparingByKey());

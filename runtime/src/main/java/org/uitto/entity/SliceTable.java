@@ -16,34 +16,37 @@ import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.RestingValue;
 
 /**
- * The cells of one slot. Most entities are small, at rest and without timers: these are no objects of their own, but stand in {@link PackedEntities}s, the leaves
- * of a tree like an {@link IdTrie}. All others are <em>loose</em>, in one such.
+ * The entity records of one slice. Most entities are small, passivated and without timers. These have no object of
+ * their own: they are stored as {@link PackedEntities} in the leaves of a hash trie. All other entities are
+ * <em>unpacked</em>, and stored in a separate {@link IdTrie}.
  *
- * <p>With a million entities nearly all of them are far from the processor. What a write costs then is how many objects have to be fetched one
- * after the other, and how many it leaves to the collector: here two, a branch and a parcel.
+ * <p>With a million entities, almost none is in the CPU cache. The cost of a write is then the number of dependent
+ * memory loads, and the number of objects that it leaves to the garbage collector: here two, a branch and a leaf.
  */
-final class SliceTable implements Slot<EntityRecord> {
+final class SliceTable implements SliceMap<EntityRecord> {
     static final SliceTable EMPTY = new SliceTable(null, List.of(), IdTrie.empty(), 0);
 
-    /** How large a parcel of several is at most, as long as there are bits left that tell its ids apart. Each write copies one. */
-    private static final int PARCEL_BYTES = 768;
+    /**
+     * The maximum size of a leaf with several entities, unless all hash bits are used up. Each write copies one leaf.
+     */
+    private static final int MAX_LEAF_BYTES = 768;
 
-    private static final int MOST_STATE_BYTES = 512;
+    private static final int MAX_PACKED_STATE_BYTES = 512;
     private static final int CACHE_LINE_BYTES = 64;
 
-    /** A branch, which is an array of such, or a parcel. */
+    /** A branch (an array of nodes) or a leaf (a byte array). */
     private final @Nullable Object root;
 
-    /** Those of the states in parcels, by their numbers. */
-    private final List<ClassShapes> shapes;
+    /** The schemas of the packed states, by schema number. */
+    private final List<ClassShapes> schemas;
 
-    private final IdTrie<EntityRecord> loose;
+    private final IdTrie<EntityRecord> unpacked;
     private final int size;
 
-    private SliceTable(@Nullable Object root, List<ClassShapes> shapes, IdTrie<EntityRecord> loose, int size) {
+    private SliceTable(@Nullable Object root, List<ClassShapes> schemas, IdTrie<EntityRecord> unpacked, int size) {
         this.root = root;
-        this.shapes = shapes;
-        this.loose = loose;
+        this.schemas = schemas;
+        this.unpacked = unpacked;
         this.size = size;
     }
 
@@ -52,21 +55,21 @@ final class SliceTable implements Slot<EntityRecord> {
         return size;
     }
 
-    /** Of one in a parcel a new cell each time: see {@link EntityRecord#isSameAs}. */
+    /** Creates a new record on each call for a packed entity; see {@link EntityRecord#isSameAs}. */
     @Override
     public @Nullable EntityRecord find(String id) {
-        byte[] parcel = parcelFor(id);
-        int place = PackedEntities.offsetOf(parcel, id);
-        return place < 0 ? loose.find(id) : cellAt(parcel, place);
+        byte[] leaf = leafFor(id);
+        int offset = PackedEntities.offsetOf(leaf, id);
+        return offset < 0 ? unpacked.find(id) : recordAt(leaf, offset);
     }
 
-    private EntityRecord cellAt(byte[] parcel, int place) {
-        ClassShapes ofState = shapes.get(PackedEntities.schemaNumber(parcel, place));
+    private EntityRecord recordAt(byte[] leaf, int offset) {
+        ClassShapes stateSchemas = schemas.get(PackedEntities.schemaNumber(leaf, offset));
         return new EntityRecord(RestingValue.copyOf(
-                parcel, PackedEntities.stateAt(parcel, place), PackedEntities.next(parcel, place), ofState));
+                leaf, PackedEntities.stateAt(leaf, offset), PackedEntities.next(leaf, offset), stateSchemas));
     }
 
-    private byte[] parcelFor(String id) {
+    private byte[] leafFor(String id) {
         int hash = hash(id);
         Object node = root;
         for (int shift = FIRST_SHIFT; node instanceof Object[] branch; shift -= BITS) {
@@ -76,16 +79,16 @@ final class SliceTable implements Slot<EntityRecord> {
     }
 
     /**
-     * Has what {@link #find} will read of each id, on its shelf, come into the processor's cache. One after the other each waits for the memory two
-     * or three times; level by level all wait side by side.
+     * Prefetches into the CPU cache what {@link #find} will read for each id in its table. Separate look-ups would each
+     * stall on memory two or three times; descending level by level overlaps these stalls.
      *
-     * @return to be kept somewhere: the compiler leaves out reads that nothing depends on
+     * @return a value that the caller must store, or the JIT compiler would eliminate the reads
      */
-    static int fetch(List<SliceTable> shelves, List<String> ids) {
+    static int prefetch(List<SliceTable> tables, List<String> ids) {
         @Nullable Object[] nodes = new Object[ids.size()];
         int[] hashes = new int[nodes.length];
         for (int i = 0; i < nodes.length; i++) {
-            nodes[i] = shelves.get(i).root;
+            nodes[i] = tables.get(i).root;
             hashes[i] = hash(ids.get(i));
         }
         for (int shift = FIRST_SHIFT; hasBranch(nodes); shift -= BITS) {
@@ -95,15 +98,15 @@ final class SliceTable implements Slot<EntityRecord> {
         }
         int sum = 0;
         for (Object node : nodes) {
-            byte[] parcel = node == null ? PackedEntities.EMPTY : (byte[]) node;
-            for (int at = 0; at < parcel.length; at += CACHE_LINE_BYTES) {
-                sum += parcel[at];
+            byte[] leaf = node == null ? PackedEntities.EMPTY : (byte[]) node;
+            for (int at = 0; at < leaf.length; at += CACHE_LINE_BYTES) {
+                sum += leaf[at];
             }
         }
         return sum;
     }
 
-    /** Looks at every one, and decides nothing by any: a wrong guess of the processor's would have the next wait. */
+    /** Branch-free, because a misprediction would stall the following loads. */
     private static boolean hasBranch(@Nullable Object[] nodes) {
         boolean hasBranch = false;
         for (Object node : nodes) {
@@ -112,41 +115,41 @@ final class SliceTable implements Slot<EntityRecord> {
         return hasBranch;
     }
 
-    private boolean isInParcel(String id) {
-        return PackedEntities.offsetOf(parcelFor(id), id) >= 0;
+    private boolean isPacked(String id) {
+        return PackedEntities.offsetOf(leafFor(id), id) >= 0;
     }
 
     @Override
-    public SliceTable with(String id, EntityRecord cell, boolean isNew) {
-        boolean wasInParcel = !isNew && isInParcel(id);
-        boolean wasLoose = !isNew && !wasInParcel;
+    public SliceTable with(String id, EntityRecord record, boolean isNew) {
+        boolean wasPacked = !isNew && isPacked(id);
+        boolean wasUnpacked = !isNew && !wasPacked;
         int newSize = isNew ? size + 1 : size;
-        RestingValue state = cell.packableBytes();
-        int shapesNumber = state == null ? -1 : numberOf(state.shapes());
+        RestingValue state = record.packableBytes();
+        int schemaNumber = state == null ? -1 : numberOf(state.shapes());
         if (state == null
-                || state.lengthBytes() > MOST_STATE_BYTES
-                || shapesNumber > PackedEntities.MAX_BYTE
+                || state.lengthBytes() > MAX_PACKED_STATE_BYTES
+                || schemaNumber > PackedEntities.MAX_BYTE
                 || !PackedEntities.canPack(id)) {
-            Object rest = wasInParcel ? with(root, FIRST_SHIFT, id, PackedEntities.EMPTY) : root;
-            return new SliceTable(rest, shapes, loose.with(id, cell, !wasLoose), newSize);
+            Object rest = wasPacked ? with(root, FIRST_SHIFT, id, PackedEntities.EMPTY) : root;
+            return new SliceTable(rest, schemas, unpacked.with(id, record, !wasUnpacked), newSize);
         }
-        byte[] entity = PackedEntities.of(id, shapesNumber, state.lengthBytes());
+        byte[] entity = PackedEntities.of(id, schemaNumber, state.lengthBytes());
         state.copyTo(entity, PackedEntities.stateAt(entity, 0));
         return new SliceTable(
                 with(root, FIRST_SHIFT, id, entity),
-                shapesNumber < shapes.size() ? shapes : shapesAnd(state.shapes()),
-                wasLoose ? loose.without(id) : loose,
+                schemaNumber < schemas.size() ? schemas : schemasWith(state.shapes()),
+                wasUnpacked ? unpacked.without(id) : unpacked,
                 newSize);
     }
 
-    /** The one that they have, or would get. */
-    private int numberOf(ClassShapes ofState) {
-        int number = shapes.indexOf(ofState);
-        return number < 0 ? shapes.size() : number;
+    /** Returns the number of these schemas, or the number that they would be assigned. */
+    private int numberOf(ClassShapes stateSchemas) {
+        int number = schemas.indexOf(stateSchemas);
+        return number < 0 ? schemas.size() : number;
     }
 
-    private List<ClassShapes> shapesAnd(ClassShapes more) {
-        List<ClassShapes> all = new ArrayList<>(shapes);
+    private List<ClassShapes> schemasWith(ClassShapes more) {
+        List<ClassShapes> all = new ArrayList<>(schemas);
         all.add(more);
         return List.copyOf(all);
     }
@@ -156,15 +159,15 @@ final class SliceTable implements Slot<EntityRecord> {
         if (size == 1) {
             return EMPTY;
         }
-        return isInParcel(id)
-                ? new SliceTable(with(root, FIRST_SHIFT, id, PackedEntities.EMPTY), shapes, loose, size - 1)
-                : new SliceTable(root, shapes, loose.without(id), size - 1);
+        return isPacked(id)
+                ? new SliceTable(with(root, FIRST_SHIFT, id, PackedEntities.EMPTY), schemas, unpacked, size - 1)
+                : new SliceTable(root, schemas, unpacked.without(id), size - 1);
     }
 
     /**
-     * What takes the place of {@code node}; null if nothing is left.
+     * Returns the replacement for {@code node}; null if it becomes empty.
      *
-     * @param entity a parcel with the entity of this id, or an empty one to be without it
+     * @param entity the packed entity with this id, or an empty array to remove it
      */
     private static @Nullable Object with(@Nullable Object node, int shift, String id, byte[] entity) {
         if (node instanceof Object[] old) {
@@ -174,34 +177,34 @@ final class SliceTable implements Slot<EntityRecord> {
             return branch[number] == null && Arrays.stream(branch).allMatch(Objects::isNull) ? null : branch;
         }
         byte[] old = node == null ? PackedEntities.EMPTY : (byte[]) node;
-        byte[] parcel = PackedEntities.with(old, PackedEntities.offsetOf(old, id), entity);
-        if (parcel.length <= PARCEL_BYTES || shift < 0 || PackedEntities.next(parcel, 0) == parcel.length) {
-            return parcel.length == 0 ? null : parcel;
+        byte[] leaf = PackedEntities.with(old, PackedEntities.offsetOf(old, id), entity);
+        if (leaf.length <= MAX_LEAF_BYTES || shift < 0 || PackedEntities.next(leaf, 0) == leaf.length) {
+            return leaf.length == 0 ? null : leaf;
         }
-        Object divided = new Object[BRANCHES];
-        for (int place = 0; place < parcel.length; place = PackedEntities.next(parcel, place)) {
-            divided = with(divided, shift, PackedEntities.id(parcel, place), PackedEntities.only(parcel, place));
+        Object split = new Object[BRANCHES];
+        for (int offset = 0; offset < leaf.length; offset = PackedEntities.next(leaf, offset)) {
+            split = with(split, shift, PackedEntities.id(leaf, offset), PackedEntities.only(leaf, offset));
         }
-        return divided;
+        return split;
     }
 
     @Override
-    public List<Map.Entry<String, EntityRecord>> inOrder() {
+    public List<Map.Entry<String, EntityRecord>> sortedEntries() {
         List<Map.Entry<String, EntityRecord>> all = new ArrayList<>(size);
-        all.addAll(loose.inOrder());
-        gather(root, all);
+        all.addAll(unpacked.sortedEntries());
+        collect(root, all);
         all.sort(Map.Entry.comparingByKey());
         return all;
     }
 
-    private void gather(@Nullable Object node, List<Map.Entry<String, EntityRecord>> all) {
+    private void collect(@Nullable Object node, List<Map.Entry<String, EntityRecord>> all) {
         if (node instanceof Object[] branch) {
-            for (Object below : branch) {
-                gather(below, all);
+            for (Object child : branch) {
+                collect(child, all);
             }
-        } else if (node instanceof byte[] parcel) {
-            for (int place = 0; place < parcel.length; place = PackedEntities.next(parcel, place)) {
-                all.add(Map.entry(PackedEntities.id(parcel, place), cellAt(parcel, place)));
+        } else if (node instanceof byte[] leaf) {
+            for (int offset = 0; offset < leaf.length; offset = PackedEntities.next(leaf, offset)) {
+                all.add(Map.entry(PackedEntities.id(leaf, offset), recordAt(leaf, offset)));
             }
         }
     }

@@ -7,13 +7,13 @@ import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.StoredValue;
 
-/** What an entity with timers has come to. */
+/** The record of an entity that has timers. */
 final class TimedEntityRecord extends EntityRecord {
     private final long[] times;
 
     /**
-     * @param form as for every cell
-     * @param times of one timer at least
+     * @param form the state, or its serialized form
+     * @param times the deadlines of at least one timer
      */
     TimedEntityRecord(Object form, long[] times) {
         super(form);
@@ -25,28 +25,31 @@ final class TimedEntityRecord extends EntityRecord {
         return times;
     }
 
-    /** Stands where the state of another entity does, with a class of its own: a version of Uitto that knows no timers says so. */
+    /**
+     * Writes the record in place of the state, under its own class id, so that a version without entity timers reports
+     * an error.
+     */
     @Override
     void write(Kryo kryo, Output output) {
         kryo.writeClass(output, TimedEntityRecord.class);
         kryo.writeObject(output, this);
     }
 
-    /** How many timers there are (varint), the two numbers of each (8 bytes each), and the state with its class. */
-    static final class Layout extends ImmutableSerializer<TimedEntityRecord> {
+    /** Layout: the number of timers (varint), two numbers per timer (8 bytes each), and the state with its class. */
+    static final class Serializer extends ImmutableSerializer<TimedEntityRecord> {
         private final KryoLimits limits;
 
-        Layout(KryoLimits limits) {
+        Serializer(KryoLimits limits) {
             this.limits = limits;
         }
 
         @Override
-        public void write(Kryo kryo, Output output, TimedEntityRecord cell) {
-            limits.writeCount(output, cell.times.length / 2);
-            for (long time : cell.times) {
+        public void write(Kryo kryo, Output output, TimedEntityRecord record) {
+            limits.writeCount(output, record.times.length / 2);
+            for (long time : record.times) {
                 output.writeLong(time);
             }
-            cell.writeState(kryo, output);
+            record.writeState(kryo, output);
         }
 
         @Override

@@ -1,8 +1,10 @@
 /**
- * Entities by the million, with the names of Pekko Cluster Sharding: {@link org.uitto.entity.ClusterSharding} is the door.
+ * Replicated entities with the API of Pekko Cluster Sharding. The entry point is
+ * {@link org.uitto.entity.ClusterSharding}.
  *
- * <p>All entities of a type live together in one replicated actor, {@code EntityHost}, which has one log for them, or in a few that have a part
- * of the slots each. What is replicated is an event and whose it is. {@code Entities} is its state: what each entity has come to, in 1,024 slots, nearly all of it as bytes.
+ * <p>All entities of a type are hosted by one replicated actor, {@code EntityHost}, and share its log; or by a few,
+ * each with a range of the slices. A replicated event consists of the entity id and the entity's own event. The host's
+ * state, {@code Entities}, holds the state of every entity in 1,024 slices, almost all of them in serialized form.
  */
 @NullMarked
 package org.uitto.entity;

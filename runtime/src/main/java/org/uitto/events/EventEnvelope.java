@@ -1,9 +1,10 @@
 package org.uitto.events;
 
 /**
- * A committed event.
+ * A committed event with its offset and timestamp.
  *
- * @param offset how far whoever has dealt with this event has read: the next stream begins after it
- * @param timestamp when its command was handled, by the group's time, in milliseconds since 1970
+ * @param offset the offset to store after processing the event; a stream that resumes from it starts with the next
+ *     event
+ * @param timestamp the group's time when the command was handled, in milliseconds since the epoch
  */
 public record EventEnvelope<Event>(EventOffset offset, long timestamp, Event event) {}

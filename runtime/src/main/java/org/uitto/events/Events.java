@@ -13,13 +13,14 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.replicated.internal.events.EventPages;
 
 /**
- * Committed events as streams, in the order of the log: each once, none left out. On a node they come from its own replica, elsewhere from any
- * other; a replica that is lost or has fallen behind is changed for another. Thread-safe.
+ * Streams of committed events, in log order, without duplicates or gaps. A node reads from its own replica and a client
+ * from any replica; a stream switches to another replica if its current one fails or falls behind. Thread-safe.
  *
- * <p>Streams run until they are cancelled, those named {@code current} up to what was committed when they began. They fail with an {@link
- * EventsGoneException} if what they are to go on with is gone, with a {@link HistoryDivergedException} if a restore or a recovery has
- * removed events that they have emitted or that their offset covers, and with a {@link java.util.concurrent.TimeoutException} if no replica answers
- * for {@code uitto.proxy.give-up-after}. Whoever begins again after the last offset that he has dealt with misses nothing.
+ * <p>Streams run until they are cancelled; the {@code current} variants complete after the events that were committed
+ * when they started. A stream fails with an {@link EventsGoneException} if its next events are no longer retained, with
+ * a {@link HistoryDivergedException} if a restore or a recovery has removed events that it has emitted or that its
+ * offset covers, and with a {@link java.util.concurrent.TimeoutException} if no replica replies within
+ * {@code uitto.proxy.give-up-after}. A consumer that restarts from its last processed offset misses no event.
  */
 public final class Events {
     private final ActorSystem<?> system;
@@ -32,29 +33,29 @@ public final class Events {
         this.system = system;
     }
 
-    /** The events that {@code system} can reach. */
+    /** Returns the event streams of the groups that {@code system} can reach. */
     public static Events of(ActorSystem<?> system) {
         return new Events(system, name -> Raft.get(system).eventPages(name));
     }
 
     /**
-     * The events of a replicated actor.
+     * Streams the events of a replicated actor.
      *
      * @param name the actor's name
-     * @param after the last that has been read; {@link EventOffset#NONE} for all
+     * @param after the offset of the last processed event; {@link EventOffset#NONE} for all events
      */
     public <Event> Source<EventEnvelope<Event>, NotUsed> events(Class<Event> events, String name, EventOffset after) {
         return typed(events, () -> stream(name, after, false).live());
     }
 
-    /** The events of a replicated actor that are committed when the stream begins. */
+    /** Streams the events of a replicated actor that are committed when the stream starts. */
     public <Event> Source<EventEnvelope<Event>, NotUsed> currentEvents(
             Class<Event> events, String name, EventOffset after) {
         return typed(events, () -> stream(name, after, false).current());
     }
 
-    private EventStream stream(String name, EventOffset after, boolean isMerged) {
-        return new EventStream(system, groups.apply(name), name, after, isMerged);
+    private GroupEventStream stream(String name, EventOffset after, boolean isMerged) {
+        return new GroupEventStream(system, groups.apply(name), name, after, isMerged);
     }
 
     private static <Event> Source<EventEnvelope<Event>, NotUsed> typed(
@@ -68,16 +69,18 @@ public final class Events {
     }
 
     /**
-     * The events of entities whose {@link EntityTypeKey#slotOf slot} is in a range, which is Pekko's slice. Those of one entity come in their
-     * order, also if the slices are in several {@linkplain org.uitto.entity.ClusterSharding#groups groups}.
+     * Streams the events of the entities whose {@linkplain EntityTypeKey#slotOf slice} is in a range. The events of
+     * each entity are in order, even if the range spans several {@linkplain org.uitto.entity.ClusterSharding#groups
+     * groups}.
      *
-     * @param minSlice from 0
-     * @param maxSlice to 1,023, inclusive
-     * @param after the last that has been read; {@link EventOffset#NONE} for all. An offset goes for all slices of the same groups
+     * @param minSlice the first slice, at least 0
+     * @param maxSlice the last slice, inclusive, at most 1,023
+     * @param after the offset of the last processed event; {@link EventOffset#NONE} for all events. An offset is valid
+     *     for any slice range that spans the same groups
      */
     public Source<EventEnvelope<EntityEvent>, NotUsed> eventsBySlices(
             EntityTypeKey<?> typeKey, int minSlice, int maxSlice, EventOffset after) {
-        return new EntityStream(system, typeKey, minSlice, maxSlice)
+        return new EntityEventStream(system, typeKey, minSlice, maxSlice)
                 .after(
                         after,
                         isMerged -> (group, last) -> typed(
@@ -85,10 +88,10 @@ public final class Events {
                                 () -> stream(group, last, isMerged).live()));
     }
 
-    /** The same, of those events that are committed when the stream begins. */
+    /** Like {@link #eventsBySlices}, but only for the events that are committed when the stream starts. */
     public Source<EventEnvelope<EntityEvent>, NotUsed> currentEventsBySlices(
             EntityTypeKey<?> typeKey, int minSlice, int maxSlice, EventOffset after) {
-        return new EntityStream(system, typeKey, minSlice, maxSlice)
+        return new EntityEventStream(system, typeKey, minSlice, maxSlice)
                 .after(
                         after,
                         isMerged -> (group, last) -> typed(
@@ -96,7 +99,7 @@ public final class Events {
                                 () -> stream(group, last, isMerged).current()));
     }
 
-    /** The events of one entity. All those of its group are read for that. */
+    /** Streams the events of one entity. This reads and filters all events of its group. */
     public Source<EventEnvelope<EntityEvent>, NotUsed> eventsByEntityId(
             EntityTypeKey<?> typeKey, String entityId, EventOffset after) {
         int slice = typeKey.slotOf(entityId);
@@ -104,7 +107,7 @@ public final class Events {
                 .filter(envelope -> envelope.event().entityId().equals(entityId));
     }
 
-    /** The events of one entity that are committed when the stream begins. */
+    /** Streams the events of one entity that are committed when the stream starts. */
     public Source<EventEnvelope<EntityEvent>, NotUsed> currentEventsByEntityId(
             EntityTypeKey<?> typeKey, String entityId, EventOffset after) {
         int slice = typeKey.slotOf(entityId);

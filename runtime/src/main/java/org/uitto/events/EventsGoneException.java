@@ -1,22 +1,21 @@
 package org.uitto.events;
 
-/** Events that a stream was to begin with, or to go on with, are not there any longer. */
+/** Signals that the next events of a stream are no longer retained. */
 public final class EventsGoneException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final String oldest;
 
     EventsGoneException(String name, EventOffset wanted, EventOffset oldest) {
-        super(
-                "The events of " + name + " after offset " + wanted
-                        + " are gone: the oldest that are there follow offset " + oldest
-                        + ". Begin there, if what is missing can be done without. uitto.events.keep says how long events stay.");
+        super("The events of " + name + " after offset " + wanted
+                + " are no longer retained; the oldest available events follow offset " + oldest
+                + ". Resume there if the missing events are not needed. uitto.events.keep sets the retention period.");
         this.oldest = oldest.toString();
     }
 
     /**
-     * A stream that begins after this has all events that are there. If it is of several groups, those of the others that have come since
-     * this one began come again.
+     * Returns the offset after which all retained events follow. For a stream of several groups, the other groups keep
+     * the offsets that the stream started with, so their events are delivered again.
      */
     public EventOffset oldest() {
         return EventOffset.parse(oldest);

@@ -24,9 +24,9 @@ public final class HistoryDivergedException extends IllegalArgumentException {
     }
 
     /**
-     * Returns the offset at which the histories part: a stream that starts after it has every event of the current history that the
-     * reader lacks. It is empty if the group has no record of the reader's history. For a stream of several groups, the other groups
-     * keep the offsets that the stream started with.
+     * Returns the offset at which the histories diverge: a stream that starts after it has every event of the current
+     * history that the reader lacks. It is empty if the group has no record of the reader's history. For a stream of
+     * several groups, the other groups keep the offsets that the stream started with.
      */
     public Optional<EventOffset> lastShared() {
         return Optional.ofNullable(lastShared).map(EventOffset::parse);

@@ -23,7 +23,10 @@ final class OffsetChecker {
         return last;
     }
 
-    /** Returns the offset of the entry at {@code index}, or of the first used one behind it if a restore or recovery skipped it. */
+    /**
+     * Returns the offset of the entry at {@code index}, or of the first used one after it if a restore or recovery
+     * skipped it.
+     */
     EventOffset at(long index) {
         long used = skippedBy(lineage, index)
                 .map(history -> history.first().index() + history.skippedCount())
@@ -41,8 +44,9 @@ final class OffsetChecker {
         if (latest.currentId() == lineage.currentId()) {
             return next;
         }
-        Lineage left = lineage;
-        OptionalLong shared = left.isKnown() ? left.lastSharedIndex(latest) : latest.lastIndexOf(last.history());
+        Lineage previous = lineage;
+        OptionalLong shared =
+                previous.isKnown() ? previous.lastSharedIndex(latest) : latest.lastIndexOf(last.history());
         if (last.history() == Lineage.NO_ID) {
             Optional<History> cut = skippedBy(latest, last.index());
             if (cut.isPresent()) {
@@ -52,7 +56,7 @@ final class OffsetChecker {
             throw diverged(latest, shared);
         }
         lineage = latest;
-        return left.isKnown() ? Math.max(last.nextIndex(), Math.min(next - 1, shared.orElse(0)) + 1) : next;
+        return previous.isKnown() ? Math.max(last.nextIndex(), Math.min(next - 1, shared.orElse(0)) + 1) : next;
     }
 
     /** An offset without a history was certainly cut if no event of this lineage can have its index. */

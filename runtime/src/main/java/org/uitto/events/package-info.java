@@ -1,4 +1,4 @@
-/** Committed events of replicated actors and entities as streams. */
+/** Streams of the committed events of replicated actors and entities. */
 @NullMarked
 package org.uitto.events;
 

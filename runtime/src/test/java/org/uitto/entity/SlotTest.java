@@ -66,12 +66,12 @@ class SlotTest {
         };
     }
 
-    private static void assertHolds(Map<String, EntityRecord> expected, Slot<EntityRecord> slot) {
+    private static void assertHolds(Map<String, EntityRecord> expected, SliceMap<EntityRecord> slot) {
         assertEquals(expected.size(), slot.size());
         assertEquals(
                 List.copyOf(expected.keySet()),
-                slot.inOrder().stream().map(Map.Entry::getKey).toList());
-        for (Map.Entry<String, EntityRecord> listed : slot.inOrder()) {
+                slot.sortedEntries().stream().map(Map.Entry::getKey).toList());
+        for (Map.Entry<String, EntityRecord> listed : slot.sortedEntries()) {
             EntityRecord cell = Objects.requireNonNull(expected.get(listed.getKey()));
             assertTrue(cell.isSameAs(listed.getValue()) && cell.isSameAs(slot.find(listed.getKey())));
             RestingValue bytes = listed.getValue().packableBytes();
@@ -83,13 +83,13 @@ class SlotTest {
 
     @ParameterizedTest
     @MethodSource("slotsAndIds")
-    void isAMapThatLeavesEarlierOnesAsTheyWere(Slot<EntityRecord> empty, IntFunction<String> ids)
+    void isAMapThatLeavesEarlierOnesAsTheyWere(SliceMap<EntityRecord> empty, IntFunction<String> ids)
             throws KryoSerializationException {
         SplittableRandom random = new SplittableRandom(7);
         Map<String, EntityRecord> expected = new TreeMap<>();
-        Slot<EntityRecord> slot = empty;
+        SliceMap<EntityRecord> slot = empty;
         Map<String, EntityRecord> earlier = Map.of();
-        Slot<EntityRecord> earlierSlot = slot;
+        SliceMap<EntityRecord> earlierSlot = slot;
         for (int i = 0; i < 6_000; i++) {
             String id = ids.apply(random.nextInt(256));
             boolean isThere = expected.containsKey(id);
@@ -145,9 +145,9 @@ class SlotTest {
         }
         List<String> ids = List.of(colliding(3), "nobody", "");
 
-        assertEquals(0, SliceTable.fetch(Collections.nCopies(3, SliceTable.EMPTY), ids));
+        assertEquals(0, SliceTable.prefetch(Collections.nCopies(3, SliceTable.EMPTY), ids));
         assertEquals(
-                SliceTable.fetch(List.of(shelf), ids.subList(0, 1)),
-                SliceTable.fetch(Collections.nCopies(3, shelf), ids));
+                SliceTable.prefetch(List.of(shelf), ids.subList(0, 1)),
+                SliceTable.prefetch(Collections.nCopies(3, shelf), ids));
     }
 }

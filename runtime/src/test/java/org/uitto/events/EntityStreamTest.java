@@ -39,7 +39,7 @@ class EntityStreamTest {
         CompletableFuture<EventEnvelope<EntityEvent>> second = new CompletableFuture<>();
         AtomicInteger seen = new AtomicInteger();
 
-        CompletionStage<Done> read = new EntityStream(KIT.system(), KEY, 0, 1023)
+        CompletionStage<Done> read = new EntityEventStream(KIT.system(), KEY, 0, 1023)
                 .from(
                         List.of("one", "two", "three"),
                         EventOffset.parse("5:5/7/9"),

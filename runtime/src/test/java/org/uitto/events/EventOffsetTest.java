@@ -26,8 +26,8 @@ class EventOffsetTest {
 
     @Test
     void saysHowFarSeveralGroupsWereRead() {
-        EventOffset offset =
-                new EventOffset(7, 2).among(List.of(new EventOffset(4711, 0), new EventOffset(7, 2), EventOffset.NONE));
+        EventOffset offset = new EventOffset(7, 2)
+                .withGroups(List.of(new EventOffset(4711, 0), new EventOffset(7, 2), EventOffset.NONE));
 
         assertEquals("7.2:4711/7.2/0", offset.toString());
         assertEquals(offset, EventOffset.parse("7.2:4711/7.2/0"));

@@ -88,6 +88,7 @@ class OffsetCheckerTest {
     void historiesDoNotOutgrowTheColumnOfAProjection(int groupCount) {
         EventOffset one = EventOffset.parse("999999999:999999999");
 
-        assertTrue(one.among(Collections.nCopies(groupCount, one)).toString().length() <= 255);
+        assertTrue(
+                one.withGroups(Collections.nCopies(groupCount, one)).toString().length() <= 255);
     }
 }

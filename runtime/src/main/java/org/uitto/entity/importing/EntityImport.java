@@ -18,12 +18,13 @@ import org.uitto.entity.EntityTypeKey;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Brings the entities of Pekko Cluster Sharding over: it reads their events in the journal that has them, and tells them to the entities of a
- * type, whose event handlers make the same of them. An entity whose events were deleted is imported from its latest snapshot and the
- * events after it. Immutable.
+ * Imports entities from Pekko Cluster Sharding. It reads their events from the old journal and sends them to the
+ * entities of a type, whose event handlers rebuild the states. An entity whose events were deleted is imported from its
+ * latest snapshot and the events after it. Immutable.
  *
- * <p>It may run again, after it was interrupted, or while the old application still runs: each time it goes on with the first event that an
- * entity has not had. An entity that gets an event of its own meanwhile gets no more old ones.
+ * <p>An import is idempotent, and can be run again after an interruption or while the old application is still running:
+ * each run resumes at the first event that an entity lacks. An entity that has persisted an event of its own accepts no
+ * further imported events.
  */
 public final class EntityImport {
     private static final Logger LOG = LoggerFactory.getLogger(EntityImport.class);
@@ -47,33 +48,34 @@ public final class EntityImport {
     }
 
     /**
-     * Entities whose persistence ids begin with the name of their type and {@code |}, as those of Pekko Cluster Sharding do.
+     * Creates an import of the entities whose persistence ids start with the type name and {@code |}, as in Pekko
+     * Cluster Sharding.
      *
-     * @param system any that reaches the entities, and has the settings of the old journal
-     * @param readJournal the plugin that reads it, such as {@code jdbc-read-journal}
+     * @param system any actor system that can reach the entities and has the configuration of the old journal
+     * @param readJournal the id of the read journal plugin, such as {@code jdbc-read-journal}
      */
     public static EntityImport of(ActorSystem<?> system, EntityTypeKey<?> typeKey, String readJournal) {
         Consumer<ImportOutcome> log = outcome -> LOG.info("Import of {}: {}", typeKey.name(), outcome);
         return new EntityImport(system, typeKey, readJournal, new ImportPlan(typeKey.name() + "|", log));
     }
 
-    /** Entities whose persistence ids begin otherwise: what follows is the id of the entity. */
+    /** Sets a different prefix for the persistence ids. The rest of a persistence id is the entity id. */
     public EntityImport withPrefix(String prefix) {
         return with(changed -> changed.source = prefix);
     }
 
     /**
-     * Has old events become others.
+     * Translates each old event before it is imported.
      *
-     * @param translation makes of an event one, several or none; the same each time
+     * @param translation maps an event to one, several or no events; must be deterministic
      */
     public EntityImport translating(Function<Object, ? extends Iterable<?>> translation) {
         return with(changed -> changed.translation = translation);
     }
 
     /**
-     * Applies the old behavior's {@code eventAdapter()} to each event, before {@link #translating}. Pekko applies a typed adapter only in
-     * the actor, so without this an entity whose events have an adapter manifest is left out.
+     * Applies the old behavior's {@code eventAdapter()} to each event, before {@link #translating}. Pekko applies a
+     * typed adapter only in the actor, so without this an entity whose events have an adapter manifest is skipped.
      *
      * @param adapter is called from several threads
      */
@@ -121,7 +123,7 @@ public final class EntityImport {
     }
 
     /**
-     * Verifies the number of entities. Any other number gives a warning, and each missing entity counts as left out.
+     * Verifies the number of entities. Any other number gives a warning, and each missing entity counts as skipped.
      *
      * @throws IllegalArgumentException if {@code entities} is negative
      */
@@ -133,77 +135,76 @@ public final class EntityImport {
     }
 
     /**
-     * Brings so many entities at a time, instead of 64.
+     * Sets the number of entities that are imported concurrently. The default is 64.
      *
-     * @throws IllegalArgumentException if it is less than 1
+     * @throws IllegalArgumentException if {@code entities} is less than 1
      */
     public EntityImport withParallelism(int entities) {
         if (entities < 1) {
-            throw new IllegalArgumentException("At least one entity is brought at a time, not " + entities);
+            throw new IllegalArgumentException("The parallelism must be at least 1, not " + entities);
         }
         return with(changed -> changed.parallelism = entities);
     }
 
     /**
-     * Also imports entities whose first events are missing and not covered by a snapshot: for a journal with a classic event adapter
-     * that drops events. Otherwise such an entity is left out.
+     * Also imports entities whose first events are missing and not covered by a snapshot: for a journal with a classic
+     * event adapter that drops events. Otherwise such an entity is skipped.
      */
     public EntityImport withGaps() {
         return with(changed -> changed.hasGaps = true);
     }
 
-    /** Tells {@code listener} every ten seconds how far it is, instead of the log. */
+    /** Reports progress to {@code listener} every 10 s instead of logging it. */
     public EntityImport onProgress(Consumer<ImportOutcome> listener) {
         return with(changed -> changed.progress = listener);
     }
 
     /**
-     * Brings what the journal has now. The old application may go on.
+     * Imports the events that the journal currently has. The old application may keep running.
      *
-     * @return fails, and may be tried again, if the journal, the snapshot store or the cluster is unavailable, or an event has a class
-     *     without an id
+     * @return the outcome; fails if the journal, the snapshot store or the cluster is unavailable, or an event's class
+     *     has no Kryo id. A failed run can be retried
      * @throws org.apache.pekko.ConfigurationException if a plugin does not exist or cannot do what the import needs
      */
     public CompletionStage<ImportOutcome> run() {
         return run(false);
     }
 
-    /** Does what {@link #run} does, once the old application has ended: the entities' timers begin. */
+    /** Like {@link #run}, but also starts the entities' timers. Call it after the old application has stopped. */
     public CompletionStage<ImportOutcome> finish() {
         return run(true);
     }
 
     private CompletionStage<ImportOutcome> run(boolean isLast) {
-        OldJournal journal = new OldJournal(system, readJournal, plan);
-        OldSnapshots snapshots = new OldSnapshots(system, plan.snapshotStore);
-        return failingBare(ImportTarget.of(system, typeKey)
-                .thenCompose(
-                        recipients -> new ImportRun(system, journal, snapshots, recipients, plan, isLast).start()));
+        SourceJournal journal = new SourceJournal(system, readJournal, plan);
+        SourceSnapshots snapshots = new SourceSnapshots(system, plan.snapshotStore);
+        return unwrapFailure(ImportTarget.of(system, typeKey)
+                .thenCompose(target -> new ImportRun(system, journal, snapshots, target, plan, isLast).start()));
     }
 
     /**
-     * Deletes an entity, and has the next run bring it anew, from its first event on: if it has had an event of its own too early, or old ones
-     * were translated wrongly.
+     * Deletes an entity, so that the next run imports it again from its first event. Use it if the entity persisted an
+     * event of its own too early, or if its events were translated incorrectly.
      */
     public CompletionStage<Done> forget(String entityId) {
-        return failingBare(ImportTarget.of(system, typeKey)
-                .thenCompose(recipients ->
-                        recipients.ask(entityId, replyTo -> new EntityCommand.ForgetImport<>(entityId, replyTo)))
+        return unwrapFailure(ImportTarget.of(system, typeKey)
+                .thenCompose(
+                        target -> target.ask(entityId, replyTo -> new EntityCommand.ForgetImport<>(entityId, replyTo)))
                 .thenApply(forgotten -> Done.getInstance()));
     }
 
-    /** Fails with the cause itself, as an ask does. */
-    private static <T> CompletionStage<T> failingBare(CompletionStage<T> stage) {
-        CompletableFuture<T> bare = new CompletableFuture<>();
+    /** Returns a stage that fails with the unwrapped cause, like an ask. */
+    private static <T> CompletionStage<T> unwrapFailure(CompletionStage<T> stage) {
+        CompletableFuture<T> unwrapped = new CompletableFuture<>();
         stage.whenComplete((result, failure) -> {
             if (failure == null) {
-                bare.complete(result);
+                unwrapped.complete(result);
             } else {
                 Throwable cause = ImportTarget.causeOf(failure);
-                bare.completeExceptionally(
+                unwrapped.completeExceptionally(
                         cause instanceof RunFailedException && cause.getCause() != null ? cause.getCause() : cause);
             }
         });
-        return bare;
+        return unwrapped;
     }
 }

@@ -1,10 +1,10 @@
 package org.uitto.entity.importing;
 
-/** Why an entity can't be brought, or not further. The others go on. */
+/** Signals that an entity cannot be imported, or not completely. The import continues with the other entities. */
 final class EntitySkippedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     EntitySkippedException(String reason) {
-        super(reason, null, false, false); // Told to a user, who has no use for a stack trace.
+        super(reason, null, false, false); // Only the message is shown to the user.
     }
 }

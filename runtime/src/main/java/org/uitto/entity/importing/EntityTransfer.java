@@ -27,22 +27,22 @@ final class EntityTransfer {
     private final String entityId;
     private final String persistenceId;
     private final Translator translator;
-    private final Tally tally;
+    private final ImportProgress progress;
 
     /** The sequence number of the last old event that the entity has. */
     private volatile long imported;
 
-    EntityTransfer(ImportRun run, String entityId, Translator translator, Tally tally) {
+    EntityTransfer(ImportRun run, String entityId, Translator translator, ImportProgress progress) {
         this.run = run;
         this.entityId = entityId;
         this.persistenceId = run.plan().source + entityId;
         this.translator = translator;
-        this.tally = tally;
+        this.progress = progress;
     }
 
     /** Completes when the entity has everything that the old application stored for it. */
     CompletionStage<Done> start() {
-        return ask(new Batch(0, List.of(), false)).thenCompose(position -> {
+        return ask(new ImportBatch(0, List.of(), false)).thenCompose(position -> {
             imported = position.upTo();
             if (position.refusal().isPresent()) {
                 return requireNothingNew(position.refusal().get());
@@ -72,7 +72,7 @@ final class EntityTransfer {
                     + store.map(plugin -> plugin + " has no snapshot that replaces the missing events.")
                             .orElse("To import its snapshot, name the old snapshot store with withSnapshotStore."));
         } else if (store.isEmpty()) {
-            tally.warn(
+            progress.warn(
                     "Some entities lack events, which withGaps accepts. If events were deleted after a snapshot,"
                             + " these entities are wrong: forget them, and name the old snapshot store with withSnapshotStore.");
         }
@@ -89,33 +89,33 @@ final class EntityTransfer {
                             + ", cannot be stored. Convert it with withSnapshotAdapter or translatingSnapshots. "
                             + e.getMessage());
         }
-        return send(new Batch(imported, List.of(new OldEvent(sequenceNr, List.of(state))), false));
+        return send(new ImportBatch(imported, List.of(new OldEvent(sequenceNr, List.of(state))), false));
     }
 
     private CompletionStage<Done> events(SourceReader.Start start) {
-        SourceReader history = new SourceReader(run.system(), translator, entityId, imported, start);
+        SourceReader reader = new SourceReader(run.system(), translator, entityId, imported, start);
         return Stages.of(
                 run.system(),
                 run.journal()
-                        .events(persistenceId, history.from())
+                        .events(persistenceId, reader.from())
                         .map(Optional::of)
                         .concat(Source.single(Optional.empty())) // Not after a failure: the last event may lack a part.
-                        .map(next -> next.isPresent() ? history.add(next.get()) : history.rest())
+                        .map(next -> next.isPresent() ? reader.add(next.get()) : reader.finish())
                         .filter(batch -> !batch.events().isEmpty() || (batch.isEnd() && run.isLast()))
-                        .map(batch -> new Checked(batch, history.takeEventBeforeGap()))
+                        .map(batch -> new BatchWithGap(batch, reader.takeEventBeforeGap()))
                         .mapAsync(1, this::send)
                         .fold(Done.getInstance(), (all, done) -> done)
                         .runWith(Sink.head(), run.system()));
     }
 
     /** @param beforeGap the sequence number before a gap in the batch, or 0 */
-    private record Checked(Batch batch, long beforeGap) {}
+    private record BatchWithGap(ImportBatch batch, long beforeGap) {}
 
     /**
      * A gap is harmless if an adapter or a rejected write caused it, but not if the old application deleted events while they were read.
      * Deletion removes a prefix, so in that case the event before the gap is gone too.
      */
-    private CompletionStage<Done> send(Checked next) {
+    private CompletionStage<Done> send(BatchWithGap next) {
         CompletionStage<Done> checked = next.beforeGap() == 0
                 ? DONE
                 : Stages.of(
@@ -131,24 +131,25 @@ final class EntityTransfer {
                             return Done.getInstance();
                         });
         return checked.thenCompose(done -> send(next.batch())).thenApply(done -> {
-            tally.brought(next.batch().events().size());
+            progress.imported(next.batch().events().size());
             return done;
         });
     }
 
-    private CompletionStage<Done> send(Batch batch) {
-        return ask(batch).thenApply(answer -> {
-            if (answer.upTo() != batch.upTo()) {
-                throw new EntitySkippedException(answer.refusal().orElse("Another import brings it at the same time."));
+    private CompletionStage<Done> send(ImportBatch batch) {
+        return ask(batch).thenApply(reply -> {
+            if (reply.upTo() != batch.upTo()) {
+                throw new EntitySkippedException(
+                        reply.refusal().orElse("Another import of this entity is running concurrently."));
             }
-            imported = answer.upTo();
+            imported = reply.upTo();
             return Done.getInstance();
         });
     }
 
-    private CompletionStage<ImportAnswer> ask(Batch batch) {
+    private CompletionStage<ImportAnswer> ask(ImportBatch batch) {
         boolean isLast = batch.isEnd() && run.isLast();
-        return run.recipients()
+        return run.target()
                 .ask(
                         entityId,
                         replyTo -> new Import<>(

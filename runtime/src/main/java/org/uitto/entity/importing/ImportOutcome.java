@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param entities the number of entities that have everything that the old application stored for them
  * @param events the number of old events that this run has imported, not counting those that a snapshot replaced
- * @param leftOut the number of entities that lack events, including expected ones that were not found
- * @param reasons the reason for each of the first 1,000 entities that were left out, by persistence id
+ * @param leftOut the number of skipped entities: those that lack events, including expected ones that were not found
+ * @param reasons the reason for each of the first 1,000 skipped entities, by persistence id
  * @param warnings what the run could not verify, each with a remedy; ignored by {@link #equals}
  */
 public record ImportOutcome(
@@ -29,7 +29,7 @@ public record ImportOutcome(
         this(entities, events, leftOut, reasons, List.of());
     }
 
-    /** Returns whether no entity was left out and there is no warning. */
+    /** Returns whether no entity was skipped and there is no warning. */
     public boolean isComplete() {
         return leftOut == 0 && warnings.isEmpty();
     }
@@ -52,7 +52,7 @@ public record ImportOutcome(
     /** Returns the counts and the warnings as text. */
     @Override
     public String toString() {
-        return entities + " entities are complete, " + events + " events were brought, " + leftOut
-                + " entities are left out" + (warnings.isEmpty() ? "" : ". Warnings: " + String.join(" ", warnings));
+        return entities + " entities are complete, " + events + " events were imported, " + leftOut
+                + " entities were skipped" + (warnings.isEmpty() ? "" : ". Warnings: " + String.join(" ", warnings));
     }
 }

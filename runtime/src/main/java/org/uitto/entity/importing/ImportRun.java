@@ -11,48 +11,48 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.concurrent.internal.Stages;
 
 /**
- * One run through all entities that an old journal has of a type.
+ * One pass over all entities of a type in the old journal.
  *
  * @param isLast whether the old application has stopped, so that timers start
  */
 record ImportRun(
         ActorSystem<?> system,
-        OldJournal journal,
-        OldSnapshots snapshots,
-        ImportTarget recipients,
+        SourceJournal journal,
+        SourceSnapshots snapshots,
+        ImportTarget target,
         ImportPlan plan,
         boolean isLast) {
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
 
     CompletionStage<ImportOutcome> start() {
-        Tally tally = new Tally();
-        Translator translator = new Translator(plan, journal, tally);
+        ImportProgress progress = new ImportProgress();
+        Translator translator = new Translator(plan, journal, progress);
         Cancellable reporting = system.scheduler()
                 .scheduleAtFixedRate(
                         PROGRESS_INTERVAL,
                         PROGRESS_INTERVAL,
-                        () -> plan.progress.accept(tally.outcome()),
+                        () -> plan.progress.accept(progress.outcome()),
                         system.executionContext());
-        return EntityIds.of(system, journal, snapshots, plan, tally)
+        return EntityIdCollector.of(system, journal, snapshots, plan, progress)
                 .thenCompose(ids -> Stages.of(
                         system,
                         Source.from(ids)
-                                .mapAsyncUnordered(plan.parallelism, id -> transfer(id, translator, tally))
+                                .mapAsyncUnordered(plan.parallelism, id -> transfer(id, translator, progress))
                                 .runWith(Sink.ignore(), system)))
                 .whenComplete((done, failure) -> reporting.cancel())
-                .thenApply(done -> tally.outcome());
+                .thenApply(done -> progress.outcome());
     }
 
-    private CompletionStage<Done> transfer(String entityId, Translator translator, Tally tally) {
-        return CompletableFuture.completedFuture(new EntityTransfer(this, entityId, translator, tally))
+    private CompletionStage<Done> transfer(String entityId, Translator translator, ImportProgress progress) {
+        return CompletableFuture.completedFuture(new EntityTransfer(this, entityId, translator, progress))
                 .thenCompose(EntityTransfer::start)
                 .handle((done, failure) -> {
                     if (failure == null) {
-                        tally.complete();
+                        progress.complete();
                     } else if (ImportTarget.causeOf(failure) instanceof RunFailedException fatal) {
                         throw fatal;
                     } else {
-                        tally.leftOut(plan.source + entityId, reason(ImportTarget.causeOf(failure)));
+                        progress.skipped(plan.source + entityId, reason(ImportTarget.causeOf(failure)));
                     }
                     return Done.getInstance();
                 });

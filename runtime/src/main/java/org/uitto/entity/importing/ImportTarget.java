@@ -21,18 +21,19 @@ import org.uitto.entity.ImportAnswer;
 import org.uitto.replicated.ReplicationException.Rejected;
 
 /**
- * The entities of a type, as an import reaches them. What nobody answers is said again: to hear the same twice changes nothing. Thread-safe.
+ * Sends import commands to the entities of a type. Retries failed requests, which is safe because the commands are
+ * idempotent. Thread-safe.
  */
 final class ImportTarget {
-    /** How long nobody may answer, in a failover or a rolling restart: then the run ends. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    /** How long a request is retried, for example during a failover or a rolling restart, before the run fails. */
+    private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
 
-    private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
     private final ActorSystem<?> system;
     private final EntityTypeKey<?> key;
 
-    /** The groups of the type by their first slots. */
+    /** The groups of the type, by their first slice. */
     private final TreeMap<Integer, ActorRef<Object>> groups = new TreeMap<>();
 
     private ImportTarget(ActorSystem<?> system, EntityTypeKey<?> key, List<EntityGroup> groups) {
@@ -42,7 +43,7 @@ final class ImportTarget {
         groups.forEach(group -> this.groups.put(group.minSlice(), raft.ref(Object.class, group.name())));
     }
 
-    /** Longer than it takes a proxy to say what is wrong. */
+    /** Longer than the proxy's own timeout, so that its more specific error arrives first. */
     private static Duration timeout(ActorSystem<?> system) {
         return system.settings()
                 .config()
@@ -51,42 +52,43 @@ final class ImportTarget {
     }
 
     static CompletionStage<ImportTarget> of(ActorSystem<?> system, EntityTypeKey<?> key) {
-        return untilAnswered(system, () -> ClusterSharding.get(system).groups(key, timeout(system)), System.nanoTime())
+        return withRetries(system, () -> ClusterSharding.get(system).groups(key, timeout(system)), System.nanoTime())
                 .thenApply(groups -> new ImportTarget(system, key, groups));
     }
 
     /**
-     * Tells an entity something.
+     * Sends a command to an entity.
      *
-     * @param command makes the command, given whom it is to have answered
-     * @return fails with a {@link EntitySkippedException} if the entity can't be told that, and with a {@link RunFailedException} if nobody answers
+     * @param command creates the command from the reply-to reference
+     * @return fails with an {@link EntitySkippedException} if the command is rejected, and with a
+     *     {@link RunFailedException} if the retries time out
      */
     CompletionStage<ImportAnswer> ask(
             String entityId, Function<ActorRef<ImportAnswer>, EntityCommand<Object>> command) {
         ActorRef<Object> group = groups.floorEntry(key.slotOf(entityId)).getValue();
-        return untilAnswered(
+        return withRetries(
                 system,
                 () -> Stages.of(system, AskPattern.ask(group, command::apply, timeout(system), system.scheduler())),
                 System.nanoTime());
     }
 
-    private static <T> CompletionStage<T> untilAnswered(
-            ActorSystem<?> system, Supplier<CompletionStage<T>> question, long beganNanos) {
-        return question.get()
-                .handle((answer, failure) -> failure == null
-                        ? CompletableFuture.completedFuture(answer)
-                        : again(system, question, beganNanos, causeOf(failure)))
+    private static <T> CompletionStage<T> withRetries(
+            ActorSystem<?> system, Supplier<CompletionStage<T>> request, long startNanos) {
+        return request.get()
+                .handle((reply, failure) -> failure == null
+                        ? CompletableFuture.completedFuture(reply)
+                        : retry(system, request, startNanos, causeOf(failure)))
                 .thenCompose(next -> next);
     }
 
-    private static <T> CompletionStage<T> again(
-            ActorSystem<?> system, Supplier<CompletionStage<T>> question, long beganNanos, Throwable failure) {
+    private static <T> CompletionStage<T> retry(
+            ActorSystem<?> system, Supplier<CompletionStage<T>> request, long startNanos, Throwable failure) {
         if (failure instanceof Rejected) {
             return CompletableFuture.failedFuture(new EntitySkippedException(String.valueOf(failure.getMessage())));
-        } else if (System.nanoTime() - beganNanos > PATIENCE.toNanos()) {
+        } else if (System.nanoTime() - startNanos > RETRY_TIMEOUT.toNanos()) {
             return CompletableFuture.failedFuture(new RunFailedException(failure));
         }
-        return Stages.after(system, PAUSE).thenCompose(paused -> untilAnswered(system, question, beganNanos));
+        return Stages.after(system, RETRY_DELAY).thenCompose(paused -> withRetries(system, request, startNanos));
     }
 
     static Throwable causeOf(Throwable failure) {

@@ -1,6 +1,6 @@
 package org.uitto.entity.importing;
 
-/** No other entity would fare better: the run ends with the cause. */
+/** Signals a failure that would affect every entity. The run fails with its cause. */
 final class RunFailedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

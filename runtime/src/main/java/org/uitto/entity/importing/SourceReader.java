@@ -12,12 +12,12 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.UnregisteredClassException;
 
 /**
- * Makes batches of the events of an entity as they come from the journal, from the last one on that it has had. What an event adapter has made of
- * one event stays together. Not thread-safe.
+ * Groups an entity's events from the old journal into batches, starting after its last imported event. The events that
+ * an adapter produces from one stored event stay in one batch. Not thread-safe.
  */
 final class SourceReader {
-    /** What an event takes beside its own bytes and the id of its entity, about. */
-    private static final int BYTES_AROUND = 16;
+    /** The approximate overhead per event, in addition to its own bytes and the entity id. */
+    private static final int OVERHEAD_BYTES = 16;
 
     /** Where the events in the journal must start. */
     enum Start {
@@ -36,26 +36,26 @@ final class SourceReader {
     private final int maxBytes;
 
     private final int bytesEach;
-    private final long known;
+    private final long lastImported;
     private boolean isEmpty = true;
 
     /** The sequence number before the first gap that has not been checked; 0 if there is none. */
     private long beforeGap;
 
-    /** The number of the last event that has left in a batch. */
+    /** The sequence number of the last event that was returned in a batch. */
     private long after;
 
-    private List<OldEvent> gathered = new ArrayList<>();
-    private long gatheredBytes;
+    private List<OldEvent> pending = new ArrayList<>();
+    private long pendingBytes;
 
-    /** The event that came last, of which there may be more; its number is that of {@link #known} if there is none. */
+    /** The sequence number of the latest event, which more events may share; initially {@link #lastImported}. */
     private long number;
 
     private List<Object> current = new ArrayList<>();
     private long currentBytes;
 
-    /** @param known the number of the last event that the entity has had */
-    SourceReader(ActorSystem<?> system, Translator translator, String entityId, long known, Start start) {
+    /** @param lastImported the sequence number of the entity's last imported event */
+    SourceReader(ActorSystem<?> system, Translator translator, String entityId, long lastImported, Start start) {
         Config config = system.settings().config();
         this.codec = KryoCodec.get(system);
         this.translator = translator;
@@ -64,38 +64,41 @@ final class SourceReader {
                         config.getBytes("uitto.proxy.max-command-bytes"),
                         config.getBytes("uitto.replica.max-event-bytes"))
                 / 2;
-        this.bytesEach = entityId.getBytes(StandardCharsets.UTF_8).length + BYTES_AROUND;
-        this.known = known;
-        this.after = known;
-        this.number = known;
+        this.bytesEach = entityId.getBytes(StandardCharsets.UTF_8).length + OVERHEAD_BYTES;
+        this.lastImported = lastImported;
+        this.after = lastImported;
+        this.number = lastImported;
     }
 
-    /** With what number to begin: the last event that is known shows whether any behind it were deleted. */
+    /**
+     * Returns the sequence number to read from. Reading the last imported event again shows whether later ones were
+     * deleted.
+     */
     long from() {
-        return Math.max(1, known);
+        return Math.max(1, lastImported);
     }
 
-    /** Takes an event, and gives those before it if they are enough; else a batch without any. */
-    Batch add(StoredEvent stored) throws KryoSerializationException {
+    /** Adds an event. Returns the events before it if they fill a batch, and otherwise an empty batch. */
+    ImportBatch add(StoredEvent stored) throws KryoSerializationException {
         long next = stored.sequenceNr();
         if (isEmpty) {
-            requireBeginning(next);
+            requireNoMissingPrefix(next);
             isEmpty = false;
         } else if (next > number + 1 && beforeGap == 0) {
             beforeGap = number;
         }
-        if (next <= known) {
-            return new Batch(after, List.of(), false);
+        if (next <= lastImported) {
+            return new ImportBatch(after, List.of(), false);
         }
         List<Object> events = translator.events(stored);
         long bytes = bytesEach;
         for (Object event : events) {
             bytes += bytesEach + bytesOf(event);
         }
-        Batch full = new Batch(after, List.of(), false);
+        ImportBatch full = new ImportBatch(after, List.of(), false);
         if (next != number) {
-            close();
-            if (gatheredBytes + bytes > maxBytes) {
+            completeCurrent();
+            if (pendingBytes + bytes > maxBytes) {
                 full = take(false);
             }
             number = next;
@@ -105,10 +108,10 @@ final class SourceReader {
         return full;
     }
 
-    private void requireBeginning(long first) {
-        if (first > known + 1 && start != Start.ANYWHERE) {
+    private void requireNoMissingPrefix(long first) {
+        if (first > lastImported + 1 && start != Start.ANYWHERE) {
             throw new MissingEventsException(
-                    "Its events from " + (known + 1) + " to " + (first - 1) + " are not in the journal.");
+                    "Its events from " + (lastImported + 1) + " to " + (first - 1) + " are not in the journal.");
         }
     }
 
@@ -124,38 +127,38 @@ final class SourceReader {
             return codec.toBytes(event).length;
         } catch (UnregisteredClassException e) {
             throw new RunFailedException(new ConfigurationException(
-                    "uitto.kryo.registrations: an old event can't be stored. " + e.getMessage(), e));
+                    "uitto.kryo.registrations: an imported event cannot be serialized. " + e.getMessage(), e));
         }
     }
 
-    /** No more belongs to the event that came last. */
-    private void close() {
+    /** Completes the current sequence number. */
+    private void completeCurrent() {
         if (number > after) {
-            gathered.add(new OldEvent(number, current));
-            gatheredBytes += currentBytes;
+            pending.add(new OldEvent(number, current));
+            pendingBytes += currentBytes;
         }
         current = new ArrayList<>();
         currentBytes = 0;
     }
 
-    private Batch take(boolean isEnd) {
-        Batch batch = new Batch(after, gathered, isEnd);
+    private ImportBatch take(boolean isEnd) {
+        ImportBatch batch = new ImportBatch(after, pending, isEnd);
         after = batch.upTo();
-        gathered = new ArrayList<>();
-        gatheredBytes = 0;
+        pending = new ArrayList<>();
+        pendingBytes = 0;
         return batch;
     }
 
-    /** What is left at the end. */
-    Batch rest() {
+    /** Returns the final batch. */
+    ImportBatch finish() {
         if (isEmpty && start == Start.AT_KNOWN_EVENT) {
             throw new MissingEventsException(
-                    known == 0
+                    lastImported == 0
                             ? "It has no events in the journal."
-                            : "Event " + known
+                            : "Event " + lastImported
                                     + ", the last that was imported, and any later ones are not in the journal.");
         }
-        close();
+        completeCurrent();
         return take(true);
     }
 }

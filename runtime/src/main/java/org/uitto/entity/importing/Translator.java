@@ -10,17 +10,17 @@ final class Translator {
             "If the old behavior has an eventAdapter(), pass it to withEventAdapter.";
 
     private final ImportPlan plan;
-    private final Tally tally;
+    private final ImportProgress progress;
 
     /** Whether a classic adapter or a translation may already do what a manifest calls for. */
     private final boolean mayBeAdapted;
 
-    Translator(ImportPlan plan, OldJournal journal, Tally tally) {
+    Translator(ImportPlan plan, SourceJournal journal, ImportProgress progress) {
         this.plan = plan;
-        this.tally = tally;
+        this.progress = progress;
         this.mayBeAdapted = plan.translation != null || journal.hasClassicAdapters();
         if (!journal.showsManifests()) {
-            tally.warn(journal.plugin() + " does not show whether events need a typed event adapter."
+            progress.warn(journal.plugin() + " does not show whether events need a typed event adapter."
                     + " Name the plugin that wrote them with withWriteJournal.");
         }
     }
@@ -34,8 +34,8 @@ final class Translator {
                         "Event " + stored.sequenceNr() + " was written by an event adapter, with manifest \""
                                 + stored.manifest() + "\", and none was applied. " + PASS_ADAPTER);
             }
-            tally.warn("Some events have an adapter manifest and were imported without a typed adapter. " + PASS_ADAPTER
-                    + " Otherwise pass an adapter that returns each event unchanged.");
+            progress.warn("Some events have an adapter manifest and were imported without a typed adapter. "
+                    + PASS_ADAPTER + " Otherwise pass an adapter that returns each event unchanged.");
         }
         List<Object> events = new ArrayList<>();
         for (Object event :

@@ -83,7 +83,7 @@ final class WriteJournal {
                             return receiver;
                         })
                         .takeWhile(reply -> !(reply instanceof RecoverySuccess), true)
-                        .idleTimeout(OldJournal.TIMEOUT)
+                        .idleTimeout(SourceJournal.TIMEOUT)
                         .runWith(Sink.seq(), system));
     }
 

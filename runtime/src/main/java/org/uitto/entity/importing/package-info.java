@@ -1,10 +1,11 @@
 /**
- * Entities of Pekko Cluster Sharding become Uitto's, with all that has happened to them: {@link org.uitto.entity.importing.EntityImport} is the
- * door.
+ * Imports entities from Pekko Cluster Sharding with their event history. The entry point is
+ * {@link org.uitto.entity.importing.EntityImport}.
  *
- * <p>{@code EntityIds} lists the entities and {@code EntityTransfer} imports each: {@code OldJournal} and {@code OldSnapshots} read,
- * {@code SourceReader} forms batches and {@code ImportTarget} sends them. Each entity stores how far it was imported. Needs {@code
- * pekko-persistence-query} on the class path, and {@code pekko-persistence-typed} for typed adapters; {@code uitto-runtime} brings neither.
+ * <p>{@code EntityIdCollector} lists the entities and {@code EntityTransfer} imports each: {@code SourceJournal} and
+ * {@code SourceSnapshots} read, {@code SourceReader} forms batches and {@code ImportTarget} sends them. Each entity
+ * stores its import offset. Needs {@code pekko-persistence-query} on the class path, and
+ * {@code pekko-persistence-typed} for typed adapters; {@code uitto-runtime} brings in neither.
  */
 @NullMarked
 package org.uitto.entity.importing;

@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Counts what comes of a run. Thread-safe. */
-final class Tally {
-    private static final int MOST_REASONS = 1_000;
+/** Collects the counts, skip reasons and warnings of a run. Thread-safe. */
+final class ImportProgress {
+    private static final int MAX_REASONS = 1_000;
 
     private final Map<String, String> reasons = new HashMap<>();
     private final Set<String> warnings = new LinkedHashSet<>();
     private long entities;
     private long events;
-    private long leftOut;
+    private long skipped;
 
-    synchronized void brought(int count) {
+    synchronized void imported(int count) {
         events += count;
     }
 
@@ -24,16 +24,16 @@ final class Tally {
         entities++;
     }
 
-    synchronized void leftOut(String persistenceId, String reason) {
-        leftOut++;
-        if (reasons.size() < MOST_REASONS) {
+    synchronized void skipped(String persistenceId, String reason) {
+        skipped++;
+        if (reasons.size() < MAX_REASONS) {
             reasons.put(persistenceId, reason);
         }
     }
 
-    /** Counts expected entities whose ids are unknown as left out. */
+    /** Counts expected entities whose ids are unknown as skipped. */
     synchronized void unlisted(long count) {
-        leftOut += count;
+        skipped += count;
     }
 
     /** Adds a warning, unless the run already has the same one. */
@@ -42,6 +42,6 @@ final class Tally {
     }
 
     synchronized ImportOutcome outcome() {
-        return new ImportOutcome(entities, events, leftOut, reasons, List.copyOf(warnings));
+        return new ImportOutcome(entities, events, skipped, reasons, List.copyOf(warnings));
     }
 }

@@ -14,12 +14,12 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /** The journal from which entities are imported. Events come from its write plugin if that is known, and otherwise from a query. */
-final class OldJournal {
+final class SourceJournal {
     /** The time that a plugin may take to reply. It exceeds the time for which the cluster may apply backpressure. */
     static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    private static final String ADVICE =
-            " Each journal has a plugin that writes and one that reads: name the latter, such as jdbc-read-journal,"
+    private static final String HINT =
+            " Each journal has a write plugin and a read plugin: specify the read plugin, such as jdbc-read-journal,"
                     + " pekko.persistence.r2dbc.query or pekko.persistence.cassandra.query.";
 
     private final ActorSystem<?> system;
@@ -28,18 +28,17 @@ final class OldJournal {
     private final @Nullable WriteJournal replays;
 
     /** @throws ConfigurationException if {@code plugin} is not a read journal, or cannot do what {@code plan} needs */
-    OldJournal(ActorSystem<?> system, String plugin, ImportPlan plan) {
+    SourceJournal(ActorSystem<?> system, String plugin, ImportPlan plan) {
         Config config = system.settings().config();
         if (!Plugins.isConfigured(config, plugin)) {
-            throw new ConfigurationException(plugin + ": there is no such setting." + ADVICE);
+            throw new ConfigurationException(plugin + ": there is no such setting." + HINT);
         }
         this.system = system;
         this.plugin = plugin;
         try {
             this.queries = PersistenceQuery.get(system).getReadJournalFor(ReadJournal.class, plugin);
-        } catch (Exception e) { // Scala throws also what it does not declare.
-            throw new ConfigurationException(
-                    describe(config, plugin) + " is no plugin that reads a journal." + ADVICE, e);
+        } catch (Exception e) { // Scala code can throw undeclared checked exceptions.
+            throw new ConfigurationException(describe(config, plugin) + " is not a read journal plugin." + HINT, e);
         }
         this.replays = Optional.ofNullable(plan.writeJournal)
                 .or(() -> JdbcTables.writePluginOf(config, plugin))

@@ -21,7 +21,7 @@ import org.uitto.concurrent.internal.Stages;
 import scala.jdk.javaapi.OptionConverters;
 
 /** Loads snapshots from the snapshot store of the old application. */
-final class OldSnapshots {
+final class SourceSnapshots {
     private static final String DEFAULT_PLUGIN = "pekko.persistence.snapshot-store.plugin";
     private static final String NO_STORE = "pekko.persistence.no-snapshot-store";
 
@@ -39,7 +39,7 @@ final class OldSnapshots {
      * @param named the plugin; null for the default one of the actor system, if it has one
      * @throws org.apache.pekko.ConfigurationException if the plugin is not a snapshot store
      */
-    OldSnapshots(ActorSystem<?> system, @Nullable String named) {
+    SourceSnapshots(ActorSystem<?> system, @Nullable String named) {
         String id = named != null ? named : Plugins.text(system.settings().config(), DEFAULT_PLUGIN);
         this.system = system;
         this.plugin = id.equals(NO_STORE) ? "" : id;
@@ -71,7 +71,7 @@ final class OldSnapshots {
     private Source<Optional<SelectedSnapshot>, ?> load(ActorRef from, String persistenceId) {
         LoadSnapshot request = new LoadSnapshot(persistenceId, SnapshotSelectionCriteria.latest(), Long.MAX_VALUE);
         return Source.single(request)
-                .mapAsync(1, load -> Stages.direct(Patterns.ask(from, load, OldJournal.TIMEOUT)))
+                .mapAsync(1, load -> Stages.direct(Patterns.ask(from, load, SourceJournal.TIMEOUT)))
                 .flatMapConcat(reply -> reply instanceof LoadSnapshotFailed failed
                         ? Source.failed(failed.cause())
                         : Source.single(OptionConverters.toJava(((LoadSnapshotResult) reply).snapshot())));

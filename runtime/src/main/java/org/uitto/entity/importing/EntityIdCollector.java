@@ -14,23 +14,27 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.Stages;
 
 /** Collects the ids of the entities to import, and reports when the list may be incomplete. One step runs at a time. */
-final class EntityIds {
+final class EntityIdCollector {
     private final ImportPlan plan;
     private final Set<String> found = new LinkedHashSet<>();
 
     /** A persistence id without the prefix, for the error message if none has it. */
     private @Nullable String other;
 
-    private EntityIds(ImportPlan plan) {
+    private EntityIdCollector(ImportPlan plan) {
         this.plan = plan;
     }
 
     /** Returns the ids that the plugins know or the user has listed. */
     static CompletionStage<List<String>> of(
-            ActorSystem<?> system, OldJournal journal, OldSnapshots snapshots, ImportPlan plan, Tally tally) {
+            ActorSystem<?> system,
+            SourceJournal journal,
+            SourceSnapshots snapshots,
+            ImportPlan plan,
+            ImportProgress progress) {
         Config config = system.settings().config();
         Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-        EntityIds ids = new EntityIds(plan);
+        EntityIdCollector ids = new EntityIdCollector(plan);
         boolean isJdbc = JdbcTables.isJdbc(config, journal.plugin());
         CompletionStage<?> listed = isJdbc
                 ? CompletableFuture.runAsync(
@@ -45,7 +49,7 @@ final class EntityIds {
                             .plugin()
                             .filter(store -> JdbcTables.isJdbc(config, store))
                             .ifPresent(store -> JdbcTables.listSnapshots(system.classicSystem(), store, ids::add));
-                    return ids.checked(journal.plugin(), isJdbc, tally);
+                    return ids.checked(journal.plugin(), isJdbc, progress);
                 },
                 blocking);
     }
@@ -58,24 +62,24 @@ final class EntityIds {
         }
     }
 
-    private List<String> checked(String plugin, boolean isExhaustive, Tally tally) {
+    private List<String> checked(String plugin, boolean isExhaustive, ImportProgress progress) {
         if (plan.entityIds != null) {
             found.addAll(plan.entityIds);
         }
         Long expected = plan.expectedCount;
         if (found.isEmpty() && other != null) {
-            throw new IllegalArgumentException("No persistence id in the journal begins with \"" + plan.source
-                    + "\"; there is \"" + other + "\". Set the prefix with EntityImport.withPrefix.");
+            throw new IllegalArgumentException("No persistence id in the journal starts with \"" + plan.source
+                    + "\"; one example is \"" + other + "\". Set the prefix with EntityImport.withPrefix.");
         } else if (expected != null) {
             if (expected != found.size()) {
-                tally.unlisted(Math.max(0, expected - found.size()));
-                tally.warn(expected + " entities were expected, but " + found.size()
+                progress.unlisted(Math.max(0, expected - found.size()));
+                progress.warn(expected + " entities were expected, but " + found.size()
                         + " were found. Correct the count, or name missing entities with withEntityIds.");
             }
         } else if (found.isEmpty()) {
-            tally.warn(plugin + " has no persistence ids. Check that it is configured for the old database.");
+            progress.warn(plugin + " has no persistence ids. Check that it is configured for the old database.");
         } else if (!isExhaustive && plan.entityIds == null) {
-            tally.warn(plugin + " may not list entities whose events were all deleted."
+            progress.warn(plugin + " may not list entities whose events were all deleted."
                     + " Name them with withEntityIds, or verify the total with withExpectedCount.");
         }
         return List.copyOf(found);

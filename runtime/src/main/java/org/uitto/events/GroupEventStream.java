@@ -13,8 +13,8 @@ import org.uitto.history.EventPage;
 import org.uitto.replicated.internal.events.EventPages;
 import org.uitto.replicated.internal.events.EventReader;
 
-/** One run of a stream: asks for a page when the events of the one before have been taken. */
-final class EventStream {
+/** One materialization of a group's event stream. Requests the next page when the previous one has been consumed. */
+final class GroupEventStream {
     private final String name;
     private final EventOffset after;
     private final EventPages pages;
@@ -23,7 +23,7 @@ final class EventStream {
     private final boolean isMerged;
 
     /** @param isMerged whether the offsets become parts of one for several groups, where Uitto 0.2 cannot read a history */
-    EventStream(ActorSystem<?> system, EventPages pages, String name, EventOffset after, boolean isMerged) {
+    GroupEventStream(ActorSystem<?> system, EventPages pages, String name, EventOffset after, boolean isMerged) {
         this.name = name;
         this.after = after;
         this.pages = pages;
@@ -33,7 +33,7 @@ final class EventStream {
         pages.expectHistory(after.history());
     }
 
-    /** Where to go on, and whether the log is known to reach so far. */
+    /** The next index to read, and whether the start offset is known to be within the log. */
     private record Position(long next, boolean isChecked) {}
 
     Source<EventEnvelope<Object>, NotUsed> live() {
@@ -52,7 +52,7 @@ final class EventStream {
         }
         return pages.from(Math.max(1, lastIndex)).thenApply(page -> {
             offsets.enter(pages.origin().lineage(), after.nextIndex());
-            return after.index() > lastIndex ? Source.failed(beyond(lastIndex)) : upTo(lastIndex);
+            return after.index() > lastIndex ? Source.failed(offsetBeyondLog(lastIndex)) : upTo(lastIndex);
         });
     }
 
@@ -76,7 +76,7 @@ final class EventStream {
             }
             boolean isEnd = page.lastIndex() < at.next();
             Position next = new Position(Math.max(at.next(), page.lastIndex() + 1), true);
-            return (isEnd && !at.isChecked() ? checked() : CompletableFuture.completedFuture(next))
+            return (isEnd && !at.isChecked() ? checkOffsetInLog() : CompletableFuture.completedFuture(next))
                     .thenApply(done -> Optional.of(Pair.create(next, Pair.create(at.next(), page))));
         });
     }
@@ -85,21 +85,24 @@ final class EventStream {
         return isMerged && !pages.origin().isUpgraded() ? offset.withoutHistory() : offset;
     }
 
-    /** Else an offset of a group that was given up would wait for ever. If nobody leads, that is no reason not to wait. */
-    private CompletionStage<?> checked() {
+    /**
+     * Fails if the offset is beyond the end of the log; an offset from a deleted group would otherwise wait forever.
+     * Without a leader the check passes, and the stream waits.
+     */
+    private CompletionStage<?> checkOffsetInLog() {
         return pages.committedIndex()
                 .handle((committed, failure) -> failure == null ? committed : Long.MAX_VALUE)
                 .thenApply(committed -> {
                     if (after.index() > committed) {
-                        throw beyond(committed);
+                        throw offsetBeyondLog(committed);
                     }
                     return committed;
                 });
     }
 
-    private IllegalArgumentException beyond(long committed) {
-        return new IllegalArgumentException("Offset " + after + " is none of " + name + ", whose log ends at "
-                + committed + ". Is it of another group, or of one of this name that was given up?");
+    private IllegalArgumentException offsetBeyondLog(long committed) {
+        return new IllegalArgumentException("Offset " + after + " is beyond the log of " + name + ", which ends at "
+                + committed + ". It may be from another group, or from a deleted group with the same name.");
     }
 
     private List<EventEnvelope<Object>> envelopes(Pair<Long, EventPage> page) {

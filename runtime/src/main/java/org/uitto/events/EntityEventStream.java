@@ -20,18 +20,18 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ImportedState;
 import org.uitto.replicated.ReplicationException;
 
-/** The events of entities in some slices, from all groups of the type that have these. */
-final class EntityStream {
+/** Streams the events of the entities in a slice range, merging all groups that host part of the range. */
+final class EntityEventStream {
     private final ActorSystem<?> system;
     private final EntityTypeKey<?> key;
     private final int minSlice;
     private final int maxSlice;
 
-    /** Refuses, with an {@link IllegalArgumentException}, what is no range of slices. */
-    EntityStream(ActorSystem<?> system, EntityTypeKey<?> key, int minSlice, int maxSlice) {
+    /** Throws an {@link IllegalArgumentException} if the slice range is invalid. */
+    EntityEventStream(ActorSystem<?> system, EntityTypeKey<?> key, int minSlice, int maxSlice) {
         if (minSlice < 0 || maxSlice < minSlice || maxSlice >= EntityTypeKey.SLOTS) {
-            throw new IllegalArgumentException(
-                    "Slices go from 0 to " + (EntityTypeKey.SLOTS - 1) + ", not from " + minSlice + " to " + maxSlice);
+            throw new IllegalArgumentException("Invalid slice range " + minSlice + " to " + maxSlice
+                    + ": slices go from 0 to " + (EntityTypeKey.SLOTS - 1));
         }
         this.system = system;
         this.key = key;
@@ -39,7 +39,10 @@ final class EntityStream {
         this.maxSlice = maxSlice;
     }
 
-    /** @param streams given whether there are several groups, makes the stream of a group that begins after an offset */
+    /**
+     * @param streams given whether several groups are merged, returns a factory for the stream of one group after an
+     *     offset
+     */
     Source<EventEnvelope<EntityEvent>, NotUsed> after(
             EventOffset after,
             Function<Boolean, BiFunction<String, EventOffset, Source<EventEnvelope<EntityEvent>, NotUsed>>> streams) {
@@ -48,76 +51,79 @@ final class EntityStream {
                 .mapMaterializedValue(started -> NotUsed.getInstance())
                 .mapError(
                         CompletionException.class, wrapped -> wrapped.getCause() == null ? wrapped : wrapped.getCause())
-                .mapError(ReplicationException.NotLeader.class, nobody -> new TimeoutException(nobody.getMessage()))
-                .filter(envelope -> isWanted(envelope.event()));
+                .mapError(
+                        ReplicationException.NotLeader.class, notLeader -> new TimeoutException(notLeader.getMessage()))
+                .filter(envelope -> isIncluded(envelope.event()));
     }
 
     private CompletionStage<List<String>> groups() {
-        Duration patience = system.settings()
+        Duration timeout = system.settings()
                 .config()
                 .getDuration("uitto.proxy.give-up-after")
-                .plusSeconds(5); // Until then the proxy has said what is wrong.
+                .plusSeconds(5); // Lets the proxy's more specific error arrive first.
         return ClusterSharding.get(system)
-                .groups(key, patience)
+                .groups(key, timeout)
                 .thenApply(all -> all.stream()
                         .filter(group -> group.maxSlice() >= minSlice && group.minSlice() <= maxSlice)
                         .map(EntityGroup::name)
                         .toList());
     }
 
-    /** The streams of these groups as one. */
+    /** Merges the streams of these groups. */
     Source<EventEnvelope<EntityEvent>, NotUsed> from(
             List<String> groups,
             EventOffset after,
             BiFunction<String, EventOffset, Source<EventEnvelope<EntityEvent>, NotUsed>> streams) {
         int count = Math.max(1, after.groups().size());
         if (!after.equals(EventOffset.NONE) && count != groups.size()) {
-            throw new IllegalArgumentException(
-                    "Offset " + after + " is of " + count + " groups, and slices " + minSlice + " to "
-                            + maxSlice + " of " + key.name() + " are in " + groups.size() + ", " + groups
-                            + ". Is it of other slices? An offset is good for those that it was read with.");
+            throw new IllegalArgumentException("Offset " + after + " covers " + count + " groups, but slices "
+                    + minSlice + " to " + maxSlice + " of " + key.name() + " are in " + groups.size() + ", " + groups
+                    + ". An offset is valid only for the slices that it was read from.");
         }
         if (groups.size() == 1) {
             return streams.apply(groups.get(0), after);
         }
-        List<EventOffset> begun =
+        List<EventOffset> startOffsets =
                 after.groups().isEmpty() ? Collections.nCopies(groups.size(), EventOffset.NONE) : after.groups();
-        List<EventOffset> read = new ArrayList<>(begun); // Of this run alone, and told by one thread at a time.
+        List<EventOffset> latestOffsets =
+                new ArrayList<>(startOffsets); // Private to this materialization, and accessed by one thread at a time.
         Source<Pair<Integer, EventEnvelope<EntityEvent>>, NotUsed> all = Source.empty();
         for (int i = 0; i < groups.size(); i++) {
-            int place = i;
+            int index = i;
             String group = groups.get(i);
-            all = all.merge(streams.apply(group, begun.get(i))
+            all = all.merge(streams.apply(group, startOffsets.get(i))
                     .mapError(EventsGoneException.class, gone -> {
-                        List<EventOffset> left = new ArrayList<>(begun); // What was read since may not be dealt with.
-                        EventOffset wanted = left.set(place, gone.oldest());
+                        List<EventOffset> offsets = new ArrayList<>(
+                                startOffsets); // Events emitted since the start may not have been processed.
+                        EventOffset wanted = offsets.set(index, gone.oldest());
                         return new EventsGoneException(
-                                group, wanted, gone.oldest().among(left));
+                                group, wanted, gone.oldest().withGroups(offsets));
                     })
                     .mapError(
                             HistoryDivergedException.class,
                             diverged -> diverged.lastShared()
                                     .map(shared -> {
-                                        List<EventOffset> left = new ArrayList<>(begun);
-                                        left.set(place, shared);
-                                        return diverged.withLastShared(shared.among(left));
+                                        List<EventOffset> offsets = new ArrayList<>(startOffsets);
+                                        offsets.set(index, shared);
+                                        return diverged.withLastShared(shared.withGroups(offsets));
                                     })
                                     .orElse(diverged))
-                    .map(envelope -> Pair.create(place, envelope)));
+                    .map(envelope -> Pair.create(index, envelope)));
         }
         return all.map(next -> {
             EventEnvelope<EntityEvent> envelope = next.second();
-            read.set(next.first(), envelope.offset());
-            return new EventEnvelope<>(envelope.offset().among(read), envelope.timestamp(), envelope.event());
+            latestOffsets.set(next.first(), envelope.offset());
+            return new EventEnvelope<>(
+                    envelope.offset().withGroups(latestOffsets), envelope.timestamp(), envelope.event());
         });
     }
 
-    /** Some events are notes for the next leader. */
-    private boolean isWanted(EntityEvent event) {
+    /** Filters out the host's internal events, such as timer deadlines. */
+    private boolean isIncluded(EntityEvent event) {
         int slice = key.slotOf(event.entityId());
-        boolean isNews =
+        boolean isUserEvent =
                 (event instanceof EntityEvent.Happened happened && !(happened.event() instanceof ImportedState))
                         || event instanceof EntityEvent.Deleted;
-        return isNews && slice >= minSlice && slice <= maxSlice;
+        return isUserEvent && slice >= minSlice && slice <= maxSlice;
     }
 }

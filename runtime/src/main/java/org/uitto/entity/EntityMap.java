@@ -1,0 +1,99 @@
+package org.uitto.entity;
+
+import java.util.Map;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A persistent map from slice and entity id to values. An update shares all but a few nodes with the previous version.
+ *
+ * @param <V> the value type
+ */
+final class EntityMap<V> {
+    /** Slices are arranged in rows, so that an update copies one row instead of all slices. */
+    private static final int ROWS = 32;
+
+    private static final int ROW_LENGTH = EntityTypeKey.SLOTS / ROWS;
+
+    /** The map of a slice without entities. */
+    private final SliceMap<V> empty;
+
+    /** The rows of slices. Unused rows and slices are null. */
+    private final @Nullable SliceMap<V>[][] rows;
+
+    private final int size;
+
+    private EntityMap(SliceMap<V> empty, @Nullable SliceMap<V>[][] rows, int size) {
+        this.empty = empty;
+        this.rows = rows;
+        this.size = size;
+    }
+
+    /** Returns an empty map whose slices start as {@code slice}. */
+    @SuppressWarnings({"unchecked", "rawtypes"}) // Java cannot create arrays of generic types.
+    static <V> EntityMap<V> empty(SliceMap<V> slice) {
+        return new EntityMap<V>(slice, new SliceMap[ROWS][], 0);
+    }
+
+    int size() {
+        return size;
+    }
+
+    SliceMap<V> slice(int slice) {
+        SliceMap<V>[] row = rows[slice / ROW_LENGTH];
+        SliceMap<V> found = row == null ? null : row[slice % ROW_LENGTH];
+        return found == null ? empty : found;
+    }
+
+    @Nullable
+    V find(int slice, String id) {
+        return slice(slice).find(id);
+    }
+
+    /** @param isNew whether the id is absent */
+    EntityMap<V> with(int slice, String id, V value, boolean isNew) {
+        return with(slice, slice(slice).with(id, value, isNew));
+    }
+
+    /** Returns a copy without the id, which must be present. */
+    EntityMap<V> without(int slice, String id) {
+        return with(slice, slice(slice).without(id));
+    }
+
+    @SuppressWarnings({"unchecked", "rawtypes"}) // Java cannot create arrays of generic types.
+    private EntityMap<V> with(int slice, SliceMap<V> changed) {
+        int number = slice / ROW_LENGTH;
+        SliceMap<V>[] row = rows[number];
+        SliceMap<V>[] newRow = row == null ? new SliceMap[ROW_LENGTH] : row.clone();
+        newRow[slice % ROW_LENGTH] = changed;
+        SliceMap<V>[][] newRows = rows.clone();
+        newRows[number] = newRow;
+        return new EntityMap<>(empty, newRows, size - slice(slice).size() + changed.size());
+    }
+
+    /** Returns whether {@code other} has the same ids, with values that are identical or {@code equivalent}. */
+    boolean isEquivalent(EntityMap<V> other, BiPredicate<V, V> equivalent) {
+        if (size != other.size) {
+            return false;
+        }
+        for (int slice = 0; slice < EntityTypeKey.SLOTS; slice++) {
+            if (slice(slice) != other.slice(slice) && !isEquivalentIn(slice, other, equivalent)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isEquivalentIn(int slice, EntityMap<V> other, BiPredicate<V, V> equivalent) {
+        if (slice(slice).size() != other.slice(slice).size()) {
+            return false;
+        }
+        for (Map.Entry<String, V> own : slice(slice).sortedEntries()) {
+            V theirs = other.find(slice, own.getKey());
+            if (theirs == null || (own.getValue() != theirs && !equivalent.test(own.getValue(), theirs))) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

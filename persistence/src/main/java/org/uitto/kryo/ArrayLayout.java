@@ -13,7 +13,7 @@ final class ArrayLayout extends Serializer<Object[]> {
     private final Class<?> componentType;
     private final ElementSequence elements;
 
-    ArrayLayout(Class<?> arrayType, KryoLimits limits) {
+    ArrayLayout(Class<?> arrayType, CountLimit limits) {
         this.componentType = arrayType.getComponentType();
         this.elements = new ElementSequence(limits);
     }

@@ -68,7 +68,7 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
         inline(82, Done.class, (output, done) -> {}, input -> Done.getInstance());
         table.writtenAs(Done.getInstance().getClass(), Done.class);
         table.builtInUnlessRegistered(83, StatusReply.class, new SuccessLayout());
-        table.builtIn(LibrarySerializer.ID, LibraryType.class, new LibrarySerializer(limits));
+        table.builtIn(LibrarySerializer.ID, LibraryType.class, new LibrarySerializer(limits.counts()));
     }
 
     private void registerPrimitives() {
@@ -145,8 +145,8 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
                 array -> array.length,
                 (output, array) -> output.writeDoubles(array, 0, array.length),
                 Input::readDoubles);
-        table.builtIn(18, String[].class, new ArrayLayout(String[].class, limits));
-        table.builtIn(19, Object[].class, new ArrayLayout(Object[].class, limits));
+        table.builtIn(18, String[].class, new ArrayLayout(String[].class, limits.counts()));
+        table.builtIn(19, Object[].class, new ArrayLayout(Object[].class, limits.counts()));
     }
 
     private void registerNumbers() {
@@ -207,7 +207,8 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
     @SuppressWarnings("JdkObsolete") // Only the class of its unmodifiable view is of interest.
     private void registerImmutableCollections() {
         List<Integer> list = List.of(1, 2, 3);
-        table.builtIn(50, list.getClass(), new CollectionLayout<List<Object>>(limits, BuiltInTypes::immutableList));
+        table.builtIn(
+                50, list.getClass(), new CollectionLayout<List<Object>>(limits.counts(), BuiltInTypes::immutableList));
         for (List<?> other : List.of(
                 List.of(1),
                 list.subList(0, 1),
@@ -219,10 +220,10 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
             table.writtenAs(other.getClass(), list.getClass());
         }
         Class<?> set = Set.of(1, 2, 3).getClass();
-        table.builtIn(51, set, new CollectionLayout<Set<Object>>(limits, Set::copyOf));
+        table.builtIn(51, set, new CollectionLayout<Set<Object>>(limits.counts(), Set::copyOf));
         table.writtenAs(Set.of(1).getClass(), set);
         Class<?> map = Map.of(1, 1, 2, 2).getClass();
-        table.builtIn(52, map, new MapLayout(limits, HashMap::new, Map::copyOf));
+        table.builtIn(52, map, new MapLayout(limits.counts(), HashMap::new, Map::copyOf));
         table.writtenAs(Map.of(1, 1).getClass(), map);
 
         Class<?> setView = Collections.unmodifiableSet(new HashSet<>()).getClass();
@@ -230,32 +231,35 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
                 53,
                 setView,
                 new CollectionLayout<Set<Object>>(
-                        limits, elements -> Collections.unmodifiableSet(new LinkedHashSet<>(elements))));
+                        limits.counts(), elements -> Collections.unmodifiableSet(new LinkedHashSet<>(elements))));
         table.writtenAs(Collections.emptySet().getClass(), setView);
         table.writtenAs(Collections.singleton(1).getClass(), setView);
         Class<?> mapView = Collections.unmodifiableMap(new HashMap<>()).getClass();
-        table.builtIn(54, mapView, new MapLayout(limits, LinkedHashMap::new, Collections::unmodifiableMap));
+        table.builtIn(54, mapView, new MapLayout(limits.counts(), LinkedHashMap::new, Collections::unmodifiableMap));
         table.writtenAs(Collections.emptyMap().getClass(), mapView);
         table.writtenAs(Collections.singletonMap(1, 1).getClass(), mapView);
     }
 
     @SuppressWarnings("JdkObsolete") // Whoever uses a LinkedList gets one back.
     private void registerMutableCollections() {
-        table.builtIn(60, ArrayList.class, new CollectionLayout<ArrayList<Object>>(limits, ArrayList::new));
-        table.builtIn(61, LinkedList.class, new CollectionLayout<LinkedList<Object>>(limits, LinkedList::new));
-        table.builtIn(62, ArrayDeque.class, new CollectionLayout<ArrayDeque<Object>>(limits, ArrayDeque::new));
-        table.builtIn(63, HashSet.class, new CollectionLayout<HashSet<Object>>(limits, HashSet::new));
-        table.builtIn(64, LinkedHashSet.class, new CollectionLayout<LinkedHashSet<Object>>(limits, LinkedHashSet::new));
-        table.builtIn(65, TreeSet.class, new CollectionLayout.Sorted(limits));
-        table.builtIn(66, HashMap.class, new MapLayout(limits, HashMap::new, map -> map));
-        table.builtIn(67, LinkedHashMap.class, new MapLayout(limits, LinkedHashMap::new, map -> map));
-        table.builtIn(68, TreeMap.class, new MapLayout.Sorted(limits));
-        table.builtIn(69, EnumSet.class, new EnumCollectionLayout.Elements(limits));
-        table.builtIn(70, EnumMap.class, new EnumCollectionLayout.Entries(limits));
+        table.builtIn(60, ArrayList.class, new CollectionLayout<ArrayList<Object>>(limits.counts(), ArrayList::new));
+        table.builtIn(61, LinkedList.class, new CollectionLayout<LinkedList<Object>>(limits.counts(), LinkedList::new));
+        table.builtIn(62, ArrayDeque.class, new CollectionLayout<ArrayDeque<Object>>(limits.counts(), ArrayDeque::new));
+        table.builtIn(63, HashSet.class, new CollectionLayout<HashSet<Object>>(limits.counts(), HashSet::new));
+        table.builtIn(
+                64,
+                LinkedHashSet.class,
+                new CollectionLayout<LinkedHashSet<Object>>(limits.counts(), LinkedHashSet::new));
+        table.builtIn(65, TreeSet.class, new CollectionLayout.Sorted(limits.counts()));
+        table.builtIn(66, HashMap.class, new MapLayout(limits.counts(), HashMap::new, map -> map));
+        table.builtIn(67, LinkedHashMap.class, new MapLayout(limits.counts(), LinkedHashMap::new, map -> map));
+        table.builtIn(68, TreeMap.class, new MapLayout.Sorted(limits.counts()));
+        table.builtIn(69, EnumSet.class, new EnumCollectionLayout.Elements(limits.counts()));
+        table.builtIn(70, EnumMap.class, new EnumCollectionLayout.Entries(limits.counts()));
         table.builtIn(
                 71,
                 Arrays.asList(1).getClass(),
-                new CollectionLayout<List<Object>>(limits, elements -> Arrays.asList(elements.toArray())));
+                new CollectionLayout<List<Object>>(limits.counts(), elements -> Arrays.asList(elements.toArray())));
     }
 
     private void registerComparators() {

@@ -42,6 +42,18 @@ final class CanonicalOrder {
      */
     private record Written(Object item, long head, int from, int to) {}
 
+    /** Implemented by the Kryo instance that writes. */
+    interface Context {
+        /** Returns an empty output for the caller's exclusive use. */
+        Output takeScratch();
+
+        /** Returns an output from {@link #takeScratch} for reuse. */
+        void giveBack(Output scratch);
+
+        /** Returns whether the bytes of a value are independent of the values that were written before it. */
+        boolean writesPositionIndependently();
+    }
+
     private CanonicalOrder() {}
 
     /** Whether {@code collection} says nothing by its order. */
@@ -52,12 +64,12 @@ final class CanonicalOrder {
     }
 
     static void writeElements(Kryo kryo, Output output, Collection<?> elements) {
-        write((UittoKryo) kryo, output, elements.toArray(), element -> element, (element, index) -> {});
+        write(kryo, output, elements.toArray(), element -> element, (element, index) -> {});
     }
 
     static void writeEntries(Kryo kryo, Output output, Collection<?> entries) {
         write(
-                (UittoKryo) kryo,
+                kryo,
                 output,
                 entries.toArray(),
                 entry -> ((Map.Entry<?, ?>) entry).getKey(),
@@ -70,10 +82,10 @@ final class CanonicalOrder {
         void write(Object item, int index);
     }
 
-    private static void write(UittoKryo kryo, Output output, Object[] items, Function<Object, Object> key, Rest rest) {
+    private static void write(Kryo kryo, Output output, Object[] items, Function<Object, Object> key, Rest rest) {
         if (isNatural(items, key)) {
             Arrays.sort(items, Comparator.comparing(item -> natural(key.apply(item))));
-        } else if (!AskHome.isEntered()) {
+        } else if (((Context) kryo).writesPositionIndependently()) {
             writeByBytes(kryo, output, items, key, rest);
             return;
         } // Else it is a command, whose bytes nobody compares, and whose references may name one that was written
@@ -104,8 +116,8 @@ final class CanonicalOrder {
     }
 
     private static void writeByBytes(
-            UittoKryo kryo, Output output, Object[] items, Function<Object, Object> key, Rest rest) {
-        Output scratch = kryo.takeScratch();
+            Kryo kryo, Output output, Object[] items, Function<Object, Object> key, Rest rest) {
+        Output scratch = ((Context) kryo).takeScratch();
         Written[] written = new Written[items.length];
         for (int i = 0; i < items.length; i++) {
             int from = scratch.position();
@@ -122,7 +134,7 @@ final class CanonicalOrder {
             output.writeBytes(bytes, written[i].from, written[i].to - written[i].from);
             rest.write(written[i].item, i);
         }
-        kryo.giveBack(scratch);
+        ((Context) kryo).giveBack(scratch);
     }
 
     private static long head(byte[] bytes, int from, int to) {

@@ -18,13 +18,13 @@ class CollectionLayout<C extends Collection<?>> extends Serializer<C> {
     private final ElementSequence elements;
 
     /** @param maker makes the collection of its elements, which come in the order in which they were written */
-    CollectionLayout(KryoLimits limits, Function<List<Object>, ? extends C> maker) {
+    CollectionLayout(CountLimit limits, Function<List<Object>, ? extends C> maker) {
         this.elements = new ElementSequence(limits);
         this.maker = maker;
     }
 
     /** The layout of a collection class that a user registered. */
-    static CollectionLayout<Collection<Object>> ofClass(Class<? extends Collection<Object>> type, KryoLimits limits) {
+    static CollectionLayout<Collection<Object>> ofClass(Class<? extends Collection<Object>> type, CountLimit limits) {
         Supplier<Collection<Object>> constructor = NoArgConstructor.of(type);
         return new CollectionLayout<>(limits, read -> {
             Collection<Object> collection = constructor.get();
@@ -58,7 +58,7 @@ class CollectionLayout<C extends Collection<?>> extends Serializer<C> {
     static final class Sorted extends Serializer<SortedSet<Object>> {
         private final ElementSequence elements;
 
-        Sorted(KryoLimits limits) {
+        Sorted(CountLimit limits) {
             this.elements = new ElementSequence(limits);
         }
 

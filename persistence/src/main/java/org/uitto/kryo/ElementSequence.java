@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Objects in a row: the count, then each with its class. The common part of arrays, collections and maps. */
-record ElementSequence(KryoLimits limits) {
+record ElementSequence(CountLimit limits) {
     /** No more room than this is made before elements have really been read, so that nested claims cannot add up. */
     private static final int TRUSTED_COUNT = 64;
 

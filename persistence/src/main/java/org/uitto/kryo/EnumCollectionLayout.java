@@ -22,7 +22,7 @@ final class EnumCollectionLayout {
     static final class Elements extends Serializer<EnumSet> {
         private final ElementSequence elements;
 
-        Elements(KryoLimits limits) {
+        Elements(CountLimit limits) {
             this.elements = new ElementSequence(limits);
         }
 
@@ -46,9 +46,9 @@ final class EnumCollectionLayout {
 
     /** An EnumMap. */
     static final class Entries extends Serializer<EnumMap> {
-        private final KryoLimits limits;
+        private final CountLimit limits;
 
-        Entries(KryoLimits limits) {
+        Entries(CountLimit limits) {
             this.limits = limits;
         }
 

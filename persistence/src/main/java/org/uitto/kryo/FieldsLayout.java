@@ -6,6 +6,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.serializers.FieldSerializer;
 import java.lang.invoke.MethodHandles;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -40,7 +41,8 @@ final class FieldsLayout<T> extends FieldSerializer<T> {
         RegistrationTable table = kryo.shapes().table();
         List<ShapePart> parts = Arrays.stream(getFields())
                 .map(CachedField::getField)
-                .map(field -> ShapePart.of(field.getName(), field, field.getType(), field.getGenericType(), table))
+                .map(field -> ShapePart.of(
+                        field.getName(), formerNames(field), field.getType(), field.getGenericType(), table))
                 .toList();
         ClassShape shape = kryo.shapes().own(type, ClassShape.Form.FIELDS, parts);
         this.mark = new SchemaCollector.Mark(shape);
@@ -152,5 +154,11 @@ final class FieldsLayout<T> extends FieldSerializer<T> {
         } catch (IllegalAccessException e) {
             throw new KryoException("The field " + field + " can't be set", e);
         }
+    }
+
+    /** Returns the names in the {@link Formerly} annotation of a field or record component. */
+    static List<String> formerNames(AnnotatedElement declaration) {
+        Formerly formerly = declaration.getAnnotation(Formerly.class);
+        return formerly == null ? List.of() : List.of(formerly.value());
     }
 }

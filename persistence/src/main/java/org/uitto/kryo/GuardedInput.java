@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * allocates first, and leaves characters of an earlier string where one is not valid.
  */
 sealed class GuardedInput extends Input permits PiecewiseInput {
+    static final int LARGEST_ARRAY = Integer.MAX_VALUE - 8;
+
     private static final byte[] NOTHING = {};
     private static final int INITIAL_CHARS = 32;
 

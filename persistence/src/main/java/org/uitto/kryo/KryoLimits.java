@@ -18,8 +18,6 @@ import org.apache.pekko.ConfigurationException;
 public record KryoLimits(int maxMessageBytes, int maxCollectionSize, int maxDepth) {
     private static final String PATH = "uitto.kryo.limits";
 
-    static final int LARGEST_ARRAY = Integer.MAX_VALUE - 8;
-
     public KryoLimits {
         positive("max-message-bytes", maxMessageBytes);
         positive("max-collection-size", maxCollectionSize);
@@ -29,7 +27,7 @@ public record KryoLimits(int maxMessageBytes, int maxCollectionSize, int maxDept
     /** Reads the block {@code uitto.kryo.limits}. */
     static KryoLimits of(Config limits) {
         return new KryoLimits(
-                number(limits, "max-message-bytes", limits::getBytes, LARGEST_ARRAY),
+                number(limits, "max-message-bytes", limits::getBytes, GuardedInput.LARGEST_ARRAY),
                 number(limits, "max-collection-size", limits::getLong, Integer.MAX_VALUE),
                 number(limits, "max-depth", limits::getLong, Integer.MAX_VALUE));
     }
@@ -58,11 +56,7 @@ public record KryoLimits(int maxMessageBytes, int maxCollectionSize, int maxDept
      * @throws KryoException if it is above {@code max-collection-size} and so could not be read again
      */
     public void writeCount(Output output, int count) {
-        if (count > maxCollectionSize) {
-            throw new KryoException(
-                    "A collection of " + count + " elements is larger than " + describe("max-collection-size") + ".");
-        }
-        output.writeVarInt(count, true);
+        counts().writeCount(output, count);
     }
 
     /**
@@ -73,12 +67,7 @@ public record KryoLimits(int maxMessageBytes, int maxCollectionSize, int maxDept
      *     max-collection-size}
      */
     public int readCount(Input input, int bytesEach) {
-        int count = readWithin(input, bytesEach);
-        if (count > maxCollectionSize) {
-            throw new KryoException(
-                    "A collection of " + count + " elements is larger than " + describe("max-collection-size") + ".");
-        }
-        return count;
+        return counts().readCount(input, bytesEach);
     }
 
     /**
@@ -87,22 +76,12 @@ public record KryoLimits(int maxMessageBytes, int maxCollectionSize, int maxDept
      * @throws KryoException if fewer are left
      */
     public int readLength(Input input) {
-        return readWithin(input, 1);
+        return CountLimit.readWithin(input, 1);
     }
 
     /** How many bytes of an object are yet to be read. The limit and the position of {@code input} would have a large state fetched into one array. */
     public static long bytesLeft(Input input) {
-        return input instanceof GuardedInput guarded ? guarded.remaining() : input.limit() - input.position();
-    }
-
-    private static int readWithin(Input input, int bytesEach) {
-        int count = input.readVarInt(true);
-        long remaining = bytesLeft(input);
-        if (count < 0 || (long) count * bytesEach > remaining) {
-            throw new KryoException("A count of " + Integer.toUnsignedString(count) + " elements of " + bytesEach
-                    + " or more bytes cannot be true: " + remaining + " bytes are left.");
-        }
-        return count;
+        return CountLimit.bytesLeft(input);
     }
 
     /** The setting with its value, for an error. */
@@ -119,5 +98,9 @@ public record KryoLimits(int maxMessageBytes, int maxCollectionSize, int maxDept
         if (value < 1) {
             throw new ConfigurationException(PATH + "." + name + " = " + value + " is not positive.");
         }
+    }
+
+    CountLimit counts() {
+        return new CountLimit(maxCollectionSize);
     }
 }

@@ -26,7 +26,7 @@ final class LibrarySerializer extends Serializer<Object> {
 
     private final ElementSequence elements;
 
-    LibrarySerializer(KryoLimits limits) {
+    LibrarySerializer(CountLimit limits) {
         this.elements = new ElementSequence(limits);
     }
 

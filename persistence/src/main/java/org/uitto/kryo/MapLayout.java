@@ -20,14 +20,14 @@ import java.util.function.UnaryOperator;
 class MapLayout extends Serializer<Map<Object, Object>> {
     private final Supplier<? extends Map<Object, Object>> maker;
     private final UnaryOperator<Map<Object, Object>> finisher;
-    private final KryoLimits limits;
+    private final CountLimit limits;
 
     /**
      * @param maker makes an empty map
      * @param finisher turns the map that was filled into the one that was asked for
      */
     MapLayout(
-            KryoLimits limits,
+            CountLimit limits,
             Supplier<? extends Map<Object, Object>> maker,
             UnaryOperator<Map<Object, Object>> finisher) {
         this.limits = limits;
@@ -36,7 +36,7 @@ class MapLayout extends Serializer<Map<Object, Object>> {
     }
 
     /** The layout of a map class that a user registered. */
-    static MapLayout ofClass(Class<? extends Map<Object, Object>> type, KryoLimits limits) {
+    static MapLayout ofClass(Class<? extends Map<Object, Object>> type, CountLimit limits) {
         Supplier<? extends Map<Object, Object>> constructor = NoArgConstructor.of(type);
         return new MapLayout(limits, constructor, map -> map) {
             @Override
@@ -64,7 +64,7 @@ class MapLayout extends Serializer<Map<Object, Object>> {
         return finisher.apply(map);
     }
 
-    static void writeEntries(Kryo kryo, Output output, Collection<?> entries, KryoLimits limits) {
+    static void writeEntries(Kryo kryo, Output output, Collection<?> entries, CountLimit limits) {
         limits.writeCount(output, entries.size());
         int index = 0;
         for (Object item : entries) {
@@ -75,7 +75,7 @@ class MapLayout extends Serializer<Map<Object, Object>> {
         }
     }
 
-    static void readEntries(Kryo kryo, Input input, Map<Object, Object> map, KryoLimits limits) {
+    static void readEntries(Kryo kryo, Input input, Map<Object, Object> map, CountLimit limits) {
         int count = limits.readCount(input, 2);
         for (int i = 0; i < count; i++) {
             Object key = ElementSequence.readElement(kryo, input, i);
@@ -90,9 +90,9 @@ class MapLayout extends Serializer<Map<Object, Object>> {
 
     /** A TreeMap: its comparator with its class, null for the natural order, then its entries. */
     static final class Sorted extends Serializer<SortedMap<Object, Object>> {
-        private final KryoLimits limits;
+        private final CountLimit limits;
 
-        Sorted(KryoLimits limits) {
+        Sorted(CountLimit limits) {
             this.limits = limits;
         }
 

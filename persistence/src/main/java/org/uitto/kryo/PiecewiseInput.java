@@ -184,7 +184,7 @@ final class PiecewiseInput extends GuardedInput {
         if (unfetched == 0) {
             return;
         }
-        if (remaining() > KryoLimits.LARGEST_ARRAY) {
+        if (remaining() > GuardedInput.LARGEST_ARRAY) {
             throw new KryoException(
                     "A hand-written layout asks its Input for the buffer, a position or the limit, and no array holds "
                             + remaining()

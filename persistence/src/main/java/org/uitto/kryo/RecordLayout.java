@@ -69,7 +69,11 @@ final class RecordLayout extends ImmutableSerializer<Record> {
     private static List<ShapePart> parts(Class<?> type, RegistrationTable table) {
         return Stream.of(type.getRecordComponents())
                 .map(component -> ShapePart.of(
-                        component.getName(), component, component.getType(), component.getGenericType(), table))
+                        component.getName(),
+                        FieldsLayout.formerNames(component),
+                        component.getType(),
+                        component.getGenericType(),
+                        table))
                 .toList();
     }
 

@@ -78,13 +78,13 @@ final class RegistrationTableBuilder implements KryoRegistrations {
     @SuppressWarnings("unchecked") // What comes in is what went out.
     public <E, C extends Collection<?>> void registerCollection(
             Class<C> type, int id, Function<List<E>, ? extends C> maker) {
-        register(type, id, new CollectionLayout<C>(limits, elements -> maker.apply((List<E>) elements)));
+        register(type, id, new CollectionLayout<C>(limits.counts(), elements -> maker.apply((List<E>) elements)));
     }
 
     @Override
     @SuppressWarnings("unchecked") // What comes in is what went out.
     public <K, V, M extends Map<?, ?>> void registerMap(Class<M> type, int id, Function<Map<K, V>, ? extends M> maker) {
-        MapLayout layout = new MapLayout(limits, LinkedHashMap::new, entries ->
+        MapLayout layout = new MapLayout(limits.counts(), LinkedHashMap::new, entries ->
                 (Map<Object, Object>) maker.apply((Map<K, V>) (Map<?, ?>) entries));
         put(type, id, kryo -> layout);
     }

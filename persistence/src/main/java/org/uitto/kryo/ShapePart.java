@@ -3,7 +3,6 @@ package org.uitto.kryo;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
-import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,13 +18,11 @@ record ShapePart(String name, List<String> formerNames, RecordField.Kind kind, T
     private static final RecordField.Kind[] KINDS = RecordField.Kind.values();
     private static final int HAS_FORMER_NAMES = 0x10;
 
-    static ShapePart of(
-            String name, AnnotatedElement declaration, Class<?> type, Type generic, RegistrationTable table) {
-        Formerly formerly = declaration.getAnnotation(Formerly.class);
+    static ShapePart of(String name, List<String> formerNames, Class<?> type, Type generic, RegistrationTable table) {
         RecordField.Kind kind = RecordField.Kind.of(type);
         return new ShapePart(
                 name,
-                formerly == null ? List.of() : List.of(formerly.value()),
+                formerNames,
                 kind,
                 TypeSignature.of(kind == RecordField.Kind.OBJECT ? generic : Object.class, table));
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Kryo with fixed ids, our own layouts in place of Kryo's for all that holds a count, and no references. */
 @SuppressWarnings({"rawtypes", "unchecked"})
-final class UittoKryo extends Kryo {
+final class UittoKryo extends Kryo implements CanonicalOrder.Context {
     private static final int SCRATCH_BYTES = 512;
     private static final int MAX_SCRATCH_BYTES = 16 << 10;
 
@@ -100,7 +100,8 @@ final class UittoKryo extends Kryo {
     }
 
     /** An empty output that nobody else uses until it is {@link #giveBack given back}, or dropped after a failure. */
-    Output takeScratch() {
+    @Override
+    public Output takeScratch() {
         Output scratch = scratches.poll();
         byte[] buffer =
                 scratch == null ? new byte[Math.min(SCRATCH_BYTES, limits.maxMessageBytes())] : scratch.getBuffer();
@@ -117,7 +118,8 @@ final class UittoKryo extends Kryo {
         maxScratchBytes = maxBytes;
     }
 
-    void giveBack(Output scratch) {
+    @Override
+    public void giveBack(Output scratch) {
         if (scratch.getBuffer().length <= MAX_SCRATCH_BYTES) {
             scratch.reset();
             scratches.push(scratch);
@@ -155,13 +157,13 @@ final class UittoKryo extends Kryo {
             return noted(type, ClassShape.Form.CONSTANT, new EnumLayout(type, shapes.idOf(type)));
         }
         if (type.isArray()) {
-            return noted(type, ClassShape.Form.ROW, new ArrayLayout(type, limits));
+            return noted(type, ClassShape.Form.ROW, new ArrayLayout(type, limits.counts()));
         }
         if (Collection.class.isAssignableFrom(type)) {
-            return noted(type, ClassShape.Form.ROW, CollectionLayout.ofClass(type, limits));
+            return noted(type, ClassShape.Form.ROW, CollectionLayout.ofClass(type, limits.counts()));
         }
         if (Map.class.isAssignableFrom(type)) {
-            return noted(type, ClassShape.Form.PAIRS, MapLayout.ofClass(type, limits));
+            return noted(type, ClassShape.Form.PAIRS, MapLayout.ofClass(type, limits.counts()));
         }
         return super.getDefaultSerializer(type);
     }
@@ -181,5 +183,10 @@ final class UittoKryo extends Kryo {
             }
             return layout;
         }
+    }
+
+    @Override
+    public boolean writesPositionIndependently() {
+        return !AskHome.isEntered();
     }
 }

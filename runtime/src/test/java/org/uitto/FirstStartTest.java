@@ -32,7 +32,7 @@ class FirstStartTest {
             lines.await("Node a waits for c" + NEW);
             Raft.get(cluster.startNode("c")).start(one);
             for (String node : List.of("a", "b", "c")) {
-                lines.await("Node " + node + " has a say in group one from now on");
+                lines.await("Node " + node + " was admitted to group one with storage");
             }
 
             List<String> waits = lines.all().stream()
@@ -45,7 +45,7 @@ class FirstStartTest {
             Raft.get(cluster.startNode("b")).start(one);
             lines.await(
                     "Node b does not vote in group one yet: its disk is new to the group, so it copies all data from the other members. ");
-            lines.await("Node b has a say in group one from now on");
+            lines.await("Node b was admitted to group one with storage");
         }
     }
 }

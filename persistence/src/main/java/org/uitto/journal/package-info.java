@@ -1,14 +1,15 @@
 /**
- * A durable Pekko Persistence journal for one machine's disk, for use with or without the rest of Uitto. {@link
- * org.uitto.journal.SegmentJournal} is the plugin; {@link org.uitto.journal.segment} is the engine it drives.
+ * A durable Pekko Persistence journal on a local disk, usable with or without the rest of Uitto.
+ * {@link org.uitto.journal.SegmentJournal} is the plugin, and {@link org.uitto.journal.segment} is its storage engine.
  *
- * <p>The way of a write: the persistent actor sends its events to the plugin's actor, which turns them into bytes and
- * queues them; the one writing thread takes all that is queued, puts it into one buffer, writes and fsyncs that once, and
- * hands all answers to the plugin's dispatcher at once. What arrives meanwhile is the next group: nothing waits for a
- * timer.
+ * <p>Writes use group commit. A persistent actor sends its events to the plugin actor, which serializes and queues
+ * them. The single writer thread takes everything that is queued, writes it from one buffer with one fsync, and passes
+ * all completions to the plugin's dispatcher at once. The requests that arrive meanwhile form the next group, so no
+ * write waits for a timer.
  *
- * <p>Replays read on their own dispatcher, beside the writer, and see what is durable. The highest sequence number is asked
- * through the writer's queue, so that an actor which restarts sees what its former self still had under way.
+ * <p>Replays run on their own dispatcher, concurrently with the writer, and see only durable events. The highest
+ * sequence number is read through the writer's queue, so that a restarted actor sees the writes that its previous
+ * incarnation had in flight.
  */
 @NullMarked
 package org.uitto.journal;

@@ -65,7 +65,7 @@ final class EmbeddedStoresTest {
         String said = EmbeddedStores.describe(new AccessDeniedException("/data/a/journal/lock"));
 
         String user = System.getProperty("user.name");
-        assertTrue(said.contains("may not read and write /data/a/journal/lock."), said);
+        assertTrue(said.contains("cannot read and write /data/a/journal/lock."), said);
         assertTrue(said.endsWith(": chown -R " + user + " /data/a/journal"), said);
         assertTrue(EmbeddedStores.describe(new NoSuchFileException("/data")).contains("NoSuchFile"));
     }

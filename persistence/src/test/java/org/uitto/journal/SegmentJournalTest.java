@@ -158,7 +158,9 @@ final class SegmentJournalTest {
             recorder.tell(new Recorder.StoreObject(new Fragile(trouble)), probe.getRef());
             Recorder.NotStored rejected = probe.expectMsgClass(LONG, Recorder.NotStored.class);
             assertTrue(rejected.isRejected(), rejected.reason());
-            assertTrue(rejected.reason().contains("What persistence id \"a\" persists"), rejected.reason());
+            assertTrue(
+                    rejected.reason().contains("The events of persistence id \"a\" cannot be serialized"),
+                    rejected.reason());
             recorder.tell(new Recorder.Store("after"), probe.getRef());
             probe.expectMsgClass(LONG, Recorder.Stored.class);
         });
@@ -174,7 +176,7 @@ final class SegmentJournalTest {
         });
         inSystem(FragileSerializer.SETTINGS, (system, probe) -> {
             String reason = recoveryFailure(system, probe);
-            assertTrue(reason.contains("Event 1 of persistence id \"a\" is stored as it was written"), reason);
+            assertTrue(reason.contains("Event 1 of persistence id \"a\" is intact"), reason);
             assertFalse(reason.contains(folder.toString()), reason);
         });
     }

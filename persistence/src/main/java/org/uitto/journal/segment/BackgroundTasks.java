@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Work that no writer waits for, done one piece after the other on an executor that is given. */
+/** Runs the tasks that no writer waits for, sequentially, on a given executor. */
 final class BackgroundTasks {
     private final Executor executor;
     private final Consumer<String> warnings;
@@ -15,27 +15,27 @@ final class BackgroundTasks {
         this.warnings = warnings;
     }
 
-    /** Does {@code chore} some time; if it fails, {@code what} is warned of. */
-    void add(String what, Chore chore) {
+    /** Queues {@code task}. If it fails, a warning names it by {@code description}. */
+    void add(String description, Task task) {
         tail = tail.thenRunAsync(
                 () -> {
                     try {
-                        chore.run();
-                    } catch (Exception | Error e) { // Whatever it is, the next pieces are done all the same.
-                        warnings.accept("Could not " + what + ": " + e);
+                        task.run();
+                    } catch (Exception | Error e) { // Catch everything, so that the following tasks still run.
+                        warnings.accept("Could not " + description + ": " + e);
                     }
                 },
                 executor);
     }
 
-    /** Waits until all that was added is done. */
+    /** Waits until all queued tasks have run. */
     void await() {
         tail.join();
     }
 
-    /** A piece of work that may fail. */
+    /** A task that may fail. */
     @FunctionalInterface
-    interface Chore {
+    interface Task {
         void run() throws Exception;
     }
 }

@@ -10,97 +10,97 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the space of deleted events back. A sealed segment of which nothing is live is removed. When more than half of
- * the sealed bytes are dead, and more than {@link #SLACK_SEGMENTS} segments' worth, the one that is dead to the
- * largest part is emptied: what is live in it is copied to the end of the log, a little with each group, and then it is
+ * Reclaims the space of deleted events. A sealed segment without live records is removed. When more than half of the
+ * sealed bytes are dead, and more than {@link #SLACK_SEGMENTS} segments' worth, the segment with the highest dead ratio
+ * is compacted: its live records are copied to the end of the log, a few with each group commit, and then it is
  * removed.
  *
- * <p>So the files take at most twice the live bytes and a few segments, and copying costs at most as much as the space it
- * frees. For the store's one writer.
+ * <p>So the files take at most twice the live bytes plus a few segments, and compaction copies at most as much as it
+ * frees. Used only by the writer thread.
  */
 final class Cleaner {
     static final int SLACK_SEGMENTS = 4;
-    /** How much is copied with one group, at least; one record more than that at most. */
+    /** The bytes copied per group commit; exceeded by at most one record. */
     private static final int STEP_BYTES = 256 << 10;
 
-    /** How many segments are removed with one group, at most. */
-    private static final int MOST_REMOVALS = 64;
+    /** The maximum number of segments removed per group commit. */
+    private static final int MAX_REMOVALS = 64;
 
-    private static final Comparator<Segment> DEAD_PART =
+    private static final Comparator<Segment> BY_DEAD_RATIO =
             Comparator.comparingDouble(segment -> (double) segment.deadBytes() / segment.end);
 
     private final Directory directory;
     private final GroupWriter writer;
-    private final BackgroundTasks chores;
+    private final BackgroundTasks background;
     private final SegmentSupply supply;
     private final Consumer<String> warnings;
     private final long slackBytes;
     private final List<Segment> removed = new ArrayList<>();
-    private @Nullable Emptying emptying;
+    private @Nullable Compaction compaction;
     private boolean paused;
 
     Cleaner(
             Directory directory,
             GroupWriter writer,
-            BackgroundTasks chores,
+            BackgroundTasks background,
             SegmentSupply supply,
             Consumer<String> warnings,
             int segmentSizeBytes) {
         this.directory = directory;
         this.writer = writer;
-        this.chores = chores;
+        this.background = background;
         this.supply = supply;
         this.warnings = warnings;
         this.slackBytes = (long) SLACK_SEGMENTS * segmentSizeBytes;
     }
 
     boolean isDue() {
-        return !paused && (emptying != null || victim().isPresent());
+        return !paused && (compaction != null || nextCandidate().isPresent());
     }
 
-    /** Stages as much as goes with one group. */
+    /** Stages the work for one group commit. */
     void stageStep() {
         paused = false;
-        boolean isMoreToCome = !writer.isLatched();
-        while (isMoreToCome) {
-            if (emptying == null) {
-                emptying = victim().map(Emptying::new).orElse(null);
+        boolean hasMore = !writer.hasFailed();
+        while (hasMore) {
+            if (compaction == null) {
+                compaction = nextCandidate().map(Compaction::new).orElse(null);
             }
-            isMoreToCome = emptying != null && removed.size() < MOST_REMOVALS && finish(emptying);
+            hasMore = compaction != null && removed.size() < MAX_REMOVALS && advance(compaction);
         }
     }
 
-    /** Goes on with emptying a segment; true if nothing had to be copied and it is staged for removal. */
-    private boolean finish(Emptying current) {
+    /** Continues a compaction. Returns true if the segment had nothing to copy and is staged for removal. */
+    private boolean advance(Compaction current) {
         boolean isDead = current.segment.liveBytes == 0;
         try {
             if (current.step()) {
                 writer.putRemoved(current.segment);
                 removed.add(current.segment);
-                emptying = null;
+                compaction = null;
                 return isDead;
             }
         } catch (JournalFullException e) {
             paused = true;
         } catch (IOException | OutOfMemoryError e) {
-            warnings.accept("Segment " + current.segment.number + " can't be emptied now: " + e);
+            warnings.accept("Segment " + current.segment.number + " cannot be compacted now: " + e);
             current.segment.spared = writer.active().number;
-            emptying = null;
+            compaction = null;
         } catch (JournalDamagedException e) {
-            warnings.accept("Segment " + current.segment.number + " is kept, though most of it is deleted, for what"
-                    + " remains in it cannot be read: " + e.getMessage());
+            warnings.accept("Segment " + current.segment.number + " is kept although most of it is deleted, because its"
+                    + " remaining records cannot be read: " + e.getMessage());
             current.segment.pinned = true;
-            emptying = null;
+            compaction = null;
         }
         return false;
     }
 
-    /** What was staged is durable: the emptied segments are no longer needed. */
+    /** Deletes the compacted segments, now that their staged removal is durable. */
     void afterFlush() {
         for (Segment segment : removed) {
-            segment.runs.forEach(run -> run.stream.drop(run));
+            segment.runs.forEach(slice -> slice.stream.drop(slice));
             writer.segments().remove(segment.number);
-            chores.add("remove segment " + segment.number, () -> {
+            background.add("remove segment " + segment.number, () -> {
                 directory.delete(FileNames.index(segment.number));
                 supply.takeBack(segment);
                 directory.force();
@@ -109,15 +109,15 @@ final class Cleaner {
         removed.clear();
     }
 
-    private Optional<Segment> victim() {
+    private Optional<Segment> nextCandidate() {
         if (!writer.deadSpaceGrew()) {
             return Optional.empty();
         }
         long deadBytes = 0;
         long keptBytes = 0;
-        Segment most = null;
+        Segment worst = null;
         for (Segment segment : writer.segments().values()) {
-            if (segment == writer.active() || segment.isRemoved || isSpared(segment)) {
+            if (segment == writer.active() || segment.isRemoved || isSkipped(segment)) {
                 continue;
             }
             if (segment.liveBytes == 0) {
@@ -125,38 +125,41 @@ final class Cleaner {
             }
             deadBytes += segment.deadBytes();
             keptBytes += segment.end - segment.deadBytes();
-            most = most == null || DEAD_PART.compare(segment, most) > 0 ? segment : most;
+            worst = worst == null || BY_DEAD_RATIO.compare(segment, worst) > 0 ? segment : worst;
         }
-        if (most != null && deadBytes > Math.max(keptBytes, slackBytes)) {
-            return Optional.of(most);
+        if (worst != null && deadBytes > Math.max(keptBytes, slackBytes)) {
+            return Optional.of(worst);
         }
-        writer.deadSpaceIsKnown();
+        writer.clearDeadSpaceGrew();
         return Optional.empty();
     }
 
-    /** Damage stays. What else keeps a segment from being read may be over when the next one is begun. */
-    private boolean isSpared(Segment segment) {
+    /**
+     * Returns whether to skip {@code segment}: permanently if it is corrupt, and after other read failures until the
+     * next segment starts.
+     */
+    private boolean isSkipped(Segment segment) {
         return segment.pinned || segment.spared == writer.active().number;
     }
 
-    /** How far a segment has been emptied. */
-    private final class Emptying {
+    /** The progress of compacting one segment. */
+    private final class Compaction {
         private final Segment segment;
-        private int run;
+        private int slice;
         private long copiedTo;
 
-        Emptying(Segment segment) {
+        Compaction(Segment segment) {
             this.segment = segment;
         }
 
-        /** Copies some of what is live; true once nothing is left. */
+        /** Copies some live records. Returns true once none are left. */
         boolean step() throws IOException {
             int left = STEP_BYTES;
-            while (run < segment.runs.size()) {
+            while (slice < segment.runs.size()) {
                 if (left <= 0) {
                     return false;
                 }
-                SegmentSlice from = segment.runs.get(run);
+                SegmentSlice from = segment.runs.get(slice);
                 left -= copyState(from);
                 left = copyEvents(from, left);
             }
@@ -165,18 +168,20 @@ final class Cleaner {
 
         private int copyState(SegmentSlice from) {
             EventStream stream = from.stream;
-            if (stream.stateRun != from) {
+            if (stream.stateSlice != from) {
                 return 0;
             }
             writer.putState(stream, stream.stagedHighest, stream.stagedDeletedTo);
             return from.stateBytes();
         }
 
-        /** Copies events of the run and goes on to the next run if all are; returns what is left of the step. */
+        /**
+         * Copies events of the slice, and advances to the next slice after the last. Returns the remaining byte budget.
+         */
         private int copyEvents(SegmentSlice from, int leftBytes) throws IOException {
             EventStream stream = from.stream;
             int left = leftBytes;
-            if (stream.liveRuns().contains(from)) {
+            if (stream.liveSlices().contains(from)) {
                 try (SegmentSliceReader reader = new SegmentSliceReader(directory, from)) {
                     long begin = Math.max(copiedTo, stream.deletedTo()) + 1;
                     RecordTable table = reader.table(begin, Long.MAX_VALUE);
@@ -197,7 +202,7 @@ final class Cleaner {
                     }
                 }
             }
-            run++;
+            slice++;
             copiedTo = 0;
             return left;
         }

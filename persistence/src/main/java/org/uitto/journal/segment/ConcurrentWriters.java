@@ -6,26 +6,27 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * What is left of two processes that wrote to one journal at once, where one may have written over what the other had
- * acknowledged: a file that says so, since the records alone may look as if nothing had been.
+ * Records that two processes wrote to one journal at once, so that one may have overwritten what the other had
+ * acknowledged. This needs a marker file, since the records alone may look intact.
  */
 final class ConcurrentWriters {
     static final String FILE = "two-writers";
-    static final String WHAT =
+    static final String DESCRIPTION =
             "two processes have written to the journal at once, so acknowledged events may have been" + " written over";
 
     private ConcurrentWriters() {}
 
-    /** Refuses a journal that two have written to. */
-    static void refuse(Directory directory, List<String> names) {
+    /** Throws if the marker file exists. */
+    static void failIfMarked(Directory directory, List<String> names) {
         if (names.contains(FILE)) {
-            throw new JournalDamagedException(new JournalDamagedException.Spot(directory.path() + "/" + FILE, 0), WHAT);
+            throw new JournalDamagedException(
+                    new JournalDamagedException.Location(directory.path() + "/" + FILE, 0), DESCRIPTION);
         }
     }
 
-    /** Leaves the note. */
-    static void note(Directory directory) throws IOException {
-        byte[] text = (WHAT + "\n").getBytes(StandardCharsets.US_ASCII);
+    /** Creates the marker file. */
+    static void createMarker(Directory directory) throws IOException {
+        byte[] text = (DESCRIPTION + "\n").getBytes(StandardCharsets.US_ASCII);
         try (DataFile file = directory.create(FILE, text.length)) {
             file.write(ByteBuffer.wrap(text), 0);
             file.force();
@@ -33,11 +34,11 @@ final class ConcurrentWriters {
         directory.force();
     }
 
-    /** Whether the segment still holds all that was synced in it when the mark was written. */
-    static boolean isIntact(DataFile file, long segment, SyncCheckpoint mark) throws IOException {
-        if (mark.segment() != segment) {
-            return false; // Nobody can tell.
-        } else if (mark.end() == 0) {
+    /** Returns whether the segment still holds everything that was synced in it at {@code checkpoint}. */
+    static boolean isIntact(DataFile file, long segment, SyncCheckpoint checkpoint) throws IOException {
+        if (checkpoint.segment() != segment) {
+            return false; // Cannot be verified.
+        } else if (checkpoint.end() == 0) {
             return true;
         }
         ByteBuffer header = ByteBuffer.allocate(SegmentHeader.BYTES);
@@ -45,11 +46,11 @@ final class ConcurrentWriters {
         if (!(SegmentHeader.read(header.flip()) instanceof SegmentHeader.Begun begun)) {
             return false;
         }
-        RecordScanner scanner = new RecordScanner(file, segment, mark.end(), begun.checksum());
-        boolean isMore = true;
-        while (isMore) {
-            isMore = scanner.next();
+        RecordScanner scanner = new RecordScanner(file, segment, checkpoint.end(), begun.checksum());
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = scanner.next();
         }
-        return scanner.end() == mark.end() && scanner.chain() == mark.chain();
+        return scanner.end() == checkpoint.end() && scanner.chain() == checkpoint.chain();
     }
 }

@@ -19,9 +19,14 @@ public interface DataFile extends Closeable {
      */
     void read(ByteBuffer target, long offset) throws IOException;
 
-    /** Writes all of {@code source} at {@code offset}, within the length of the file. Durable only after {@link #force}. */
+    /**
+     * Writes all of {@code source} at {@code offset}, within the length of the file. Durable only after {@link #force}.
+     */
     void write(ByteBuffer source, long offset) throws IOException;
 
-    /** Makes everything written so far durable. After a failure nothing is known of what was written since the last one. */
+    /**
+     * Makes everything written so far durable (fsync). After a failure, the state of all writes since the last
+     * successful call is unknown.
+     */
     void force() throws IOException;
 }

@@ -5,31 +5,31 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of one persistence id. Written by the store's one writer, read by replays; synchronized on itself where
- * both meet.
+ * The in-memory state of one persistence id. Written by the writer thread and read by replays; the shared fields are
+ * synchronized on this object.
  */
 final class EventStream {
     final String persistenceId;
 
     /** Durable. The last sequence number ever stored; never decreases. */
     private long highest;
-    /** Durable. All up to here is deleted; {@code 0 <= deletedTo <= highest}, never decreases. */
+    /** Durable. Events up to this sequence number are deleted; {@code 0 <= deletedTo <= highest}, never decreases. */
     private long deletedTo;
-    /** The runs with live events, one a segment. Their ranges may overlap where events were copied. */
-    private final List<SegmentSlice> runs = new ArrayList<>(1);
+    /** The slices with live events, one per segment. Their ranges may overlap where compaction has copied events. */
+    private final List<SegmentSlice> slices = new ArrayList<>(1);
 
-    /** Writer only. {@code highest} with what is staged and not yet synced. */
+    /** Writer only. {@code highest}, including staged records that are not synced yet. */
     long stagedHighest;
-    /** Writer only. {@code deletedTo} with what is staged and not yet synced. */
+    /** Writer only. {@code deletedTo}, including staged records that are not synced yet. */
     long stagedDeletedTo;
-    /** Writer only. The first sequence number of a refused write; what follows it is refused too. 0 if none. */
+    /** Writer only. The first sequence number of a refused write, after which writes are refused too; 0 if none. */
     long refusedFrom;
-    /** Writer only. The run in the segment that is written to, or null. */
+    /** Writer only. The slice in the active segment, or null. */
     @Nullable
-    SegmentSlice activeRun;
-    /** Writer only. The run that holds the STATE record in force; null as long as nothing was deleted. */
+    SegmentSlice activeSlice;
+    /** Writer only. The slice with the current STATE record; null until something is deleted. */
     @Nullable
-    SegmentSlice stateRun;
+    SegmentSlice stateSlice;
 
     EventStream(String persistenceId) {
         this.persistenceId = persistenceId;
@@ -43,7 +43,7 @@ final class EventStream {
         return deletedTo;
     }
 
-    /** Takes in what a record says; in any order, for both only grow. */
+    /** Merges the values of a record. The order does not matter, since both values only grow. */
     synchronized void raise(long highestAtLeast, long deletedToAtLeast) {
         highest = Math.max(highest, highestAtLeast);
         deletedTo = Math.max(deletedTo, deletedToAtLeast);
@@ -51,54 +51,54 @@ final class EventStream {
         stagedDeletedTo = Math.max(stagedDeletedTo, deletedTo);
     }
 
-    /** A synced record becomes visible. */
-    synchronized void add(SegmentSlice run, long first, long last, int offset, int length) {
-        // Only the segment that is written to gets records, so its run is the last if it is there at all.
-        if (runs.isEmpty() || runs.get(runs.size() - 1) != run) {
-            runs.add(run);
+    /** Makes a synced record visible. */
+    synchronized void add(SegmentSlice slice, long first, long last, int offset, int length) {
+        // Only the active segment gets records, so its slice is the last if it is present at all.
+        if (slices.isEmpty() || slices.get(slices.size() - 1) != slice) {
+            slices.add(slice);
         }
-        run.add(first, last, offset, length);
+        slice.add(first, last, offset, length);
         raise(last, 0);
     }
 
-    /** A run that an index describes becomes visible. */
-    synchronized void adopt(SegmentSlice run) {
-        if (run.records > 0) {
-            runs.add(run);
-            raise(run.lastSequenceNr, 0);
+    /** Makes a slice from an index visible. */
+    synchronized void adopt(SegmentSlice slice) {
+        if (slice.records > 0) {
+            slices.add(slice);
+            raise(slice.lastSequenceNr, 0);
         }
-        raise(run.stateHighest, run.stateDeletedTo);
+        raise(slice.stateHighest, slice.stateDeletedTo);
     }
 
-    /** The events of the run are deleted, or copied elsewhere. */
-    synchronized void drop(SegmentSlice run) {
-        runs.remove(run);
+    /** Removes a slice whose events are deleted or have been copied. */
+    synchronized void drop(SegmentSlice slice) {
+        slices.remove(slice);
     }
 
-    /** The runs with live events, oldest segment first. */
-    synchronized List<SegmentSlice> liveRuns() {
-        return List.copyOf(runs);
+    /** Returns the slices with live events, oldest segment first. */
+    synchronized List<SegmentSlice> liveSlices() {
+        return List.copyOf(slices);
     }
 
-    /** Forgets the runs of which all is deleted. */
-    synchronized void dropDeadRuns() {
-        runs.removeIf(run -> !run.isLive(deletedTo));
+    /** Removes the slices whose events are all deleted. */
+    synchronized void dropDeadSlices() {
+        slices.removeIf(slice -> !slice.isLive(deletedTo));
     }
 
-    /** The table of the run has become durable as {@code block}. */
-    synchronized void tableIsDurable(SegmentSlice run, SegmentSlice.Block block, int records) {
-        run.records = records;
-        run.block = block;
-        run.table = null;
+    /** Releases the in-memory table of the slice, which is now durable in the index as {@code block}. */
+    synchronized void onTableIndexed(SegmentSlice slice, SegmentSlice.Block block, int records) {
+        slice.records = records;
+        slice.block = block;
+        slice.table = null;
     }
 
-    /** Where in the index the table of the run is; null if it is in no index. */
-    synchronized SegmentSlice.@Nullable Block block(SegmentSlice run) {
-        return run.block;
+    /** Returns the location of the slice's table in the index; null if it is not indexed yet. */
+    synchronized SegmentSlice.@Nullable Block block(SegmentSlice slice) {
+        return slice.block;
     }
 
-    /** The table of the run as far as it is in memory, within the bounds; null if it is in the index. */
-    synchronized @Nullable RecordTable tablePart(SegmentSlice run, long from, long to) {
-        return run.table == null ? null : run.table.part(from, to);
+    /** Returns the rows of the slice's in-memory table within the bounds; null if the table is in the index. */
+    synchronized @Nullable RecordTable tablePart(SegmentSlice slice, long from, long to) {
+        return slice.table == null ? null : slice.table.part(from, to);
     }
 }

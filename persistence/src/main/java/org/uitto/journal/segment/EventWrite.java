@@ -3,13 +3,12 @@ package org.uitto.journal.segment;
 import java.util.List;
 
 /**
- * An atomic write: consecutive events of one persistence id that are stored all or none.
+ * An atomic write: consecutive events of one persistence id, of which either all or none are stored.
  *
- * @param persistenceId whose events they are
- * @param firstSequenceNr the sequence number of the first; at least 1
- * @param lastSequenceNr the sequence number of the last, inclusive
- * @param payload the events as bytes that mean nothing to the store, in pieces that are put one behind the other; not to be
- *     changed any more
+ * @param persistenceId the persistence id of the events
+ * @param firstSequenceNr the sequence number of the first event; at least 1
+ * @param lastSequenceNr the sequence number of the last event, inclusive
+ * @param payload the encoded events, opaque to the store, as chunks to be concatenated; must not be modified afterwards
  */
 public record EventWrite(String persistenceId, long firstSequenceNr, long lastSequenceNr, List<byte[]> payload) {
     public EventWrite {
@@ -17,14 +16,14 @@ public record EventWrite(String persistenceId, long firstSequenceNr, long lastSe
                 || lastSequenceNr < firstSequenceNr
                 || lastSequenceNr - firstSequenceNr > Integer.MAX_VALUE) {
             throw new IllegalArgumentException("Sequence numbers " + firstSequenceNr + " to " + lastSequenceNr
-                    + " of persistence id \"" + persistenceId + "\" are no range of an atomic write");
+                    + " of persistence id \"" + persistenceId + "\" are not a valid range for an atomic write");
         }
     }
 
     long payloadBytes() {
         long bytes = 0;
-        for (byte[] piece : payload) {
-            bytes += piece.length;
+        for (byte[] chunk : payload) {
+            bytes += chunk.length;
         }
         return bytes;
     }

@@ -16,38 +16,38 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.folder.FolderInUseException;
 import org.uitto.folder.FolderLock;
 
-/** A {@link Directory} on a local file system that follows POSIX. */
+/** A {@link Directory} on a local POSIX file system. */
 public final class FileDirectory implements Directory {
     static final String LOCK_FILE = FolderLock.FILE;
-    /** New files are forced piece by piece, so that a log's own fsync never queues behind a whole segment of zeros. */
+    /** New files are synced incrementally, so that the log's own fsync never queues behind a whole segment of zeros. */
     private static final int FORCE_EVERY_BYTES = 1 << 20;
 
     private final Path folder;
     private final String setting;
     private @Nullable FolderLock lock;
 
-    /** The folder is made if it is missing, with its parents. */
+    /** Creates the folder and its parents if they are missing. */
     public FileDirectory(Path folder) throws IOException {
         this(folder, "uitto.journal.directory");
     }
 
     /**
-     * The folder is made if it is missing, with its parents.
+     * Creates the folder and its parents if they are missing.
      *
-     * @param setting what names it, for messages
+     * @param setting the setting that names the folder, for messages
      */
     public FileDirectory(Path folder, String setting) throws IOException {
         this.folder = folder.toAbsolutePath().normalize();
         this.setting = setting;
-        makeDurably(this.folder);
+        createDurably(this.folder);
     }
 
-    private static void makeDurably(Path folder) throws IOException {
+    private static void createDurably(Path folder) throws IOException {
         Path parent = folder.getParent();
         if (Files.isDirectory(folder) || parent == null) {
             return;
         }
-        makeDurably(parent);
+        createDurably(parent);
         Files.createDirectories(folder);
         forceFolder(parent);
     }
@@ -139,7 +139,7 @@ public final class FileDirectory implements Directory {
 
     @Override
     public long usableBytes() throws IOException {
-        // A FileStore is found by its mount point, which a process need not see. Where nobody counts, nothing is short.
+        // A FileStore is found by its mount point, which a process may not see. Unknown free space counts as unlimited.
         File file = folder.toFile();
         return file.getTotalSpace() == 0 ? Long.MAX_VALUE : file.getUsableSpace();
     }
@@ -154,8 +154,8 @@ public final class FileDirectory implements Directory {
     }
 
     record ChannelFile(String name, FileChannel channel) implements DataFile {
-        /** The JDK copies what is on the heap to a buffer outside of it, of the same size, which each thread keeps. */
-        private static final int PIECE_BYTES = 128 << 10;
+        /** The JDK copies a heap buffer to a direct buffer of the same size, which each thread caches. */
+        private static final int CHUNK_BYTES = 128 << 10;
 
         @Override
         public long sizeBytes() throws IOException {
@@ -166,13 +166,13 @@ public final class FileDirectory implements Directory {
         public void read(ByteBuffer target, long offset) throws IOException {
             long position = offset;
             while (target.hasRemaining()) {
-                ByteBuffer piece = piece(target);
-                int count = channel.read(piece, position);
+                ByteBuffer chunk = chunk(target);
+                int count = channel.read(chunk, position);
                 if (count < 0) {
                     throw new EOFException(name + " ends at " + position + ", " + target.remaining()
-                            + " bytes before what was to be read from " + offset);
+                            + " bytes before the end of a read from offset " + offset);
                 }
-                target.position(piece.position());
+                target.position(chunk.position());
                 position += count;
             }
         }
@@ -181,15 +181,15 @@ public final class FileDirectory implements Directory {
         public void write(ByteBuffer source, long offset) throws IOException {
             long position = offset;
             while (source.hasRemaining()) {
-                ByteBuffer piece = piece(source);
-                position += channel.write(piece, position);
-                source.position(piece.position());
+                ByteBuffer chunk = chunk(source);
+                position += channel.write(chunk, position);
+                source.position(chunk.position());
             }
         }
 
-        private static ByteBuffer piece(ByteBuffer whole) {
-            boolean isWhole = whole.isDirect() || whole.remaining() <= PIECE_BYTES;
-            return isWhole ? whole : whole.duplicate().limit(whole.position() + PIECE_BYTES);
+        private static ByteBuffer chunk(ByteBuffer whole) {
+            boolean isWhole = whole.isDirect() || whole.remaining() <= CHUNK_BYTES;
+            return isWhole ? whole : whole.duplicate().limit(whole.position() + CHUNK_BYTES);
         }
 
         @Override

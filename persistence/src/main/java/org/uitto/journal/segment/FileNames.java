@@ -12,22 +12,22 @@ import java.util.stream.Stream;
 final class FileNames {
     static final String IDENTITY = "identity";
     static final String SYNCED = "synced";
-    /** There while a repair exchanges the files of the journal. */
+    /** Exists while a repair swaps the files of the journal. */
     static final String REPAIRING = "repairing";
 
     static final String PREPARING = ".preparing";
     private static final Pattern SEGMENT = Pattern.compile("(\\d{16})\\.segment");
     private static final Pattern INDEX = Pattern.compile("(\\d{16})\\.index");
-    /** A name in the digits of any language: an early version took those of the machine's. */
+    /** Matches a name with the digits of any script: an early version used those of the default locale. */
     private static final Pattern ANY_DIGITS = Pattern.compile("(\\p{Nd}{16})(\\.segment|\\.index)");
 
     private FileNames() {}
 
-    /** Refuses a journal whose files were being exchanged when a repair was interrupted: they are not all of one kind. */
-    static void refuseHalfRepaired(Directory directory, List<String> names) {
+    /** Throws if a repair was interrupted while it swapped the files, which leaves a mix of old and new ones. */
+    static void failIfRepairInterrupted(Directory directory, List<String> names) {
         if (names.contains(REPAIRING)) {
             throw new JournalRefusedException("A repair of the journal in " + directory.path()
-                    + " was interrupted. Run `journal repair --yes` again, which goes on with it.");
+                    + " was interrupted. Run `journal repair --yes` again to resume it.");
         }
     }
 
@@ -39,16 +39,17 @@ final class FileNames {
         return String.format(Locale.ROOT, "%016d.index", number);
     }
 
-    /** The names that differ from what they should be by the digits alone, each with what it should be. */
-    static Map<String, String> inOtherDigits(List<String> names) {
+    /** Maps each name with non-ASCII digits to its correct name. */
+    static Map<String, String> withNonAsciiDigits(List<String> names) {
         Map<String, String> others = new TreeMap<>();
         for (String name : names) {
             Matcher matcher = ANY_DIGITS.matcher(name);
             if (matcher.matches()) {
-                // Long.parseLong reads the digits of all languages.
-                String right = String.format(Locale.ROOT, "%016d", Long.parseLong(matcher.group(1))) + matcher.group(2);
-                if (!names.contains(right)) {
-                    others.put(name, right);
+                // Long.parseLong accepts the digits of all scripts.
+                String correct =
+                        String.format(Locale.ROOT, "%016d", Long.parseLong(matcher.group(1))) + matcher.group(2);
+                if (!names.contains(correct)) {
+                    others.put(name, correct);
                 }
             }
         }
@@ -65,10 +66,10 @@ final class FileNames {
         return numbers(names, INDEX);
     }
 
-    private static List<Long> numbers(List<String> names, Pattern form) {
+    private static List<Long> numbers(List<String> names, Pattern pattern) {
         return names.stream()
                 .flatMap(name -> {
-                    Matcher matcher = form.matcher(name);
+                    Matcher matcher = pattern.matcher(name);
                     return matcher.matches() ? Stream.of(Long.valueOf(matcher.group(1))) : Stream.empty();
                 })
                 .sorted()

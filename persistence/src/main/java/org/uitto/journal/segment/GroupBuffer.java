@@ -4,18 +4,21 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The records of a group, put together to be written with one write. Of a record that is larger than the buffer may be, what
- * is full is written as it comes: so no write needs more memory than this, and none at all that is not there yet.
+ * Assembles the records of a group commit for a single write. A record that exceeds the buffer is written in parts as
+ * the buffer fills, so a write never needs more memory than is already allocated.
  */
 final class GroupBuffer {
     private static final int INITIAL_BYTES = 256 << 10;
-    /** It holds a full group and a little, such as the header of a segment. */
-    private static final int MOST_BYTES = GroupWriter.FULL_GROUP_BYTES + INITIAL_BYTES;
+    /** A full group plus some slack, for example for a segment header. */
+    private static final int MAX_BYTES = GroupWriter.FULL_GROUP_BYTES + INITIAL_BYTES;
 
-    /** Where there is no memory, the JVM looks for it for half a second; so often it is not asked again. */
-    private static final int SPARED_ATTEMPTS = 1000;
+    /**
+     * The number of attempts to grow that are skipped after an OutOfMemoryError, because each failure blocks for half a
+     * second.
+     */
+    private static final int GROW_BACKOFF_ATTEMPTS = 1000;
 
-    /** Takes a part of the group to the file. */
+    /** Writes a part of the group to the file. */
     @FunctionalInterface
     interface Sink {
         void write(ByteBuffer bytes, int offset) throws IOException;
@@ -27,19 +30,19 @@ final class GroupBuffer {
     private long segment;
     private int start;
     private int chain;
-    /** Where in the segment the buffer begins: at {@code start}, unless some of the group was written already. */
+    /** The segment offset of the buffer's first byte: {@code start}, unless part of the group has been written. */
     private int base;
 
-    private int sparedAttempts;
+    private int attemptsToSkip;
     private int recordOffset;
-    /** How much of the buffer is in the checksum of the record. */
-    private int summed;
+    /** The number of buffered bytes that the record's checksum already covers. */
+    private int checksummedBytes;
 
     GroupBuffer(Sink sink) {
         this.sink = sink;
     }
 
-    /** Begins a group at {@code start} in a segment, behind the record that {@code chain} ends. */
+    /** Starts a group at {@code startOffset} of a segment, after the record whose checksum is {@code startChain}. */
     void begin(long segmentNumber, int startOffset, int startChain) {
         segment = segmentNumber;
         start = startOffset;
@@ -52,113 +55,113 @@ final class GroupBuffer {
         chain = header.put(bytes);
     }
 
-    /** Begins a record whose body, of {@code bodyBytes} bytes, is to be put before {@link #endRecord}. */
+    /** Starts a record. Its body of {@code bodyBytes} bytes must be put before {@link #endRecord}. */
     GroupBuffer beginRecord(RecordType type, int number, int bodyBytes) throws IOException {
         int length = RecordFormat.OVERHEAD_BYTES + bodyBytes;
-        if (bytes.remaining() < length && bytes.capacity() < MOST_BYTES && sparedAttempts-- <= 0) {
+        if (bytes.remaining() < length && bytes.capacity() < MAX_BYTES && attemptsToSkip-- <= 0) {
             grow(length);
         }
         recordOffset = end();
-        summed = bytes.position();
+        checksummedBytes = bytes.position();
         format.beginChecksum(chain, segment, recordOffset);
         putInt(length);
-        need(2).put(type.code()).put((byte) 0);
+        ensureRemaining(2).put(type.code()).put((byte) 0);
         return putInt(start).putInt(number);
     }
 
     private void grow(int length) {
-        sparedAttempts = 0;
+        attemptsToSkip = 0;
         long wanted = Math.max(2L * bytes.capacity(), (long) bytes.position() + length);
-        int capacity = (int) Math.min(wanted, MOST_BYTES);
+        int capacity = (int) Math.min(wanted, MAX_BYTES);
         try {
             bytes = ByteBuffer.allocateDirect(capacity).put(bytes.flip());
         } catch (OutOfMemoryError e) {
-            sparedAttempts = SPARED_ATTEMPTS; // Then this one is written more often.
+            attemptsToSkip = GROW_BACKOFF_ATTEMPTS; // Keep the smaller buffer and write it more often.
         }
     }
 
     GroupBuffer putInt(int value) throws IOException {
-        need(Integer.BYTES).putInt(value);
+        ensureRemaining(Integer.BYTES).putInt(value);
         return this;
     }
 
     GroupBuffer putLong(long value) throws IOException {
-        need(Long.BYTES).putLong(value);
+        ensureRemaining(Long.BYTES).putLong(value);
         return this;
     }
 
-    GroupBuffer put(byte[] piece) throws IOException {
+    GroupBuffer put(byte[] chunk) throws IOException {
         int done = 0;
-        while (done < piece.length) {
-            int count = Math.min(need(1).remaining(), piece.length - done);
-            bytes.put(piece, done, count);
+        while (done < chunk.length) {
+            int count = Math.min(ensureRemaining(1).remaining(), chunk.length - done);
+            bytes.put(chunk, done, count);
             done += count;
         }
         return this;
     }
 
-    /** Puts all that remains in {@code piece}, whose position stays. */
-    GroupBuffer put(ByteBuffer piece) throws IOException {
-        int done = piece.position();
-        while (done < piece.limit()) {
-            int count = Math.min(need(1).remaining(), piece.limit() - done);
-            bytes.put(piece.slice(done, count));
+    /** Puts the remaining bytes of {@code chunk} without changing its position. */
+    GroupBuffer put(ByteBuffer chunk) throws IOException {
+        int done = chunk.position();
+        while (done < chunk.limit()) {
+            int count = Math.min(ensureRemaining(1).remaining(), chunk.limit() - done);
+            bytes.put(chunk.slice(done, count));
             done += count;
         }
         return this;
     }
 
-    private ByteBuffer need(int count) throws IOException {
+    private ByteBuffer ensureRemaining(int count) throws IOException {
         if (bytes.remaining() < count) {
-            sum();
+            updateChecksum();
             writeOut();
         }
         return bytes;
     }
 
-    private void sum() {
-        format.addToChecksum(bytes.duplicate().flip().position(summed));
-        summed = bytes.position();
+    private void updateChecksum() {
+        format.addToChecksum(bytes.duplicate().flip().position(checksummedBytes));
+        checksummedBytes = bytes.position();
     }
 
-    /** Takes what is in the buffer to the file, where it means nothing before it is forced. */
+    /** Writes the buffer to the file, without syncing it. */
     void writeOut() throws IOException {
         int length = bytes.position();
         sink.write(bytes.duplicate().flip(), base);
         base += length;
         bytes.clear();
-        summed = 0;
+        checksummedBytes = 0;
     }
 
     /** Ends the record and returns its offset in the segment. */
     int endRecord() throws IOException {
-        sum();
+        updateChecksum();
         chain = format.endChecksum();
         putInt(chain);
         return recordOffset;
     }
 
-    /** How many bytes the group has so far. */
+    /** The current size of the group. */
     int sizeBytes() {
         return end() - start;
     }
 
-    /** Whether some of the group is in the file. */
+    /** Whether part of the group has been written to the file. */
     boolean hasWritten() {
         return base > start;
     }
 
-    /** Where in the segment it begins. */
+    /** The segment offset of the group. */
     int start() {
         return start;
     }
 
-    /** Where in the segment the next record would begin. */
+    /** The segment offset of the next record. */
     int end() {
         return base + bytes.position();
     }
 
-    /** The checksum that ends the last record. */
+    /** The checksum of the last record. */
     int chain() {
         return chain;
     }

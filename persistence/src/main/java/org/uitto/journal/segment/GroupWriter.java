@@ -11,47 +11,50 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts records into groups, writes each group with one write and one fsync, and only then lets its records be seen. For
- * the store's one writer. The first failure of a write latches it shut.
+ * Collects records into groups, writes each group with one write and one fsync, and only then makes its records
+ * visible. After the first failed write it refuses all others (fail-stop). Used only by the writer thread.
  */
 final class GroupWriter {
-    /** A group of this size is written before more is put to it; it bounds the buffer. */
+    /** The size at which a group is written before more is added; it bounds the buffer. */
     static final int FULL_GROUP_BYTES = 4 << 20;
 
-    private static final int MOST_UTF8_BYTES = 3;
+    private static final int MAX_UTF8_BYTES_PER_CHAR = 3;
 
     private final Directory directory;
     private final UUID journalId;
-    private final BackgroundTasks chores;
+    private final BackgroundTasks background;
     private final SegmentSupply supply;
-    private final SyncCheckpointFile markFile;
+    private final SyncCheckpointFile checkpointFile;
     private final TreeMap<Long, Segment> segments;
-    private final GroupBuffer group = new GroupBuffer(this::writeAlone);
+    private final GroupBuffer group = new GroupBuffer(this::writeIfOwner);
     private final List<Staged> staged = new ArrayList<>();
     private Segment active;
     private DataFile activeFile;
     private @Nullable Throwable failure;
-    /** Whether it is worth while to open the journal again after the failure: nothing was said against the disk. */
+    /** Whether reopening the journal may resolve the failure, because nothing indicates a faulty disk. */
     private boolean isReopenable;
 
     private boolean deadSpaceGrew = true;
 
-    /** A record that becomes visible when its group is synced. What {@code a} and {@code b} are depends on the type. */
-    private record Staged(RecordType type, SegmentSlice run, long a, long b, int offset, int length) {}
+    /**
+     * A record that becomes visible when its group is synced. {@code a} and {@code b} are the first and last sequence
+     * number of EVENTS, or the highest and deleted-to sequence number of STATE.
+     */
+    private record Staged(RecordType type, SegmentSlice slice, long a, long b, int offset, int length) {}
 
-    GroupWriter(Directory directory, BackgroundTasks chores, SegmentSupply supply, RecoveredJournal recovered) {
+    GroupWriter(Directory directory, BackgroundTasks background, SegmentSupply supply, RecoveredJournal recovered) {
         this.directory = directory;
         this.journalId = recovered.identity().journalId();
-        this.chores = chores;
+        this.background = background;
         this.supply = supply;
-        this.markFile = recovered.markFile();
+        this.checkpointFile = recovered.markFile();
         this.segments = recovered.segments();
         this.active = recovered.active();
         this.activeFile = recovered.activeFile();
         group.begin(active.number, active.end, active.chain);
     }
 
-    /** The segments that hold the journal, the one that is written to among them, as the last synced group left them. */
+    /** The segments of the journal, including the active one, as of the last synced group. */
     NavigableMap<Long, Segment> segments() {
         return segments;
     }
@@ -67,21 +70,21 @@ final class GroupWriter {
         }
     }
 
-    boolean isLatched() {
+    boolean hasFailed() {
         return failure != null;
     }
 
-    /** Whether a failure has latched it that opening the journal again may put right. */
+    /** Returns whether the writer has failed in a way that reopening the journal may resolve. */
     boolean isReopenable() {
         return failure != null && isReopenable;
     }
 
-    /** Whether it is latched shut because another process has opened the journal. */
+    /** Returns whether the writer has stopped because another process has opened the journal. */
     boolean isTakenOver() {
         return failure instanceof TakenOverException;
     }
 
-    /** Latches it after something else than a write has failed, with what is staged half done. */
+    /** Stops the writer after a failure other than a write, which has left the staged records incomplete. */
     void abandon(Throwable cause) {
         if (failure == null) {
             failure = cause;
@@ -89,30 +92,30 @@ final class GroupWriter {
         }
     }
 
-    /** Whether there may be more dead space in sealed segments than when this was last set to false. */
+    /** Returns whether the dead space in sealed segments may have grown since {@link #clearDeadSpaceGrew}. */
     boolean deadSpaceGrew() {
         return deadSpaceGrew;
     }
 
-    void deadSpaceIsKnown() {
+    void clearDeadSpaceGrew() {
         deadSpaceGrew = false;
     }
 
     /** Stages an atomic write whose {@code payload} has {@code payloadBytes} bytes. */
     void putEvents(EventStream stream, long first, long last, Payload payload, int payloadBytes, boolean urgent) {
         int bodyBytes = RecordType.EVENTS.leastBodyBytes() + payloadBytes;
-        SegmentSlice run = runFor(stream, bodyBytes, urgent);
-        put(run, first, last, RecordType.EVENTS, bodyBytes, body -> {
+        SegmentSlice slice = sliceFor(stream, bodyBytes, urgent);
+        put(slice, first, last, RecordType.EVENTS, bodyBytes, body -> {
             body.putLong(first).putInt((int) (last - first));
             payload.putInto(body);
         });
     }
 
-    /** Stages what is to be kept of a stream whose events are deleted up to {@code deletedTo}. */
+    /** Stages the STATE record of a stream whose events are deleted up to {@code deletedTo}. */
     void putState(EventStream stream, long highest, long deletedTo) {
-        SegmentSlice run = runFor(stream, RecordType.STATE.leastBodyBytes(), true);
+        SegmentSlice slice = sliceFor(stream, RecordType.STATE.leastBodyBytes(), true);
         put(
-                run,
+                slice,
                 highest,
                 deletedTo,
                 RecordType.STATE,
@@ -121,61 +124,61 @@ final class GroupWriter {
         stream.stagedDeletedTo = deletedTo;
     }
 
-    /** Stages that the journal no longer consists of {@code segment}. */
+    /** Stages the removal of {@code segment} from the journal. */
     void putRemoved(Segment segment) {
-        ensureRoom(RecordFormat.OVERHEAD_BYTES + RecordType.REMOVED.leastBodyBytes(), 0, true);
+        ensureSpace(RecordFormat.OVERHEAD_BYTES + RecordType.REMOVED.leastBodyBytes(), 0, true);
         putRecord(RecordType.REMOVED, 0, RecordType.REMOVED.leastBodyBytes(), body -> body.putLong(segment.number));
         segment.isRemoved = true;
     }
 
-    private void put(SegmentSlice run, long a, long b, RecordType type, int bodyBytes, Payload body) {
-        int offset = putRecord(type, run.number, bodyBytes, body);
-        staged.add(new Staged(type, run, a, b, offset, group.end() - offset));
+    private void put(SegmentSlice slice, long a, long b, RecordType type, int bodyBytes, Payload body) {
+        int offset = putRecord(type, slice.number, bodyBytes, body);
+        staged.add(new Staged(type, slice, a, b, offset, group.end() - offset));
     }
 
-    /** Puts a record to the group, or none of it if that fails. */
+    /** Adds a record to the group. A failure stops the writer. */
     private int putRecord(RecordType type, int number, int bodyBytes, Payload body) {
         try {
             body.putInto(group.beginRecord(type, number, bodyBytes));
             return group.endRecord();
         } catch (IOException e) {
-            throw latch(e, true);
+            throw failStop(e, true);
         }
     }
 
-    /** Writes a part of a group, unless somebody else writes to the journal. */
-    private void writeAlone(ByteBuffer bytes, int offset) throws IOException {
-        markFile.checkAlone();
+    /** Writes a part of a group, unless another process has taken over the journal. */
+    private void writeIfOwner(ByteBuffer bytes, int offset) throws IOException {
+        checkpointFile.checkAlone();
         activeFile.write(bytes, offset);
     }
 
-    /** The run of the stream in the segment that has room for a record of it, defined there if it is its first. */
-    private SegmentSlice runFor(EventStream stream, int bodyBytes, boolean urgent) {
-        int definitionBytes = RecordFormat.OVERHEAD_BYTES + MOST_UTF8_BYTES * stream.persistenceId.length();
+    /** Returns the stream's slice in a segment with space for the record, and defines the slice if it is new. */
+    private SegmentSlice sliceFor(EventStream stream, int bodyBytes, boolean urgent) {
+        int definitionBytes = RecordFormat.OVERHEAD_BYTES + MAX_UTF8_BYTES_PER_CHAR * stream.persistenceId.length();
         int recordBytes = RecordFormat.OVERHEAD_BYTES + bodyBytes;
-        ensureRoom(recordBytes + (isInActive(stream.activeRun) ? 0 : definitionBytes), definitionBytes, urgent);
-        SegmentSlice run = stream.activeRun;
-        if (run != null && isInActive(run)) {
-            return run;
+        ensureSpace(recordBytes + (isInActive(stream.activeSlice) ? 0 : definitionBytes), definitionBytes, urgent);
+        SegmentSlice slice = stream.activeSlice;
+        if (slice != null && isInActive(slice)) {
+            return slice;
         }
         byte[] name = stream.persistenceId.getBytes(StandardCharsets.UTF_8);
-        run = active.newRun(stream);
-        stream.activeRun = run;
-        putRecord(RecordType.DEFINE, run.number, name.length, body -> body.put(name));
+        slice = active.newRun(stream);
+        stream.activeSlice = slice;
+        putRecord(RecordType.DEFINE, slice.number, name.length, body -> body.put(name));
         active.overheadBytes += RecordFormat.OVERHEAD_BYTES + name.length;
-        return run;
+        return slice;
     }
 
-    private boolean isInActive(@Nullable SegmentSlice run) {
-        return run != null && run.segment == active;
+    private boolean isInActive(@Nullable SegmentSlice slice) {
+        return slice != null && slice.segment == active;
     }
 
     /**
-     * Sees to it that {@code bytes} can be put to the group, in the next segment if need be.
+     * Ensures that {@code bytes} fit into the group, starting the next segment if necessary.
      *
-     * @param definitionBytes what a definition of the persistence id takes, which a next segment needs
+     * @param definitionBytes the size of the persistence id's DEFINE record, which a new segment needs
      */
-    private void ensureRoom(int bytes, int definitionBytes, boolean urgent) {
+    private void ensureSpace(int bytes, int definitionBytes, boolean urgent) {
         checkOpen();
         if (group.sizeBytes() > 0 && (long) group.sizeBytes() + bytes > FULL_GROUP_BYTES) {
             flush();
@@ -186,7 +189,7 @@ final class GroupWriter {
         }
     }
 
-    /** Seals the active segment and begins the next one; its header goes to disk together with its first records. */
+    /** Seals the active segment and starts the next one, whose header is written together with its first records. */
     private void beginSegment(int bytes, boolean urgent) {
         Segment sealed = active;
         long number = sealed.number + 1;
@@ -195,16 +198,16 @@ final class GroupWriter {
         int rosterBytes = members.size() * RecordFormat.ROSTER_ENTRY_BYTES;
         int overheadBytes = SegmentHeader.BYTES + RecordFormat.OVERHEAD_BYTES + rosterBytes;
         try {
-            markFile.checkAlone(); // Another's file may have the name that the next one gets.
+            checkpointFile.checkAlone(); // The next file name may already belong to another process.
             DataFile file = supply.take(number, overheadBytes, bytes, urgent);
             int sizeBytes = Math.toIntExact(file.sizeBytes());
             closeSealed();
             activeFile = file;
             active = new Segment(number, sizeBytes);
         } catch (TakenOverException e) {
-            throw latch(e, false);
+            throw failStop(e, false);
         } catch (IOException e) {
-            throw JournalLatchedException.forNow(directory.path(), e); // Nothing has changed.
+            throw JournalLatchedException.temporary(directory.path(), e); // Nothing has changed.
         }
         group.begin(number, 0, 0);
         group.putHeader(new SegmentHeader(number, active.sizeBytes, journalId, sealed.chain));
@@ -216,7 +219,7 @@ final class GroupWriter {
         active.overheadBytes = group.end();
         segments.put(number, active);
         deadSpaceGrew = true;
-        chores.add(
+        background.add(
                 "write the index of segment " + sealed.number, () -> SegmentIndex.write(directory, journalId, sealed));
         supply.order(number + 1);
     }
@@ -225,11 +228,11 @@ final class GroupWriter {
         try {
             activeFile.close();
         } catch (IOException e) {
-            // All that is in it was synced.
+            // Its contents are already synced.
         }
     }
 
-    /** Makes all that is staged durable and then visible. */
+    /** Makes all staged records durable, and then visible. */
     void flush() {
         checkOpen();
         if (group.sizeBytes() == 0) {
@@ -241,73 +244,75 @@ final class GroupWriter {
             isForcing = true;
             activeFile.force();
             isForcing = false;
-            markFile.checkAlone(); // Before anything is acknowledged: whoever opened the journal until now has read it.
+            checkpointFile
+                    .checkAlone(); // Checked before acknowledging: a process that opens the journal after this point
+            // reads the group.
             active.end = group.end();
             active.chain = group.chain();
             publish();
-            markFile.write(synced());
+            checkpointFile.write(checkpoint());
         } catch (IOException | RuntimeException e) {
-            throw latch(e, !isForcing);
+            throw failStop(e, !isForcing);
         }
         group.begin(active.number, active.end, active.chain);
     }
 
-    private SyncCheckpoint synced() {
+    private SyncCheckpoint checkpoint() {
         return new SyncCheckpoint(active.number, active.end, active.chain);
     }
 
     private void publish() {
         for (Staged record : staged) {
-            SegmentSlice run = record.run;
-            EventStream stream = run.stream;
+            SegmentSlice slice = record.slice;
+            EventStream stream = slice.stream;
             if (record.type == RecordType.EVENTS) {
                 long deletedTo = stream.deletedTo();
-                long before = run.liveBytes(deletedTo);
-                stream.add(run, record.a, record.b, record.offset, record.length);
-                run.segment.liveBytes += run.liveBytes(deletedTo) - before;
+                long before = slice.liveBytes(deletedTo);
+                stream.add(slice, record.a, record.b, record.offset, record.length);
+                slice.segment.liveBytes += slice.liveBytes(deletedTo) - before;
             } else {
-                publishState(run, record.a, record.b);
+                publishState(slice, record.a, record.b);
             }
         }
         staged.clear();
     }
 
-    private void publishState(SegmentSlice run, long highest, long deletedTo) {
+    private void publishState(SegmentSlice slice, long highest, long deletedTo) {
         deadSpaceGrew = true;
-        EventStream stream = run.stream;
+        EventStream stream = slice.stream;
         long before = stream.deletedTo();
-        run.stateHighest = highest;
-        run.stateDeletedTo = deletedTo;
-        for (SegmentSlice held : stream.liveRuns()) {
+        slice.stateHighest = highest;
+        slice.stateDeletedTo = deletedTo;
+        for (SegmentSlice held : stream.liveSlices()) {
             held.segment.liveBytes += held.liveBytes(deletedTo) - held.liveBytes(before);
         }
         stream.raise(highest, deletedTo);
-        stream.dropDeadRuns();
-        if (stream.stateRun != null) {
-            stream.stateRun.segment.liveBytes -= run.stateBytes();
+        stream.dropDeadSlices();
+        if (stream.stateSlice != null) {
+            stream.stateSlice.segment.liveBytes -= slice.stateBytes();
         }
-        stream.stateRun = run;
-        run.segment.liveBytes += run.stateBytes();
+        stream.stateSlice = slice;
+        slice.segment.liveBytes += slice.stateBytes();
     }
 
-    private JournalLatchedException latch(Exception cause, boolean isWorthAnotherTry) {
+    private JournalLatchedException failStop(Exception cause, boolean canReopen) {
         failure = cause;
-        isReopenable = isWorthAnotherTry && !(cause instanceof TakenOverException);
+        isReopenable = canReopen && !(cause instanceof TakenOverException);
         if (cause instanceof TakenOverException takenOver) {
-            noteRival(takenOver);
+            checkForOverwrites(takenOver);
         }
         return new JournalLatchedException(directory.path(), cause);
     }
 
-    /** Events that were acknowledged may be lost if either has written where the other had. */
-    private void noteRival(TakenOverException takenOver) {
+    /** Creates the two-writers marker if either process may have overwritten the other's acknowledged records. */
+    private void checkForOverwrites(TakenOverException takenOver) {
         try {
             boolean isOtherIntact = !group.hasWritten()
                     || (takenOver.mark().isPresent()
                             && ConcurrentWriters.isIntact(
                                     activeFile, active.number, takenOver.mark().get()));
-            if (!isOtherIntact || !ConcurrentWriters.isIntact(activeFile, active.number, synced())) {
-                ConcurrentWriters.note(directory);
+            if (!isOtherIntact || !ConcurrentWriters.isIntact(activeFile, active.number, checkpoint())) {
+                ConcurrentWriters.createMarker(directory);
             }
         } catch (IOException e) {
             takenOver.addSuppressed(e);
@@ -322,9 +327,9 @@ final class GroupWriter {
         } finally {
             try {
                 if (failure == null) {
-                    markFile.close(synced());
+                    checkpointFile.close(checkpoint());
                 } else {
-                    markFile.abandon();
+                    checkpointFile.abandon();
                 }
             } finally {
                 activeFile.close();

@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Whose journal a directory holds, as the file {@code identity} says it: four lines of text, the last one a checksum of
- * the others.
+ * The contents of the file {@code identity}, which identifies the journal in a directory: four lines of text, the last
+ * a checksum of the others.
  *
- * @param journalId made at the first start; every segment carries it
- * @param owner what {@code uitto.journal.owner} was at the first start; may be empty
+ * @param journalId generated at the first start; every segment carries it
+ * @param owner the value of {@code uitto.journal.owner} at the first start; may be empty
  */
 record Identity(UUID journalId, String owner) {
     private static final String FORMAT = "uitto-journal ";
 
-    /** What the directory says, or empty at the first start. */
+    /** Reads the identity of the directory; empty at the first start. */
     static Optional<Identity> read(Directory directory) throws IOException {
         String text;
         try (DataFile file = directory.open(FileNames.IDENTITY)) {
@@ -35,20 +35,20 @@ record Identity(UUID journalId, String owner) {
         String[] lines = text.split("\n", -1);
         String file = directory.path() + "/" + FileNames.IDENTITY;
         if (lines[0].startsWith("uitto-snapshots ")) {
-            throw new JournalRefusedException(directory.path() + " holds snapshots and no journal. Mend"
-                    + " `uitto.journal.directory`: journal and snapshots have a folder each.");
+            throw new JournalRefusedException(directory.path() + " holds snapshots, not a journal. Correct"
+                    + " `uitto.journal.directory`: the journal and the snapshots need separate folders.");
         }
         if (lines[0].startsWith(FORMAT) && !lines[0].equals(FORMAT + SegmentHeader.FORMAT_VERSION)) {
-            throw new JournalRefusedException(file + " says \"" + lines[0] + "\", and this version reads \"" + FORMAT
-                    + SegmentHeader.FORMAT_VERSION + "\" only. A newer version of Uitto wrote the journal: update this"
-                    + " node.");
+            throw new JournalRefusedException(file + " has format \"" + lines[0] + "\", but this version reads only \""
+                    + FORMAT + SegmentHeader.FORMAT_VERSION
+                    + "\". A newer version of Uitto wrote the journal: update this" + " node.");
         }
         Optional<Identity> identity = lines.length == 5 && lines[1].startsWith("id ") && lines[2].startsWith("owner ")
                 ? fromLines(lines)
                 : Optional.empty();
         return identity.filter(candidate -> candidate.text().equals(text))
                 .orElseThrow(() -> new JournalDamagedException(
-                        new JournalDamagedException.Spot(file, 0), "it does not say whose journal this is"));
+                        new JournalDamagedException.Location(file, 0), "it is not a valid identity file"));
     }
 
     private static Optional<Identity> fromLines(String[] lines) {
@@ -59,21 +59,21 @@ record Identity(UUID journalId, String owner) {
         }
     }
 
-    /** Makes this the directory's identity, durably and in one step. */
+    /** Writes the identity file atomically and durably. */
     void write(Directory directory) throws IOException {
         byte[] bytes = text().getBytes(StandardCharsets.UTF_8);
-        String aside = FileNames.IDENTITY + FileNames.PREPARING;
-        try (DataFile file = directory.create(aside, bytes.length)) {
+        String temporary = FileNames.IDENTITY + FileNames.PREPARING;
+        try (DataFile file = directory.create(temporary, bytes.length)) {
             file.write(ByteBuffer.wrap(bytes), 0);
             file.force();
         }
-        directory.rename(aside, FileNames.IDENTITY);
+        directory.rename(temporary, FileNames.IDENTITY);
         directory.force();
     }
 
     /**
-     * Refuses a directory of another owner. An empty {@code expected} accepts any; a journal that has no named owner yet
-     * becomes the expected one's.
+     * Throws if the directory has another owner. An empty {@code expected} accepts any owner, and a journal without an
+     * owner is assigned to {@code expected}.
      */
     Identity claimedBy(Directory directory, String expected) throws IOException {
         if (expected.isEmpty() || expected.equals(owner)) {
@@ -81,8 +81,8 @@ record Identity(UUID journalId, String owner) {
         }
         if (!owner.isEmpty()) {
             throw new JournalRefusedException("The journal in " + directory.path() + " belongs to \"" + owner
-                    + "\", not to \"" + expected + "\". If it is the right directory, mend `uitto.journal.owner`; if"
-                    + " not, mend `uitto.journal.directory`.");
+                    + "\", not to \"" + expected + "\". If it is the right directory, correct `uitto.journal.owner`; if"
+                    + " not, correct `uitto.journal.directory`.");
         }
         Identity claimed = new Identity(journalId, expected);
         claimed.write(directory);

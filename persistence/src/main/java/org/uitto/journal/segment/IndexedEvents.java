@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** What the index of a sealed segment says of it: whose events were where, whatever became of the segment. */
+/** The contents of a sealed segment according to its index, which remain known if the segment is corrupt. */
 final class IndexedEvents {
     final Segment segment;
     private final List<RecordTable> tables;
@@ -18,7 +18,10 @@ final class IndexedEvents {
         this.tables = tables;
     }
 
-    /** The whole index of {@code sealed}, of which number, end and chain are known; empty if there is none. */
+    /**
+     * Reads the whole index of {@code sealed}, whose number, end and chain must be known; empty if there is no valid
+     * index.
+     */
     static Optional<IndexedEvents> read(Directory directory, UUID journalId, Segment sealed) throws IOException {
         Segment segment = new Segment(sealed.number, 0);
         segment.end = sealed.end;
@@ -27,8 +30,8 @@ final class IndexedEvents {
             return Optional.empty();
         }
         List<RecordTable> tables = new ArrayList<>();
-        for (SegmentSlice run : segment.runs) {
-            Optional<RecordTable> table = SegmentIndex.readTable(directory, run);
+        for (SegmentSlice slice : segment.runs) {
+            Optional<RecordTable> table = SegmentIndex.readTable(directory, slice);
             if (table.isEmpty()) {
                 return Optional.empty();
             }
@@ -37,40 +40,40 @@ final class IndexedEvents {
         return Optional.of(new IndexedEvents(segment, tables));
     }
 
-    /** The events of the records that begin in the stretch, neighbours put together. */
-    List<JournalFinding.Range> within(SegmentVerifier.Stretch stretch) {
+    /** Returns the events of the records that start in the range, with adjacent ones merged. */
+    List<JournalFinding.Range> within(SegmentVerifier.Stretch range) {
         List<JournalFinding.Range> ranges = new ArrayList<>();
-        for (SegmentSlice run : segment.runs) {
-            RecordTable table = tables.get(run.number);
+        for (SegmentSlice slice : segment.runs) {
+            RecordTable table = tables.get(slice.number);
             long first = 0;
             long last = 0;
             for (int row = 0; row < table.count(); row++) {
-                if (table.offset(row) < stretch.from() || table.offset(row) >= stretch.to()) {
+                if (table.offset(row) < range.from() || table.offset(row) >= range.to()) {
                     continue;
                 }
                 if (first > 0 && table.first(row) > last + 1) {
-                    ranges.add(new JournalFinding.Range(run.stream.persistenceId, first, last));
+                    ranges.add(new JournalFinding.Range(slice.stream.persistenceId, first, last));
                     first = 0;
                 }
                 first = first == 0 ? table.first(row) : first;
                 last = Math.max(last, table.last(row));
             }
             if (first > 0) {
-                ranges.add(new JournalFinding.Range(run.stream.persistenceId, first, last));
+                ranges.add(new JournalFinding.Range(slice.stream.persistenceId, first, last));
             }
         }
         return ranges;
     }
 
-    /** Whether the segment itself, read whole, has just this. */
-    boolean agreesWith(SegmentVerifier survey) {
-        if (survey.names.size() != segment.runs.size()) {
+    /** Returns whether the index matches the records that {@code verifier} has read from the segment. */
+    boolean agreesWith(SegmentVerifier verifier) {
+        if (verifier.names.size() != segment.runs.size()) {
             return false;
         }
-        for (SegmentSlice run : segment.runs) {
-            RecordTable found = survey.tables.getOrDefault(run.number, new RecordTable());
-            boolean isSame = run.stream.persistenceId.equals(survey.names.get(run.number))
-                    && Arrays.equals(bytes(found.part(0, Long.MAX_VALUE)), bytes(tables.get(run.number)));
+        for (SegmentSlice slice : segment.runs) {
+            RecordTable found = verifier.tables.getOrDefault(slice.number, new RecordTable());
+            boolean isSame = slice.stream.persistenceId.equals(verifier.names.get(slice.number))
+                    && Arrays.equals(bytes(found.part(0, Long.MAX_VALUE)), bytes(tables.get(slice.number)));
             if (!isSame) {
                 return false;
             }

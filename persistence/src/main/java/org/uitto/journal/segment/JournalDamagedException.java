@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.uitto.damage.DamagedEvents;
 
-/** Acknowledged bytes are not what was written. Names the place, and the events as far as they are known. */
+/** Thrown when acknowledged data is corrupt or missing. Names the location and, if known, the affected events. */
 public final class JournalDamagedException extends JournalException implements DamagedEvents {
     private static final long serialVersionUID = 1L;
 
@@ -14,24 +14,24 @@ public final class JournalDamagedException extends JournalException implements D
     private final @Nullable String persistenceId;
     private final long sequenceNr;
 
-    JournalDamagedException(Spot spot, String what) {
+    JournalDamagedException(Location location, String what) {
         super(
-                "The journal is damaged: " + spot + ": " + what
+                "The journal is corrupt: " + location + ": " + what
                         + ". Nothing was changed. Restore the whole directory from a copy, or rebuild it from a replica"
                         + " if there is one.",
                 null);
-        this.file = spot.file();
-        this.offset = spot.offset();
-        this.persistenceId = spot.persistenceId();
-        this.sequenceNr = spot.sequenceNr();
+        this.file = location.file();
+        this.offset = location.offset();
+        this.persistenceId = location.persistenceId();
+        this.sequenceNr = location.sequenceNr();
     }
 
-    /** The damaged file, with its path. */
+    /** Returns the path of the corrupt file. */
     public String file() {
         return file;
     }
 
-    /** Where in the file the first damaged record, or what should be there, begins; 0-based. */
+    /** Returns the 0-based file offset of the first corrupt or missing record. */
     public long offset() {
         return offset;
     }
@@ -41,18 +41,18 @@ public final class JournalDamagedException extends JournalException implements D
         return Optional.ofNullable(persistenceId);
     }
 
-    /** The first of the damaged events, if that can be told. */
+    /** Returns the sequence number of the first affected event, if known. */
     public OptionalLong sequenceNr() {
         return sequenceNr > 0 ? OptionalLong.of(sequenceNr) : OptionalLong.empty();
     }
 
     /**
-     * A place in a file.
+     * A location in a file.
      *
      * @param sequenceNr 0 if unknown
      */
-    record Spot(String file, long offset, @Nullable String persistenceId, long sequenceNr) {
-        Spot(String file, long offset) {
+    record Location(String file, long offset, @Nullable String persistenceId, long sequenceNr) {
+        Location(String file, long offset) {
             this(file, offset, null, 0);
         }
 

@@ -3,7 +3,7 @@ package org.uitto.journal.segment;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Something that a journal cannot or will not do; the message says what, where and how to go on. */
+/** The base class of journal failures. The message states what happened, where, and what to do. */
 public abstract sealed class JournalException extends RuntimeException
         permits JournalDamagedException,
                 JournalFullException,

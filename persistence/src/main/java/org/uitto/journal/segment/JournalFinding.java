@@ -4,22 +4,22 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that an inspection found in the files of a journal.
+ * A finding of a journal inspection.
  *
- * @param severity what it means for the events
- * @param file the name of the file, within the journal's folder
- * @param offset where in the file it begins; 0-based, in bytes
- * @param events whose events it concerns, if that can be told
- * @param what a sentence without a full stop
+ * @param severity the impact on the events
+ * @param file the name of the file within the journal's folder
+ * @param offset the 0-based byte offset in the file
+ * @param events the affected events, if known
+ * @param what the description, as a sentence without a full stop
  */
 public record JournalFinding(Severity severity, String file, long offset, Optional<Range> events, String what) {
-    /** What a finding means for the events. */
+    /** The impact of a finding on the events. */
     public enum Severity {
-        /** As it may be after a crash, or while a journal is at work: nothing that was acknowledged is concerned. */
+        /** Normal after a crash or while the journal is running; no acknowledged data is affected. */
         NOTE,
-        /** Not as it was written, but no event is lost by it: the journal makes it anew when it is opened. */
+        /** Corrupt, but no event is lost: the journal rebuilds the file when it is opened. */
         HARMLESS,
-        /** Acknowledged events are lost, or cannot be relied on. */
+        /** Acknowledged events are lost or unreliable. */
         DAMAGE
     }
 
@@ -27,7 +27,7 @@ public record JournalFinding(Severity severity, String file, long offset, Option
      * Consecutive events of one persistence id.
      *
      * @param firstSequenceNr 1-based
-     * @param lastSequenceNr inclusive; {@link Long#MAX_VALUE} if it is not known how far they went
+     * @param lastSequenceNr inclusive; {@link Long#MAX_VALUE} if unknown
      */
     public record Range(String persistenceId, long firstSequenceNr, long lastSequenceNr) {
         @Override

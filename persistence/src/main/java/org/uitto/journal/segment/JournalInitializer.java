@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
-import org.uitto.journal.segment.JournalDamagedException.Spot;
+import org.uitto.journal.segment.JournalDamagedException.Location;
 
 /**
- * Makes a journal in a directory that has none: first segment, mark, and last the identity, whose presence says that the
- * rest is there.
+ * Creates a journal in a directory that has none: the first segment, the checkpoint file, and finally the identity
+ * file, whose presence shows that the rest is complete.
  */
 final class JournalInitializer {
     private final Directory directory;
@@ -20,11 +20,11 @@ final class JournalInitializer {
     }
 
     /**
-     * Makes it.
+     * Creates the journal.
      *
-     * @throws JournalDamagedException if there are events, and only the identity is missing
+     * @throws JournalDamagedException if the directory has events and lacks only the identity file
      */
-    Identity make() throws IOException {
+    Identity create() throws IOException {
         for (long number : FileNames.segmentNumbers(directory.list())) {
             checkEmpty(number);
         }
@@ -42,11 +42,11 @@ final class JournalInitializer {
             file.force();
         }
         directory.rename(name + FileNames.PREPARING, name);
-        try (DataFile mark = directory.create(FileNames.SYNCED, SyncCheckpoint.BYTES)) {
+        try (DataFile checkpointFile = directory.create(FileNames.SYNCED, SyncCheckpoint.BYTES)) {
             ByteBuffer bytes = ByteBuffer.allocate(SyncCheckpoint.BYTES);
             synced.put(bytes, 0);
-            mark.write(bytes.flip(), 0);
-            mark.force();
+            checkpointFile.write(bytes.flip(), 0);
+            checkpointFile.force();
         }
         directory.force();
         identity.write(directory);
@@ -59,8 +59,8 @@ final class JournalInitializer {
             ByteBuffer header = ByteBuffer.allocate(SegmentHeader.BYTES);
             if (others.size() == 1 && number == 1 && file.sizeBytes() >= SegmentHeader.BYTES) {
                 file.read(header, 0);
-                SegmentHeader.Reading reading = SegmentHeader.read(header.flip());
-                if (reading instanceof SegmentHeader.Begun begun) {
+                SegmentHeader.Reading result = SegmentHeader.read(header.flip());
+                if (result instanceof SegmentHeader.Begun begun) {
                     SegmentScan scan = new SegmentScan(new Segment(1, 0), new HashMap<>());
                     scan.run(new RecordScanner(file, 1, (int) file.sizeBytes(), begun.checksum()));
                     if (scan.isEmpty()) {
@@ -70,7 +70,7 @@ final class JournalInitializer {
             }
         }
         throw new JournalDamagedException(
-                new Spot(directory.path() + "/" + FileNames.IDENTITY, 0),
+                new Location(directory.path() + "/" + FileNames.IDENTITY, 0),
                 "it is missing, but there are segments of a journal");
     }
 }

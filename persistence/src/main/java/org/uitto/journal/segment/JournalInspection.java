@@ -9,10 +9,10 @@ import org.uitto.journal.segment.JournalFinding.Range;
 import org.uitto.journal.segment.JournalFinding.Severity;
 
 /**
- * Reads a journal that nobody has open, byte by byte, and changes nothing: not even a torn tail is cut off. With a {@link
- * ReadOnlyDirectory} it could not if it wanted to. For one thread.
+ * Reads every byte of a journal that is not open. It changes nothing, not even a torn tail, and a
+ * {@link ReadOnlyDirectory} enforces that. Not thread-safe.
  *
- * <p>Uses memory for the records of one segment at a time, 24 bytes each, and some 100 bytes for each persistence id.
+ * <p>Needs 24 bytes of memory for each record of one segment at a time, and about 100 bytes for each persistence id.
  */
 public final class JournalInspection implements Closeable {
     private final Directory directory;
@@ -22,7 +22,7 @@ public final class JournalInspection implements Closeable {
     }
 
     /**
-     * Takes the directory for an inspection, until {@link #close}.
+     * Locks the directory for an inspection until {@link #close}.
      *
      * @throws JournalRefusedException if a journal has it open
      */
@@ -32,8 +32,8 @@ public final class JournalInspection implements Closeable {
     }
 
     /**
-     * Verifies all there is: headers, the chained checksums of every record of every segment, the list of segments, their
-     * indexes, the identity, the synced mark, and that nothing is behind the end.
+     * Verifies the headers, the chained checksums of all records, the list of segments, their indexes, the identity
+     * file and the sync checkpoint, and checks that no data follows the end of the journal.
      *
      * @throws JournalRefusedException if the directory holds no journal, or one of a newer format
      */
@@ -41,7 +41,7 @@ public final class JournalInspection implements Closeable {
         Map<String, Long> deletedTo = new HashMap<>();
         LostEvents[] lost = {LostEvents.NONE};
         long[] events = {0};
-        JournalVerifier survey = new JournalVerifier(directory, record -> {
+        JournalVerifier verifier = new JournalVerifier(directory, record -> {
             if (record.persistenceId().equals(Optional.of(LostEvents.PERSISTENCE_ID))) {
                 if (record.type() == RecordType.EVENTS) {
                     lost[0] = LostEvents.fromBytes(record.payload());
@@ -52,44 +52,45 @@ public final class JournalInspection implements Closeable {
             events[0] +=
                     record.type() == RecordType.EVENTS ? record.lastSequenceNr() - record.firstSequenceNr() + 1 : 0;
         });
-        survey.run();
+        verifier.run();
         for (Range range : lost[0].ranges()) {
             if (range.lastSequenceNr() > deletedTo.getOrDefault(range.persistenceId(), 0L)) {
                 String what = "lost before the journal was repaired; the persistence id is refused";
-                survey.findings.add(JournalFinding.damage(FileNames.IDENTITY, 0, range, what));
+                verifier.findings.add(JournalFinding.damage(FileNames.IDENTITY, 0, range, what));
             }
         }
-        if (lost[0].everyone()) {
-            survey.note(
+        if (lost[0].affectsAll()) {
+            verifier.report(
                     Severity.DAMAGE,
                     FileNames.IDENTITY,
                     0,
-                    "it could not be told whose events were lost when the journal was repaired; every persistence id is"
-                            + " refused but for those discarded: " + lost[0].discarded());
+                    "it is unknown whose events were lost when the journal was repaired; every persistence id is"
+                            + " refused except those discarded: " + lost[0].discarded());
         }
-        return new JournalReport(survey.findings, survey.segmentCount, survey.readBytes, events[0], deletedTo.size());
+        return new JournalReport(
+                verifier.findings, verifier.segmentCount, verifier.readBytes, events[0], deletedTo.size());
     }
 
     /**
-     * Hands out every whole record, segment by segment, deleted events and older copies among them; not what the journal
-     * notes for itself of lost events.
+     * Passes every intact record to {@code consumer}, segment by segment, including deleted events and older copies.
+     * The journal's own record of lost events is skipped.
      *
-     * @return what was found on the way, as {@link #verify} has it
+     * @return the findings, as {@link #verify} reports them
      */
     public JournalReport records(RecordConsumer consumer) throws IOException {
-        JournalVerifier survey = new JournalVerifier(directory, found -> {
+        JournalVerifier verifier = new JournalVerifier(directory, found -> {
             if (!found.persistenceId().equals(Optional.of(LostEvents.PERSISTENCE_ID))) {
                 consumer.accept(found);
             }
         });
-        survey.run();
-        return new JournalReport(survey.findings, survey.segmentCount, survey.readBytes, 0, 0);
+        verifier.run();
+        return new JournalReport(verifier.findings, verifier.segmentCount, verifier.readBytes, 0, 0);
     }
 
-    /** Takes a record; its payload is valid until this returns. */
+    /** Receives records. A record's payload is valid only during the call. */
     @FunctionalInterface
     public interface RecordConsumer {
-        /** Takes the next record. */
+        /** Receives the next record. */
         void accept(JournalRecord found) throws IOException;
     }
 

@@ -1,8 +1,8 @@
 package org.uitto.journal.segment;
 
 /**
- * A write or fsync failed, so this journal writes no more: what the disk holds of the last group is unknown, and an
- * fsync that is tried again can report success for data that was dropped.
+ * Thrown when the journal has become read-only because a write or fsync failed (fail-stop). The state of the last group
+ * on disk is unknown, and a retried fsync can report success for data that was dropped.
  */
 public final class JournalLatchedException extends JournalException {
     private static final long serialVersionUID = 1L;
@@ -12,10 +12,10 @@ public final class JournalLatchedException extends JournalException {
                 cause,
                 cause instanceof TakenOverException
                         ? "The journal in " + path
-                                + " is latched shut: another process has opened it too, and goes on with"
-                                + " it. Nothing more is written here. Stop one of the two; each needs a folder of its own."
-                        : "The journal in " + path + " is latched shut since a write failed (" + cause
-                                + "). What was acknowledged before is intact and readable; nothing more is written."
+                                + " has stopped writing: another process has opened it too, and continues to use"
+                                + " it. Stop one of the two; each needs a folder of its own."
+                        : "The journal in " + path + " has stopped writing because a write failed (" + cause
+                                + "). Previously acknowledged events are intact and readable."
                                 + " Check the disk, then restart the process.");
     }
 
@@ -23,11 +23,11 @@ public final class JournalLatchedException extends JournalException {
         super(message, cause);
     }
 
-    /** For a disk that can't be reached before anything was written to it: the next write tries again. */
-    static JournalLatchedException forNow(String path, Throwable cause) {
+    /** Creates the exception for a disk that failed before anything was written, so that the next write can retry. */
+    static JournalLatchedException temporary(String path, Throwable cause) {
         return new JournalLatchedException(
                 cause,
-                "Nothing can be done with the folder of the journal in " + path + " (" + cause
-                        + "), so nothing was written. The journal goes on once that has passed.");
+                "The folder of the journal in " + path + " is not accessible (" + cause
+                        + "), so nothing was written. The journal resumes once it is accessible again.");
     }
 }

@@ -4,17 +4,18 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * A whole record of a segment.
+ * An intact record of a segment.
  *
  * @param segment the number of the segment
- * @param offset where in its file the record begins
- * @param type what the record says
- * @param persistenceId whose it is; empty if it is nobody's, or if the record that names its owner is lost
- * @param number how the segment names that persistence id
- * @param firstSequenceNr of its events; 0 unless it is {@link RecordType#EVENTS}
- * @param lastSequenceNr of its events, inclusive; the highest one ever if it is {@link RecordType#STATE}, otherwise 0
- * @param deletedTo up to which sequence number all is deleted; 0 unless it is {@link RecordType#STATE}
- * @param payload the bytes of its events, or its body if there are none; valid until the next record is read
+ * @param offset the offset of the record in the segment file
+ * @param type the type of the record
+ * @param persistenceId empty if the record belongs to none, or if the record that defines it is lost
+ * @param number the number that stands for the persistence id in this segment
+ * @param firstSequenceNr the first sequence number of {@link RecordType#EVENTS}; otherwise 0
+ * @param lastSequenceNr the last sequence number of {@link RecordType#EVENTS}, inclusive, or the highest one of
+ *     {@link RecordType#STATE}; otherwise 0
+ * @param deletedTo the sequence number up to which {@link RecordType#STATE} deletes events; otherwise 0
+ * @param payload the encoded events, or the body of another type of record; valid until the next record is read
  */
 public record JournalRecord(
         long segment,

@@ -1,10 +1,13 @@
 package org.uitto.journal.segment;
 
-/** The directory is not for this journal to open: in use, another owner's, of a newer format, or not a journal. */
+/**
+ * Thrown when a directory cannot be opened because it is in use, belongs to another owner, has a newer format, or is
+ * not a journal.
+ */
 public final class JournalRefusedException extends JournalException {
     private static final long serialVersionUID = 1L;
 
-    /** A refusal for the reason in {@code message}. */
+    /** Creates the exception with the reason in {@code message}. */
     public JournalRefusedException(String message) {
         super(message, null);
     }

@@ -15,50 +15,48 @@ import org.uitto.journal.segment.JournalFinding.Range;
 import org.uitto.journal.segment.JournalFinding.Severity;
 
 /**
- * Makes a damaged journal one that opens again, and deletes nothing: the files it consisted of go into a folder of their
- * own within it, and what can be read of them is written anew. For one thread.
+ * Repairs a corrupt journal so that it opens again, without deleting anything: the old files are moved to a subfolder,
+ * and their readable records are written to new files. Not thread-safe.
+ * <h2>Persistence ids that lost events</h2>
+ * A truncated log looks complete to a replay, so an acknowledged event or a vote would be lost silently. Therefore a
+ * persistence id that lost any acknowledged events is <em>refused</em> from then on: its replays and writes fail with a
+ * {@link JournalDamagedException} that names the lost events. Its actor does not start, and a Raft replica does not
+ * participate. Its remaining events stay in the journal and can be inspected. Events that had been deleted or copied
+ * elsewhere do not count as lost.
  *
- * <h2>What becomes of persistence ids that lost events</h2>
+ * <p>The index of a sealed segment shows which events were where. Without an index, as for the active segment, it is
+ * unknown which persistence ids lost events, or whether one is gone entirely. Then every persistence id is refused,
+ * including those that were never in the journal.
  *
- * A log that was cut short looks complete to whoever replays it, and that is how an acknowledged event, or a vote, is
- * forgotten without anyone's knowing. So a persistence id that lost acknowledged events, at whatever end, is <em>refused</em>
- * from then on: its replays and writes fail with a {@link JournalDamagedException} that says which events are lost. An actor
- * with it does not start; a replica of a Raft group takes no part. What is left of its events stays in the journal and can
- * be inspected. Events that were deleted anyway, or that were copied elsewhere, are not lost.
- *
- * <p>The index of a sealed segment says whose events were where. Where there is none, as for the segment that was written
- * to last, nobody can tell whose events are gone, or whether a persistence id is gone altogether: then every one is refused,
- * those that never were in the journal included.
- *
- * <p>A persistence id is given up by <em>discarding</em> it: all of its events are deleted, its highest sequence number
- * stays, so that an actor with it never gives a sequence number twice. It starts empty, or from its last snapshot, without
- * the events behind that: the journal knows nothing of snapshots. <b>For Raft's log that is safe only once the node's replica
- * has been removed from the group</b>: an empty log has forgotten its votes.
+ * <p>To use a refused persistence id again, <em>discard</em> it. This deletes all its events and keeps its highest
+ * sequence number, so that no sequence number is reused. Its actor starts empty, or from its last snapshot without the
+ * later events: the journal knows nothing of snapshots. <b>For a Raft log this is safe only after the node's replica
+ * has been removed from the group</b>, because an empty log has lost its votes.
  */
 public final class JournalRepair implements Closeable {
     private final Path folder;
     private final Directory directory;
     private final Salvage salvage;
 
-    /** What is to be done. */
+    /** The kind of repair that is needed. */
     public enum Kind {
-        /** Nothing: all is as it should be. */
+        /** The journal is intact. */
         NONE,
-        /** What harmed no event is made anew, as it would be when the journal is opened. */
+        /** No event is affected; the corrupt files are rebuilt, as they would be when the journal is opened. */
         MEND,
-        /** What can be read is written to new files, and the old ones are moved aside. */
+        /** The readable records are written to new files, and the old files are moved to a subfolder. */
         REWRITE
     }
 
     /**
-     * What a repair would do.
+     * The plan of a repair.
      *
-     * @param kind what has to be done
-     * @param findings why
-     * @param lost the events that are lost; their persistence ids are refused afterwards
-     * @param refusesEveryone whether it can't be told whose events are lost, so that every persistence id is refused
-     * @param discarded the persistence ids that are given up, with the highest sequence number of each, which stays
-     * @param kept the persistence ids whose events are all there, or, if every one is refused, all that remain
+     * @param kind the kind of repair
+     * @param findings the reasons for it
+     * @param lost the lost events, whose persistence ids are refused afterwards
+     * @param refusesEveryone whether it is unknown whose events are lost, so that every persistence id is refused
+     * @param discarded the discarded persistence ids, each with its highest sequence number, which is kept
+     * @param kept the persistence ids whose events are complete or, if all are refused, all that remain
      */
     public record Plan(
             Kind kind,
@@ -81,15 +79,15 @@ public final class JournalRepair implements Closeable {
         this.salvage = salvage;
     }
 
-    /** Reads the journal to plan a repair; nothing can be changed with it. */
+    /** Opens the journal read-only, to plan a repair. */
     public static JournalRepair toLookAt(Path folder) throws IOException {
         return of(folder, new ReadOnlyDirectory(folder));
     }
 
     /**
-     * Takes the journal until {@link #close}, goes on with a repair of it that was interrupted, and reads it.
+     * Locks the journal until {@link #close}, resumes an interrupted repair, and reads the journal.
      *
-     * @throws JournalRefusedException if the journal is in use, or there is none
+     * @throws JournalRefusedException if the journal is in use or does not exist
      */
     public static JournalRepair toChange(Path folder) throws IOException {
         new ReadOnlyDirectory(folder).close();
@@ -110,58 +108,60 @@ public final class JournalRepair implements Closeable {
         }
     }
 
-    /** What there is to do, if {@code discard} are given up. */
+    /** Plans a repair that discards the persistence ids in {@code discard}. */
     public Plan plan(Set<String> discard) {
-        JournalVerifier survey = salvage.survey;
-        boolean isDamaged = survey.findings.stream().anyMatch(found -> found.severity() == Severity.DAMAGE);
-        Kind kind = survey.findings.isEmpty() ? Kind.NONE : Kind.MEND;
+        JournalVerifier verifier = salvage.survey;
+        boolean isDamaged = verifier.findings.stream().anyMatch(found -> found.severity() == Severity.DAMAGE);
+        Kind kind = verifier.findings.isEmpty() ? Kind.NONE : Kind.MEND;
         LostEvents lost = salvage.lost(discard);
         List<String> kept = new ArrayList<>(salvage.streams.keySet());
-        kept.removeIf(persistenceId -> lost.byOwner().containsKey(persistenceId) || discard.contains(persistenceId));
+        kept.removeIf(
+                persistenceId -> lost.byPersistenceId().containsKey(persistenceId) || discard.contains(persistenceId));
         Map<String, Long> discarded = new TreeMap<>();
         discard.forEach(persistenceId -> discarded.put(persistenceId, salvage.highest(persistenceId)));
         return new Plan(
                 isDamaged || !discard.isEmpty() ? Kind.REWRITE : kind,
-                survey.findings,
+                verifier.findings,
                 lost.ranges(),
-                lost.everyone(),
+                lost.affectsAll(),
                 discarded,
                 kept);
     }
 
     /**
-     * Does what {@link #plan} says.
+     * Executes the {@link #plan}.
      *
-     * @param stamp names the folder that old files go to: {@code damaged-} and this
+     * @param stamp the suffix of the folder for the old files, which is named {@code damaged-<stamp>}
      * @param journalId the id of the new journal
-     * @return the folder with the old files; empty if none had to go
+     * @return the folder with the old files; empty if none were moved
      */
     public Optional<Path> run(Set<String> discard, String stamp, UUID journalId) throws IOException {
         Plan plan = plan(discard);
-        RepairSwap exchange = new RepairSwap(folder, stamp);
+        RepairSwap swap = new RepairSwap(folder, stamp);
         return switch (plan.kind()) {
             case NONE -> Optional.empty();
-            case MEND -> mend(plan, exchange, journalId);
+            case MEND -> rebuildIndexes(plan, swap, journalId);
             case REWRITE -> {
                 try {
-                    write(discard, exchange.prepared(), journalId);
+                    write(discard, swap.prepared(), journalId);
                 } catch (IOException | RuntimeException e) {
-                    exchange.abandon();
+                    swap.abandon();
                     throw e;
                 }
-                yield Optional.of(exchange.run());
+                yield Optional.of(swap.run());
             }
         };
     }
 
-    private Optional<Path> mend(Plan plan, RepairSwap exchange, UUID journalId) throws IOException {
-        Set<String> aside = new TreeSet<>();
+    private Optional<Path> rebuildIndexes(Plan plan, RepairSwap swap, UUID journalId) throws IOException {
+        Set<String> corruptIndexes = new TreeSet<>();
         for (JournalFinding found : plan.findings()) {
             if (found.severity() == Severity.HARMLESS && found.file().endsWith(".index")) {
-                aside.add(found.file());
+                corruptIndexes.add(found.file());
             }
         }
-        Optional<Path> moved = aside.isEmpty() ? Optional.empty() : Optional.of(exchange.moveAside(aside));
+        Optional<Path> moved =
+                corruptIndexes.isEmpty() ? Optional.empty() : Optional.of(swap.moveAside(corruptIndexes));
         directory.close();
         SegmentStore.open(new FileDirectory(folder), settings(journalId), Runnable::run, warning -> {})
                 .close();
@@ -171,8 +171,8 @@ public final class JournalRepair implements Closeable {
     private StoreSettings settings(UUID journalId) {
         String owner = salvage.survey.identity.map(Identity::owner).orElse("");
         int size = salvage.survey.segmentSizeBytes;
-        boolean isUsual = size >= StoreSettings.LEAST_SEGMENT_BYTES && size <= StoreSettings.MOST_SEGMENT_BYTES;
-        return new StoreSettings(owner, journalId, isUsual ? size : 64 << 20, 0);
+        boolean isValid = size >= StoreSettings.LEAST_SEGMENT_BYTES && size <= StoreSettings.MOST_SEGMENT_BYTES;
+        return new StoreSettings(owner, journalId, isValid ? size : 64 << 20, 0);
     }
 
     private void write(Set<String> discard, Path target, UUID journalId) throws IOException {

@@ -3,13 +3,13 @@ package org.uitto.journal.segment;
 import java.util.List;
 
 /**
- * What {@link JournalInspection#verify} found.
+ * The result of {@link JournalInspection#verify}.
  *
  * @param findings in the order of the files
- * @param segmentCount how many segments have been begun and could be read
- * @param readBytes the bytes of all records in them that are whole
- * @param eventCount how many events these hold, deleted ones and copies among them
- * @param persistenceIds whose records there are
+ * @param segmentCount the number of readable segments in use
+ * @param readBytes the total size of their intact records
+ * @param eventCount the number of events in these records, including deleted events and copies
+ * @param persistenceIds the number of persistence ids that have records
  */
 public record JournalReport(
         List<JournalFinding> findings, int segmentCount, long readBytes, long eventCount, int persistenceIds) {
@@ -17,7 +17,7 @@ public record JournalReport(
         findings = List.copyOf(findings);
     }
 
-    /** Whether all that was acknowledged is there, as it was written. */
+    /** Returns whether all acknowledged data is present and intact. */
     public boolean isSound() {
         return findings.stream().noneMatch(finding -> finding.severity() == JournalFinding.Severity.DAMAGE);
     }

@@ -17,67 +17,67 @@ import java.util.stream.Collectors;
 import org.uitto.journal.segment.JournalFinding.Range;
 
 /**
- * What a repaired journal remembers of acknowledged events that it lost: they must not be missed in silence, so whoever
- * lost some is refused. Kept as the one event of a persistence id of its own, so it is as durable and as well checked as
- * any other event.
+ * A repaired journal's record of the acknowledged events that it has lost. The affected persistence ids are refused, so
+ * that no loss goes unnoticed. Stored as the only event of a reserved persistence id, which makes it as durable and as
+ * well checked as any other event.
  *
- * @param everyone whether it could not be told whose events were lost, so that every persistence id is refused
- * @param byOwner the events that are known to be lost, by persistence id
- * @param discarded the persistence ids that were given up, and so are not refused
+ * @param affectsAll whether it is unknown whose events were lost, so that every persistence id is refused
+ * @param byPersistenceId the events known to be lost, by persistence id
+ * @param discarded the persistence ids that were discarded, and so are not refused
  */
-record LostEvents(boolean everyone, Map<String, List<Range>> byOwner, Set<String> discarded) {
-    /** No persistence id of a user begins with this character. */
+record LostEvents(boolean affectsAll, Map<String, List<Range>> byPersistenceId, Set<String> discarded) {
+    /** No application persistence id starts with this character. */
     static final String PERSISTENCE_ID = "\u0000lost";
 
     static final LostEvents NONE = new LostEvents(false, Map.of(), Set.of());
     private static final byte VERSION = 1;
 
-    LostEvents(boolean everyone, List<Range> ranges, Set<String> discarded) {
-        this(everyone, byOwner(ranges), discarded);
+    LostEvents(boolean affectsAll, List<Range> ranges, Set<String> discarded) {
+        this(affectsAll, byPersistenceId(ranges), discarded);
     }
 
-    private static Map<String, List<Range>> byOwner(List<Range> ranges) {
+    private static Map<String, List<Range>> byPersistenceId(List<Range> ranges) {
         return ranges.stream().collect(Collectors.groupingBy(Range::persistenceId, TreeMap::new, Collectors.toList()));
     }
 
     boolean isNone() {
-        return !everyone && byOwner.isEmpty();
+        return !affectsAll && byPersistenceId.isEmpty();
     }
 
     /** The events that are known to be lost. */
     List<Range> ranges() {
-        return byOwner.values().stream().flatMap(List::stream).toList();
+        return byPersistenceId.values().stream().flatMap(List::stream).toList();
     }
 
-    /** What is lost of the events of a persistence id beyond {@code deletedTo}; empty if nothing is. */
+    /** Returns the lost events of a persistence id after {@code deletedTo}, if any. */
     Optional<Range> of(String persistenceId, long deletedTo) {
-        Optional<Range> range = byOwner.getOrDefault(persistenceId, List.of()).stream()
+        Optional<Range> range = byPersistenceId.getOrDefault(persistenceId, List.of()).stream()
                 .filter(lost -> lost.lastSequenceNr() > deletedTo)
                 .findFirst();
-        boolean isDoubtful = everyone && !discarded.contains(persistenceId);
+        boolean isDoubtful = affectsAll && !discarded.contains(persistenceId);
         return range.or(() ->
                 isDoubtful ? Optional.of(new Range(persistenceId, deletedTo + 1, Long.MAX_VALUE)) : Optional.empty());
     }
 
-    /** Why a persistence id is refused; empty if it is not. */
+    /** Returns the exception with which a persistence id is refused, if it is. */
     Optional<JournalException> refusal(Directory directory, String persistenceId, long deletedTo) {
         return of(persistenceId, deletedTo)
                 .map(range -> new JournalDamagedException(
-                        new JournalDamagedException.Spot(
+                        new JournalDamagedException.Location(
                                 directory.path(), 0, persistenceId, Math.max(1, range.firstSequenceNr())),
                         (range.lastSequenceNr() == Long.MAX_VALUE
-                                        ? "acknowledged events of it may be among those that were lost"
-                                        : "acknowledged events of it, up to sequence number " + range.lastSequenceNr()
+                                        ? "its acknowledged events may be among those that were lost"
+                                        : "its acknowledged events, up to sequence number " + range.lastSequenceNr()
                                                 + ", were lost")
-                                + " before the journal was repaired, so it is neither replayed nor written. To give it"
-                                + " up, stop the journal and use `journal repair --discard`"));
+                                + " before the journal was repaired, so it can be neither replayed nor written. To discard"
+                                + " it, stop the journal and use `journal repair --discard`"));
     }
 
     byte[] toBytes() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         out.writeByte(VERSION);
-        out.writeBoolean(everyone);
+        out.writeBoolean(affectsAll);
         List<Range> ranges = ranges();
         out.writeInt(ranges.size());
         for (Range range : ranges) {
@@ -98,10 +98,10 @@ record LostEvents(boolean everyone, Map<String, List<Range>> byOwner, Set<String
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         byte version = in.readByte();
         if (version != VERSION) {
-            throw new JournalRefusedException("The journal was repaired by a newer version of Uitto, which noted what"
-                    + " is lost in format " + version + ". Update this node.");
+            throw new JournalRefusedException("The journal was repaired by a newer version of Uitto, which recorded the"
+                    + " lost events in format " + version + ". Update this node.");
         }
-        boolean everyone = in.readBoolean();
+        boolean affectsAll = in.readBoolean();
         List<Range> ranges = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
             ranges.add(new Range(in.readUTF(), in.readLong(), in.readLong()));
@@ -110,6 +110,6 @@ record LostEvents(boolean everyone, Map<String, List<Range>> byOwner, Set<String
         for (int left = in.readInt(); left > 0; left--) {
             discarded.add(in.readUTF());
         }
-        return new LostEvents(everyone, ranges, discarded);
+        return new LostEvents(affectsAll, ranges, discarded);
     }
 }

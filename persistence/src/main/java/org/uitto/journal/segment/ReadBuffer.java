@@ -3,23 +3,23 @@ package org.uitto.journal.segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** A part of a file in memory, moved along as it is read. */
+/** A sliding read buffer over a file. */
 final class ReadBuffer {
     private final DataFile file;
     private final int readAheadBytes;
     private ByteBuffer buffer = ByteBuffer.allocate(0);
     private int start;
 
-    /** Reads {@code readAheadBytes} at a time, or more if more is asked for. */
+    /** Creates a buffer that reads at least {@code readAheadBytes} at a time. */
     ReadBuffer(DataFile file, int readAheadBytes) {
         this.file = file;
         this.readAheadBytes = readAheadBytes;
     }
 
     /**
-     * The {@code bytes} bytes at {@code offset}, valid until the next call.
+     * Returns {@code bytes} bytes at {@code offset}, valid until the next call.
      *
-     * @param limit how far it is of use to read ahead; at least {@code offset + bytes}
+     * @param limit the offset at which to stop reading ahead; at least {@code offset + bytes}
      */
     ByteBuffer at(int offset, int bytes, int limit) throws IOException {
         if (offset < start || offset + bytes > start + buffer.limit()) {
@@ -41,17 +41,17 @@ final class ReadBuffer {
     }
 
     /**
-     * The checksum that the record of {@code length} bytes at {@code offset} must carry; a large one is never in memory as a
-     * whole.
+     * Computes the expected checksum of the record of {@code length} bytes at {@code offset}. A large record is never
+     * held in memory as a whole.
      *
-     * @param previous the checksum before the record
+     * @param previous the checksum of the previous record
      * @param segment the number of the file's segment
-     * @param limit how far it is of use to read ahead
+     * @param limit the offset at which to stop reading ahead
      */
     int checksum(RecordFormat format, int previous, long segment, int offset, int length, int limit)
             throws IOException {
         if (length <= readAheadBytes) {
-            at(offset, length, limit); // All at once, also for what is read of it later.
+            at(offset, length, limit); // Read it at once, also for later accesses.
         }
         format.beginChecksum(previous, segment, offset);
         int end = offset + length - RecordFormat.CHAIN_BYTES;

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.uitto.journal.segment.JournalDamagedException.Spot;
+import org.uitto.journal.segment.JournalDamagedException.Location;
 
 /** Finds out what a directory holds, refuses what must not be opened, and mends what the last run left half written. */
 final class Recovery {
@@ -35,20 +35,21 @@ final class Recovery {
 
     RecoveredJournal run() throws IOException {
         List<String> names = directory.list();
-        FileNames.refuseHalfRepaired(directory, names);
-        ConcurrentWriters.refuse(directory, names);
+        FileNames.failIfRepairInterrupted(directory, names);
+        ConcurrentWriters.failIfMarked(directory, names);
         for (String name : names) {
             if (name.endsWith(FileNames.PREPARING)) {
                 directory.delete(name);
             }
         }
-        for (Map.Entry<String, String> name : FileNames.inOtherDigits(names).entrySet()) {
+        for (Map.Entry<String, String> name :
+                FileNames.withNonAsciiDigits(names).entrySet()) {
             directory.rename(name.getKey(), name.getValue());
         }
         Optional<Identity> found = Identity.read(directory);
         Identity identity = found.isPresent()
                 ? found.get().claimedBy(directory, settings.owner())
-                : new JournalInitializer(directory, settings).make();
+                : new JournalInitializer(directory, settings).create();
         DataFile markFile = openMark();
         Optional<SyncCheckpoint> mark = readMark(markFile);
         NavigableMap<Long, SegmentHeader.Begun> unread = new TreeMap<>();
@@ -56,7 +57,7 @@ final class Recovery {
         Map.Entry<Long, SegmentHeader.Begun> newest = unread.firstEntry();
         if (newest == null) {
             throw new JournalDamagedException(
-                    new Spot(
+                    new Location(
                             directory.path() + "/"
                                     + FileNames.segment(
                                             mark.map(SyncCheckpoint::segment).orElse(1L)),
@@ -65,7 +66,7 @@ final class Recovery {
         }
         checkNoneMissing(newest.getKey(), mark);
         DataFile activeFile = openSegment(newest.getKey(), identity);
-        ActiveScan scan = new ActiveScan(directory, streams, warnings);
+        ActiveSegmentScan scan = new ActiveSegmentScan(directory, streams, warnings);
         Segment active = scan.run(activeFile, newest.getKey(), newest.getValue(), mark);
         loadSealed(scan, newest.getValue(), identity);
         segments.put(active.number, active);
@@ -145,7 +146,7 @@ final class Recovery {
         boolean isSkipped = numbers.get(numbers.size() - 1) > newest && !numbers.contains(newest + 1);
         if (isBegun || isSkipped) {
             throw new JournalDamagedException(
-                    new Spot(directory.path() + "/" + FileNames.segment(newest + 1), 0), "the segment is missing");
+                    new Location(directory.path() + "/" + FileNames.segment(newest + 1), 0), "the segment is missing");
         }
     }
 
@@ -167,7 +168,7 @@ final class Recovery {
 
     private SegmentHeader.Reading readHeader(DataFile file) throws IOException {
         if (file.sizeBytes() < SegmentHeader.BYTES) {
-            throw new JournalDamagedException(new Spot(path(file), 0), "the file is cut off within its header");
+            throw new JournalDamagedException(new Location(path(file), 0), "the file is cut off within its header");
         }
         ByteBuffer bytes = ByteBuffer.allocate(SegmentHeader.BYTES);
         file.read(bytes, 0);
@@ -187,28 +188,28 @@ final class Recovery {
             file = directory.open(FileNames.segment(number));
         } catch (NoSuchFileException e) {
             throw new JournalDamagedException(
-                    new Spot(directory.path() + "/" + FileNames.segment(number), 0),
+                    new Location(directory.path() + "/" + FileNames.segment(number), 0),
                     "the segment is missing, and events in it were acknowledged");
         }
         if (!(readHeader(file) instanceof SegmentHeader.Begun begun)) {
-            throw new JournalDamagedException(new Spot(path(file), 0), "the header of the segment is damaged");
+            throw new JournalDamagedException(new Location(path(file), 0), "the header of the segment is damaged");
         }
         SegmentHeader header = begun.header();
         if (!header.journalId().equals(identity.journalId()) || header.number() != number) {
             throw new JournalDamagedException(
-                    new Spot(path(file), 0),
+                    new Location(path(file), 0),
                     "it is segment " + header.number() + " of journal " + header.journalId() + ", not segment " + number
                             + " of journal " + identity.journalId());
         }
         if (file.sizeBytes() != header.sizeBytes()) {
             throw new JournalDamagedException(
-                    new Spot(path(file), file.sizeBytes()),
+                    new Location(path(file), file.sizeBytes()),
                     "the file has " + file.sizeBytes() + " bytes and was made with " + header.sizeBytes());
         }
         return file;
     }
 
-    private void loadSealed(ActiveScan scan, SegmentHeader.Begun newest, Identity identity) throws IOException {
+    private void loadSealed(ActiveSegmentScan scan, SegmentHeader.Begun newest, Identity identity) throws IOException {
         Segment before = null;
         for (Segment sealed : scan.roster()) {
             try (DataFile file = openSegment(sealed.number, identity)) {
@@ -234,7 +235,7 @@ final class Recovery {
         file.read(chain, sealed.end - RecordFormat.CHAIN_BYTES);
         if (chain.getInt(0) != sealed.chain) {
             throw new JournalDamagedException(
-                    new Spot(path(file), sealed.end - RecordFormat.CHAIN_BYTES),
+                    new Location(path(file), sealed.end - RecordFormat.CHAIN_BYTES),
                     "the segment does not end as it did when it was sealed");
         }
     }
@@ -242,7 +243,7 @@ final class Recovery {
     private void checkSeed(Segment before, SegmentHeader header) {
         if (header.seed() != before.chain) {
             throw new JournalDamagedException(
-                    new Spot(directory.path() + "/" + FileNames.segment(header.number()), 0),
+                    new Location(directory.path() + "/" + FileNames.segment(header.number()), 0),
                     "it does not continue " + FileNames.segment(before.number));
         }
     }
@@ -291,18 +292,18 @@ final class Recovery {
             for (SegmentSlice run : segment.runs) {
                 EventStream stream = run.stream;
                 if (run.stateDeletedTo > 0 && run.stateDeletedTo == stream.deletedTo()) {
-                    stream.stateRun = run;
+                    stream.stateSlice = run;
                 }
                 if (segment == active) {
-                    stream.activeRun = run;
+                    stream.activeSlice = run;
                 }
                 segment.liveBytes += run.liveBytes(stream.deletedTo());
             }
         }
         for (EventStream stream : streams.values()) {
-            stream.dropDeadRuns();
-            if (stream.stateRun != null) {
-                stream.stateRun.segment.liveBytes += stream.stateRun.stateBytes();
+            stream.dropDeadSlices();
+            if (stream.stateSlice != null) {
+                stream.stateSlice.segment.liveBytes += stream.stateSlice.stateBytes();
             }
         }
     }

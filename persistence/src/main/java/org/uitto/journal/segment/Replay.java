@@ -76,7 +76,7 @@ public final class Replay implements Closeable {
             return;
         }
         done = Math.max(done, stream.deletedTo());
-        for (SegmentSlice run : stream.liveRuns()) {
+        for (SegmentSlice run : stream.liveSlices()) {
             Cursor cursor = new Cursor(run);
             if (cursor.firstSequenceNr <= to && cursor.lastSequenceNr > done) {
                 cursors.add(cursor);
@@ -87,9 +87,9 @@ public final class Replay implements Closeable {
     /** The segment is gone: its events were copied or deleted before it went, so they are sought anew. */
     private void collectAfterRemoval(Cursor gone) throws IOException {
         EventStream of = gone.run.stream;
-        if (of.liveRuns().contains(gone.run)) {
+        if (of.liveSlices().contains(gone.run)) {
             throw new JournalDamagedException(
-                    new JournalDamagedException.Spot(
+                    new JournalDamagedException.Location(
                             directory.path() + "/" + FileNames.segment(gone.segmentNumber()),
                             0,
                             of.persistenceId,

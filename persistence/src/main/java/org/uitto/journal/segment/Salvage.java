@@ -65,7 +65,7 @@ final class Salvage {
         if (!isNew) {
             discarded.addAll(lostBefore.discarded());
         }
-        boolean everyone = isNew || lostBefore.everyone();
+        boolean everyone = isNew || lostBefore.affectsAll();
         return new LostEvents(everyone, missed, everyone ? discarded : Set.of());
     }
 
@@ -89,7 +89,7 @@ final class Salvage {
         List<long[]> held = new ArrayList<>();
         if (stream != null) {
             from = Math.max(from, stream.deletedTo() + 1);
-            for (SegmentSlice run : stream.liveRuns()) {
+            for (SegmentSlice run : stream.liveSlices()) {
                 RecordTable table = stream.tablePart(run, from, range.lastSequenceNr());
                 for (int row = 0; table != null && row < table.count(); row++) {
                     held.add(new long[] {table.first(row), table.last(row)});

@@ -58,7 +58,7 @@ final class SealedSegmentVerifier {
             }
             boolean isRead = survey.damaged.isEmpty() && reading instanceof SegmentHeader.Begun;
             if (isRead && index.isPresent() && !index.get().agreesWith(survey)) {
-                journal.note(
+                journal.report(
                         Severity.DAMAGE, FileNames.index(sealed.number), 0, "it does not say what the segment holds");
             }
         }
@@ -85,7 +85,7 @@ final class SealedSegmentVerifier {
                 sealed.end > 0 ? IndexedEvents.read(directory, journalId, sealed) : Optional.empty();
         if (index.isEmpty()) {
             boolean isThere = directory.list().contains(name);
-            journal.note(
+            journal.report(
                     isThere ? Severity.HARMLESS : Severity.NOTE,
                     name,
                     0,
@@ -112,7 +112,7 @@ final class SealedSegmentVerifier {
             journal.findings.add(JournalFinding.damage(name, stretch.from(), range, what));
         }
         if (ranges.isEmpty()) {
-            journal.note(Severity.DAMAGE, name, stretch.from(), what + "; there were no events");
+            journal.report(Severity.DAMAGE, name, stretch.from(), what + "; there were no events");
         }
         journal.lost.addAll(ranges);
         for (SegmentSlice run : index.get().segment.runs) {

@@ -50,7 +50,7 @@ final class SegmentIndex {
         }
         for (int i = 0; i < blocks.size(); i++) {
             SegmentSlice run = segment.runs.get(i);
-            run.stream.tableIsDurable(run, blocks.get(i), tables.get(i).count());
+            run.stream.onTableIndexed(run, blocks.get(i), tables.get(i).count());
         }
     }
 

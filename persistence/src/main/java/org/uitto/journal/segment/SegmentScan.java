@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.uitto.journal.segment.JournalDamagedException.Spot;
+import org.uitto.journal.segment.JournalDamagedException.Location;
 
 /** Learns what a segment holds from its records. Nothing is visible before {@link #publish}. */
 final class SegmentScan {
@@ -107,7 +107,7 @@ final class SegmentScan {
                 sequenceNr = head.getLong(RecordFormat.BODY);
             }
         }
-        return new JournalDamagedException(new Spot(path, offset, persistenceId, sequenceNr), what + after());
+        return new JournalDamagedException(new Location(path, offset, persistenceId, sequenceNr), what + after());
     }
 
     private String after() {

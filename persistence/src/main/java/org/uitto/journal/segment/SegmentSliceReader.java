@@ -120,7 +120,7 @@ final class SegmentSliceReader implements Closeable {
 
     private JournalDamagedException damaged(long offset, long sequenceNr, String what) {
         return new JournalDamagedException(
-                new JournalDamagedException.Spot(
+                new JournalDamagedException.Location(
                         directory.path() + "/" + file.name(), offset, run.stream.persistenceId, sequenceNr),
                 what);
     }

@@ -77,8 +77,8 @@ public final class SegmentStore implements Closeable {
         directory.lock();
         try {
             List<String> names = directory.list();
-            FileNames.refuseHalfRepaired(directory, names);
-            ConcurrentWriters.refuse(directory, names);
+            FileNames.failIfRepairInterrupted(directory, names);
+            ConcurrentWriters.failIfMarked(directory, names);
             Identity.read(directory);
         } catch (IOException | RuntimeException e) {
             directory.close();
@@ -232,7 +232,7 @@ public final class SegmentStore implements Closeable {
      * taken it: if that one were restarted for it too, they would take it from each other in turns.
      */
     public boolean isShut() {
-        return writer.isLatched() && !writer.isReopenable() && !writer.isTakenOver();
+        return writer.hasFailed() && !writer.isReopenable() && !writer.isTakenOver();
     }
 
     /** Latches the journal shut after something has failed, such as for want of memory, with a group half staged. */
@@ -242,7 +242,7 @@ public final class SegmentStore implements Closeable {
 
     /** Whether {@link #clean} would give space back to the disk, when there is time for it. */
     public boolean isCleaningDue() {
-        return !writer.isLatched() && cleaner.isDue();
+        return !writer.hasFailed() && cleaner.isDue();
     }
 
     /** Does one bounded step of giving the space of deleted events back. Commits what is staged. */

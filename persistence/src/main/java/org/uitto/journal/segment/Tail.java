@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
-import org.uitto.journal.segment.JournalDamagedException.Spot;
+import org.uitto.journal.segment.JournalDamagedException.Location;
 
 /**
  * What is behind the last whole record of the last segment. That is zeros, or what is left of another segment that the
@@ -150,6 +150,6 @@ final class Tail {
     }
 
     private JournalDamagedException damaged(int offset, String what) {
-        return new JournalDamagedException(new Spot(directory.path() + "/" + file.name(), offset), what);
+        return new JournalDamagedException(new Location(directory.path() + "/" + file.name(), offset), what);
     }
 }

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Reads the segment that was written to last, finds where it ends, and cuts off what is behind that. */
-final class ActiveScan {
+/** Recovers the active segment, which was written last: finds its end and truncates the torn tail. */
+final class ActiveSegmentScan {
     private static final int COPY_BYTES = 1 << 20;
 
     private final Directory directory;
@@ -16,7 +16,7 @@ final class ActiveScan {
     private final Consumer<String> warnings;
     private SegmentScan scan;
 
-    ActiveScan(Directory directory, Map<String, EventStream> streams, Consumer<String> warnings) {
+    ActiveSegmentScan(Directory directory, Map<String, EventStream> streams, Consumer<String> warnings) {
         this.directory = directory;
         this.streams = streams;
         this.warnings = warnings;
@@ -26,57 +26,58 @@ final class ActiveScan {
     /**
      * Scans the segment.
      *
-     * @throws JournalDamagedException if something is amiss in what was acknowledged
+     * @throws JournalDamagedException if acknowledged data is corrupt or missing
      */
-    Segment run(DataFile file, long number, SegmentHeader.Begun begun, Optional<SyncCheckpoint> mark)
+    Segment run(DataFile file, long number, SegmentHeader.Begun begun, Optional<SyncCheckpoint> checkpoint)
             throws IOException {
         Segment segment = new Segment(number, begun.header().sizeBytes());
         scan = new SegmentScan(segment, streams);
         RecordScanner scanner = new RecordScanner(file, number, segment.sizeBytes, begun.checksum());
-        boolean markMet = mark.isEmpty() || mark.get().segment() != number;
+        boolean checkpointReached = checkpoint.isEmpty() || checkpoint.get().segment() != number;
         do {
-            markMet =
-                    markMet || (mark.get().end() == scanner.end() && mark.get().chain() == scanner.chain());
+            checkpointReached = checkpointReached
+                    || (checkpoint.get().end() == scanner.end()
+                            && checkpoint.get().chain() == scanner.chain());
         } while (scan.step(scanner));
         segment.end = scanner.end();
         segment.chain = scanner.chain();
-        if (!markMet) {
+        if (!checkpointReached) {
             throw scan.damaged(
                     directory,
                     file,
                     segment.end,
-                    mark.get().end() > segment.end
-                            ? "no whole record is there, and all up to offset "
-                                    + mark.get().end() + " was acknowledged"
+                    checkpoint.get().end() > segment.end
+                            ? "no complete record is there, but everything up to offset "
+                                    + checkpoint.get().end() + " was acknowledged"
                             : "other records were acknowledged up to offset "
-                                    + mark.get().end());
+                                    + checkpoint.get().end());
         }
         try {
-            new Tail(directory, file, number).cut(segment.end, scanner.group(), mark, warnings);
+            new Tail(directory, file, number).cut(segment.end, scanner.group(), checkpoint, warnings);
         } catch (JournalDamagedException e) {
             throw scan.damaged(
-                    directory, file, segment.end, "no whole record is there, and later groups of records are");
+                    directory, file, segment.end, "no complete record is there, but later groups of records exist");
         }
         return segment;
     }
 
-    /** The sealed segments that the journal consists of. */
+    /** The sealed segments of the journal. */
     List<Segment> roster() {
         return scan.roster();
     }
 
-    /** Lets the streams know what the segment holds. */
+    /** Adds the contents of the segment to the streams. */
     void publish() {
         scan.publish();
     }
 
     /**
-     * Makes what was found durable before anyone is told of it. What the last run wrote and did not sync is written once
-     * more first: after a failed fsync the system may take pages for clean that never reached the disk.
+     * Makes the recovered records durable before they become visible. Data that the last run wrote but did not sync is
+     * rewritten first: after a failed fsync, the kernel may treat pages as clean that never reached the disk.
      */
-    void makeDurable(DataFile file, Segment segment, Optional<SyncCheckpoint> mark) throws IOException {
-        int from = mark.isPresent() && mark.get().segment() == segment.number
-                ? mark.get().end()
+    void makeDurable(DataFile file, Segment segment, Optional<SyncCheckpoint> checkpoint) throws IOException {
+        int from = checkpoint.isPresent() && checkpoint.get().segment() == segment.number
+                ? checkpoint.get().end()
                 : 0;
         ByteBuffer bytes = ByteBuffer.allocate(COPY_BYTES);
         for (int offset = from; offset < segment.end; offset += bytes.limit()) {

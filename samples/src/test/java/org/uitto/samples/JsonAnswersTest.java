@@ -29,7 +29,7 @@ import org.uitto.laboratory.cluster.SampleActor;
 @Tag("thorough")
 @Timeout(600)
 class JsonAnswersTest {
-    private static final Path PAGE = Path.of("../docs/operate/runbook.md");
+    private static final Path PAGE = Path.of("../docs/reference/cli.md");
     private static final Pattern NAME = Pattern.compile("`(\\w+)`");
 
     /** Fields whose own fields are names that users gave. */

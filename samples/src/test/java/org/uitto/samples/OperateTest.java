@@ -117,7 +117,7 @@ class OperateTest {
         Files.move(jar, folder.resolve("samples/target/uitto-samples.jar"));
         Files.createDirectory(folder.resolve("config"));
         Files.copy(SCRIPT, folder.resolve("config/uitto"), StandardCopyOption.COPY_ATTRIBUTES);
-        String lines = Block.with("docs/operate/runbook.md", "source <(" + command + " completion)")
+        String lines = Block.with("docs/reference/cli.md", "source <(" + command + " completion)")
                 .text();
 
         ProcessBuilder builder = new ProcessBuilder(

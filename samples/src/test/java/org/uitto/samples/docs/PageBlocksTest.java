@@ -36,7 +36,11 @@ import org.uitto.tools.commandline.ExitCode;
 @Timeout(1800)
 class PageBlocksTest {
     private static final String README = "README.md";
-    private static final String OPERATIONS = "docs/operate/runbook.md";
+    private static final String RUNBOOK = "docs/operate/runbook.md";
+    private static final String MONITORING = "docs/operate/monitoring.md";
+    private static final String MEMBERSHIP = "docs/operate/membership.md";
+    private static final String UPGRADE = "docs/operate/upgrade.md";
+    private static final String CLI = "docs/reference/cli.md";
     private static final String JOURNALS = "docs/operate/journals.md";
     private static final String SECURITY = "docs/operate/security.md";
 
@@ -88,40 +92,37 @@ class PageBlocksTest {
         return List.of(
                 new Step(README, "node --config config/node-a.conf", PageBlocksTest::startEach),
                 new Step(README, "counter add 5", runs()),
-                new Step(OPERATIONS, "curl --fail http://127.0.0.1:7361/ready", runs()),
-                new Step(OPERATIONS, "backup all first.uitto", runs()),
-                new Step(
-                        OPERATIONS,
-                        "recover all",
-                        after(() -> Stream.of("b", "c").forEach(checkout::kill))),
-                new Step(OPERATIONS, "until curl", PageBlocksTest::upgradeB),
-                new Step(OPERATIONS, "$ config/uitto groups --config", runs()),
-                new Step(OPERATIONS, "\"group\":\"counter\",\"node\"", runs()),
-                new Step(OPERATIONS, "groups --json", runs()),
-                new Step(OPERATIONS, "config/uitto top", runs()),
-                new Step(OPERATIONS, "client.conf --timeout 2", after(() -> checkout.kill("c"), 1)),
-                new Step(OPERATIONS, "--watch", after(() -> startNode("c"))),
-                new Step(OPERATIONS, "members replace counter c=d", after(() -> startNode("d"))),
-                new Step(OPERATIONS, "--wait 3", after(() -> checkout.kill("c"), 1)),
-                new Step(OPERATIONS, "members remove counter a", after(PageBlocksTest::loseB, 1)),
-                new Step(OPERATIONS, "<pattern>", PageBlocksTest::logLikeThis),
+                new Step(MONITORING, "curl --fail http://127.0.0.1:7361/ready", runs()),
+                new Step(RUNBOOK, "backup all first.uitto", runs()),
+                new Step(RUNBOOK, "recover all", after(() -> Stream.of("b", "c").forEach(checkout::kill))),
+                new Step(UPGRADE, "until curl", PageBlocksTest::upgradeB),
+                new Step(MONITORING, "$ config/uitto groups --config", runs()),
+                new Step(CLI, "\"group\":\"counter\",\"node\"", runs()),
+                new Step(CLI, "groups --json", runs()),
+                new Step(MONITORING, "config/uitto top", runs()),
+                new Step(MONITORING, "client.conf --timeout 2", after(() -> checkout.kill("c"), 1)),
+                new Step(MONITORING, "--watch", after(() -> startNode("c"))),
+                new Step(MEMBERSHIP, "members replace counter c=d", after(() -> startNode("d"))),
+                new Step(MEMBERSHIP, "--wait 3", after(() -> checkout.kill("c"), 1)),
+                new Step(MEMBERSHIP, "members remove counter a", after(PageBlocksTest::loseB, 1)),
+                new Step(MONITORING, "<pattern>", PageBlocksTest::logLikeThis),
                 new Step(JOURNALS, "journal-h2.conf", PageBlocksTest::giveBAnotherJournal),
-                new Step(OPERATIONS, "has no say", block -> isSaidBy("b", block)),
-                new Step(OPERATIONS, "has a say", block -> {
+                new Step(RUNBOOK, "has no say", block -> isSaidBy("b", block)),
+                new Step(RUNBOOK, "has a say", block -> {
                     isSaidBy("b", block);
                     assertTrue(checkout.saidBy("b").contains(" b/counter "), "the node and the group are in each line");
                 }),
-                new Step(OPERATIONS, "upgrade --yes", after(PageBlocksTest::awaitAllWell)),
-                new Step(OPERATIONS, "journal verify data/a/journal\nSound", after(PageBlocksTest::stopAll)),
-                new Step(OPERATIONS, "journal dump", runs()),
-                new Step(OPERATIONS, "journal verify data/a/journal\nDAMAGE", after(PageBlocksTest::damageA, 1)),
-                new Step(OPERATIONS, "journal repair", runs(1, 0)),
+                new Step(UPGRADE, "upgrade --yes", after(PageBlocksTest::awaitAllWell)),
+                new Step(RUNBOOK, "journal verify data/a/journal\nSound", after(PageBlocksTest::stopAll)),
+                new Step(RUNBOOK, "journal dump", runs()),
+                new Step(RUNBOOK, "journal verify data/a/journal\nDAMAGE", after(PageBlocksTest::damageA, 1)),
+                new Step(RUNBOOK, "journal repair", runs(1, 0)),
                 new Step(SECURITY, "export UITTO_TLS_PASSWORD", after(PageBlocksTest::giveUpTheCluster)),
                 new Step(SECURITY, "include required(\"tls.conf\")", PageBlocksTest::startWith),
                 new Step(SECURITY, "openssl s_client", runs(0, 4)),
                 new Step(SECURITY, "tls/client.p12", PageBlocksTest::giveTheClientACertificate),
                 new Step(SECURITY, "status --config", runs()),
-                new Step(OPERATIONS, "another group of this name is running", PageBlocksTest::startAWithOldData));
+                new Step(RUNBOOK, "another group of this name is running", PageBlocksTest::startAWithOldData));
     }
 
     private static boolean isMeasurement(String line) {

@@ -98,8 +98,8 @@ class MetricsPageTest {
                                     folder.resolve(node).resolve("snapshots"),
                                     port,
                                     MANAGEMENT))
-                    .withFallback(ConfigFactory.parseString(
-                            Block.with(PAGE, "readiness-checks").text()));
+                    .withFallback(ConfigFactory.parseString(Block.with("docs/operate/monitoring.md", "readiness-checks")
+                            .text()));
             ActorSystem<Void> system =
                     ActorSystems.start(settings.withFallback(ConfigFactory.load()), Behaviors.<Void>empty());
             NODES.add(system);

@@ -26,14 +26,14 @@ import org.uitto.tools.web.WebFiles;
 import org.uitto.tools.web.WebServer;
 import org.uitto.tools.web.WebSettings;
 
-/** The pages of a node: of the cluster, and of the chat, if it runs it. */
+/** The web routes of a node: the cluster page, and the chat if the node runs it. */
 final class NodeRoutes {
     private NodeRoutes() {}
 
     /**
-     * Serves the pages of {@code node}, if its settings say where.
+     * Starts the web server of {@code node}, if it has a configured address.
      *
-     * @return where; fails with {@link SettingsRefused} if it can't
+     * @return the address; fails with {@link SettingsRefused} if it cannot be bound
      */
     static CompletionStage<Optional<WebAddress>> serve(ActorSystem<?> system, String node, List<SampleActor> actors) {
         Config config = system.settings().config();
@@ -52,12 +52,12 @@ final class NodeRoutes {
                 web.actions() ? Optional.of(new NodeActions(Raft.get(system), contacts(config))) : Optional.empty());
         routes.add(pathPrefix("cluster", cluster::route));
         WebAddress own = web.own().get();
-        SameOriginFilter guard = new SameOriginFilter(own, web.pages());
+        SameOriginFilter filter = new SameOriginFilter(own, web.pages());
         web.opening(config).ifPresent(opening -> system.log().warn("{}", opening));
         Route all = concat(
                 WebFiles.entrance(actors.contains(SampleActor.CHAT) ? "/chat/" : "/cluster/"),
                 routes.toArray(Route[]::new));
-        Route served = concat(MonitoringRoutes.of(system, web), guard.around(all));
+        Route served = concat(MonitoringRoutes.of(system, web), filter.around(all));
         return WebServer.serve(system, own, web.bindHost().orElse(own.host()), served)
                 .thenApply(binding -> Optional.of(own));
     }

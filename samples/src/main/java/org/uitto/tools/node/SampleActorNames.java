@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import org.uitto.laboratory.cluster.SampleActor;
 
-/** The actors that a node can run, as they are typed. */
+/** The names of the actors that a node can run, as given on the command line. */
 final class SampleActorNames extends ArrayList<String> {
     private static final long serialVersionUID = 1;
 

@@ -1,4 +1,4 @@
-/** Running one node of a cluster. */
+/** The {@code node} command, which runs one node of a cluster. */
 @NullMarked
 package org.uitto.tools.node;
 

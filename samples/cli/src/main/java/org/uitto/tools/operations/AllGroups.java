@@ -34,13 +34,13 @@ final class AllGroups extends ArrayList<String> {
         List<GroupId> groups = view.groups().stream()
                 .filter(group -> nodes.isEmpty() || nodes.stream().anyMatch(node -> mayHave(view, group, node)))
                 .toList();
-        view.unanswered()
+        view.unresponsiveAddresses()
                 .forEach(contact -> err.println(
-                        "The node at " + contact + " does not answer. Groups that only it knows of are left out."));
+                        "The node at " + contact + " does not respond. Groups that only it knows of are skipped."));
         if (groups.isEmpty()) {
             err.println(
                     view.groups().isEmpty()
-                            ? "No node has named a group. Are the nodes up, and are the contact points their addresses?"
+                            ? "No node reported a group. Are the nodes up, and are the contact points their addresses?"
                             : "No group has any of " + nodes + " as a member. See \"members list\".");
             return ExitCode.FAILED;
         }

@@ -25,21 +25,20 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code backup}: copies what replicated actors have come to into a file, while they go on. */
+/** {@code backup}: writes an online backup of replicated actors to a file. */
 @Command(
         name = "backup",
         description =
-                "Writes what GROUP, or every group, has come to into FILE, while it goes on: all that was acknowledged"
-                        + " before, with sessions and timers. With --every FILE is a folder that gets backups again and again.")
+                "Writes an online backup of GROUP, or of all groups, to FILE. It contains everything acknowledged before the start, including sessions and timers. With --every, FILE is a folder that receives periodic backups.")
 public final class BackupCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private ClusterAccess cluster = new ClusterAccess();
+    private ClusterOptions cluster = new ClusterOptions();
 
     @Mixin
-    private OutputFormat answer = new OutputFormat();
+    private OutputFormat format = new OutputFormat();
 
     @Parameters(
             index = "0",
@@ -57,33 +56,33 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(
             names = "--since",
             paramLabel = "BACKUP",
-            description = "An earlier backup in the same folder: only what came after it is written.")
+            description = "Write an incremental backup, based on this earlier backup in the same folder.")
     private @Nullable Path since;
 
     @Option(
             names = "--allow-unreachable",
             description =
-                    "Exit with 0 although a node does not answer. Use it if you know that no group is on that node alone.")
+                    "Exit with 0 even if a node does not respond. Use it if you know that no group is on that node alone.")
     private boolean allowUnreachable;
 
     @ArgGroup(exclusive = false)
     private @Nullable Schedule schedule;
 
-    /** When to make backups by itself, and how many stay. */
+    /** The interval and retention of periodic backups. */
     static final class Schedule {
         @Option(
                 names = "--every",
                 required = true,
                 paramLabel = "MINUTES",
-                description = "Make a backup every so many minutes, until this is ended.")
+                description = "Create a backup at this interval, until the command is stopped.")
         private double minutes = 60;
 
         @Option(
                 names = "--keep",
                 defaultValue = "7",
                 paramLabel = "N",
-                description = "How many backups of all to keep, each with the later ones that go on from it. Default:"
-                        + " ${DEFAULT-VALUE}.")
+                description =
+                        "The number of full backups to keep, each with its incremental backups. Default: ${DEFAULT-VALUE}.")
         private int keep = 7;
     }
 
@@ -92,23 +91,22 @@ public final class BackupCommand implements Callable<Integer> {
         List<String> groups = group.equals("all")
                 ? List.of()
                 : List.of(new GroupConverter().convert(group).value());
-        Schedule regular = schedule;
-        if (regular != null && (since != null || !(regular.minutes >= 0.001) || regular.keep < 1)) {
+        Schedule periodic = schedule;
+        if (periodic != null && (since != null || !(periodic.minutes >= 0.001) || periodic.keep < 1)) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--every takes a number of minutes above 0, --keep at least 1, and --since goes with neither.");
+                    "--every must be more than 0 minutes, --keep must be at least 1, and neither can be combined with --since.");
         }
         if (BackupPipe.isPipe(file)) {
             return toPipe(groups);
         }
-        return cluster.ask(raft -> regular == null
-                ? make(raft, new Wanted(groups, file, Optional.ofNullable(since), cluster.timeout()), null)
-                : new BackupSchedule(file, regular.keep, cluster.seconds("--every", regular.minutes * 60))
+        return cluster.withClient(raft -> periodic == null
+                ? create(raft, new Wanted(groups, file, Optional.ofNullable(since), cluster.timeout()), null)
+                : new BackupSchedule(file, periodic.keep, cluster.seconds("--every", periodic.minutes * 60))
                         .run(
                                 (target, earlier) -> {
-                                    make(raft, new Wanted(groups, target, earlier, cluster.timeout()), null);
-                                    return Files.isRegularFile(
-                                            target); // Some groups may be missing in it all the same.
+                                    create(raft, new Wanted(groups, target, earlier, cluster.timeout()), null);
+                                    return Files.isRegularFile(target); // The file may still lack some groups.
                                 },
                                 spec.commandLine().getErr()::println));
     }
@@ -125,44 +123,46 @@ public final class BackupCommand implements Callable<Integer> {
             if (BackupPipe.isStandardStream(file)) {
                 pipe.reserveStandardOutput();
             }
-            return cluster.ask(
-                    raft -> make(raft, new Wanted(groups, pipe.file(), Optional.empty(), cluster.timeout()), pipe));
+            return cluster.withClient(
+                    raft -> create(raft, new Wanted(groups, pipe.file(), Optional.empty(), cluster.timeout()), pipe));
         }
     }
 
-    private int make(Raft raft, Wanted wanted, @Nullable BackupPipe pipe) {
-        Path name = pipe == null ? wanted.file() : file;
+    private int create(Raft raft, Wanted request, @Nullable BackupPipe pipe) {
+        Path name = pipe == null ? request.file() : file;
         PrintWriter err = spec.commandLine().getErr();
         PrintWriter out =
                 BackupPipe.isStandardStream(name) ? err : spec.commandLine().getOut();
         try {
             BackupReport report = raft.operations()
                     .backups()
-                    .make(wanted)
+                    .make(request)
                     .toCompletableFuture()
                     .join();
             if (pipe != null) {
                 pipe.send();
             }
             boolean mayLackGroups =
-                    wanted.actors().isEmpty() && !report.silent().isEmpty() && !allowUnreachable;
+                    request.actors().isEmpty() && !report.silent().isEmpty() && !allowUnreachable;
             boolean isComplete = report.failed().isEmpty() && !mayLackGroups;
-            answer.printJson(out, () -> BackupJson.made(name, report, isComplete));
+            format.printJson(out, () -> BackupJson.created(name, report, isComplete));
             report.wholeAgain()
-                    .forEach(each -> answer.printText(
-                            out,
-                            each + ": written as a whole, for its log does not reach back to the earlier backup."));
-            answer.printText(out, BackupText.written(name, report));
+                    .forEach(
+                            each -> format.printText(
+                                    out,
+                                    each
+                                            + ": wrote a full backup, because its log no longer reaches back to the base backup."));
+            format.printText(out, BackupText.written(name, report));
             report.silent()
                     .forEach(contact -> err.println("The node at " + contact
-                            + " does not answer. Groups that only it knows of are not in the backup."
+                            + " does not respond. Groups that only it knows of are not in the backup."
                             + (mayLackGroups ? " If there are none, use --allow-unreachable." : "")));
             report.failed().forEach((each, reason) -> err.println(each + " is NOT in the backup. " + reason));
             return isComplete ? ExitCode.OK : ExitCode.FAILED;
         } catch (CompletionException | IOException e) {
             Throwable cause = e instanceof CompletionException ? e.getCause() : e;
             String reason = BackupText.reason(cause instanceof UncheckedIOException io ? io.getCause() : cause);
-            answer.printJson(out, () -> BackupJson.failed(name, reason));
+            format.printJson(out, () -> BackupJson.failed(name, reason));
             err.println("No backup was made. " + reason);
             return ExitCode.FAILED;
         }

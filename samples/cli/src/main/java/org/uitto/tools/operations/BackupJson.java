@@ -12,11 +12,11 @@ import org.uitto.backup.GroupBackup;
 import org.uitto.backup.Restored;
 import org.uitto.tools.commandline.JsonLine;
 
-/** Backups for programs. */
+/** Renders the results of backup and restore as JSON. */
 final class BackupJson {
     private BackupJson() {}
 
-    static JsonLine made(Path file, BackupReport report, boolean isComplete) {
+    static JsonLine created(Path file, BackupReport report, boolean isComplete) {
         return new JsonLine()
                 .put("file", file)
                 .put("result", isComplete ? "done" : "partly-done")
@@ -55,7 +55,7 @@ final class BackupJson {
                 .put("entry_bytes", group.entryBytes());
     }
 
-    /** What is in a backup, with those that it goes on from. */
+    /** Renders the contents of a backup and of its base backups. */
     static JsonLine preview(BackupChain backup) {
         List<JsonLine> files = backup.files().stream()
                 .map(file -> {
@@ -72,7 +72,7 @@ final class BackupJson {
         return new JsonLine()
                 .put("result", "preview")
                 .put("groups", BackupText.restored(backup))
-                .put("left_out", BackupText.leftOut(backup))
+                .put("left_out", BackupText.omitted(backup))
                 .put("files", files);
     }
 

@@ -69,7 +69,7 @@ final class BackupPipe implements AutoCloseable {
         if (isStandardStream(pipe)) {
             Files.copy(file(), standardOutput);
             if (standardOutput.checkError()) {
-                throw new IOException("standard output did not take all of the backup");
+                throw new IOException("standard output did not accept the whole backup");
             }
         } else {
             try (OutputStream output = Files.newOutputStream(pipe, StandardOpenOption.WRITE)) {

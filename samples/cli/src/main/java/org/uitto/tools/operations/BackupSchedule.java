@@ -33,77 +33,88 @@ import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.SettingsRefused;
 
 /**
- * Makes backups into a folder at regular times, and deletes the oldest. A backup of all is followed by some that have only what came after it: until
- * these are as large together as the first, or there are {@value #MOST_LATER}. They are deleted together, for none is of use without those before it.
+ * Writes periodic backups to a folder, and deletes the oldest. Each full backup is followed by incremental ones, until
+ * their total size exceeds that of the full backup or there are {@value #MAX_INCREMENTALS}. Such a chain is deleted as
+ * a whole, because an incremental backup is useless without its predecessors.
  */
 final class BackupSchedule {
-    private static final int MOST_LATER = 23;
-    private static final String ALL = "-all.uitto";
-    private static final String LATER = "-later.uitto";
+    private static final int MAX_INCREMENTALS = 23;
+    private static final String FULL_SUFFIX = "-all.uitto";
+    private static final String INCREMENTAL_SUFFIX = "-later.uitto";
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS").withZone(ZoneOffset.UTC);
-    private static final Pattern NAME = Pattern.compile("(\\d{8}-\\d{6}-\\d{3})(" + ALL + "|" + LATER + ")");
-    private static final Pattern HALF = Pattern.compile(NAME + "\\.part");
+    private static final Pattern NAME =
+            Pattern.compile("(\\d{8}-\\d{6}-\\d{3})(" + FULL_SUFFIX + "|" + INCREMENTAL_SUFFIX + ")");
+    private static final Pattern PARTIAL_NAME = Pattern.compile(NAME + "\\.part");
 
     private final Path folder;
     private final int keep;
-    private final Duration pause;
+    private final Duration interval;
 
-    /** Those in each file that was looked into: that reads all of it. */
+    /** Caches the groups in each file, because listing them reads the whole file. */
     private final Map<Path, Set<String>> groups = new HashMap<>();
 
-    /** @param keep how many backups of all, with those that go on from them */
-    BackupSchedule(Path folder, int keep, Duration pause) {
+    /**
+     * Creates a schedule.
+     *
+     * @param keep the number of full backups to keep, each with its incremental backups
+     */
+    BackupSchedule(Path folder, int keep, Duration interval) {
         this.folder = folder;
         this.keep = keep;
-        this.pause = pause;
+        this.interval = interval;
         if (!Files.isDirectory(folder)) {
-            throw new SettingsRefused(folder + ": there is no such folder. Make it first; backups go into it.");
+            throw new SettingsRefused(folder + ": no such folder. Create it first; the backups are written to it.");
         }
     }
 
     /**
-     * Goes on until the process is ended, also when a backup fails: the next may not.
+     * Runs until the process is stopped, and continues after a failed backup.
      *
-     * @param backup makes a backup as this file, which goes on from an earlier one if one is given; says whether it is there
-     * @param complain is told what else goes wrong
+     * @param backup writes a backup to the given file, incremental to the given base if there is one, and returns
+     *     whether the file exists
+     * @param onError receives other errors
      */
-    int run(BiPredicate<Path, Optional<Path>> backup, Consumer<String> complain) {
+    int run(BiPredicate<Path, Optional<Path>> backup, Consumer<String> onError) {
         while (!Thread.currentThread().isInterrupted()) {
             try {
-                makeNext(backup);
-            } catch (IOException | UncheckedIOException e) { // A disk in the network may be back before the next.
-                complain.accept(folder + " can't be read or written: " + e);
+                createNext(backup);
+            } catch (IOException | UncheckedIOException e) { // A network disk may be back in time for the next backup.
+                onError.accept(folder + " can't be read or written: " + e);
             }
-            LockSupport.parkNanos(pause.toNanos());
+            LockSupport.parkNanos(interval.toNanos());
         }
         return ExitCode.OK;
     }
 
-    /** Makes one backup, and deletes those that are too many then. */
-    void makeNext(BiPredicate<Path, Optional<Path>> backup) throws IOException {
-        deleteHalves();
+    /** Creates one backup, and then applies the retention limit. */
+    void createNext(BiPredicate<Path, Optional<Path>> backup) throws IOException {
+        deletePartialFiles();
         List<List<Path>> chains = chains();
-        Optional<Path> earlier = chains.isEmpty() ? Optional.empty() : goesOnFrom(chains.get(chains.size() - 1));
+        Optional<Path> earlier = chains.isEmpty() ? Optional.empty() : nextBase(chains.get(chains.size() - 1));
         String stamp = nextStamp();
-        boolean isMade = earlier.isPresent() && backup.test(folder.resolve(stamp + LATER), earlier);
-        if (isMade
+        boolean isCreated = earlier.isPresent() && backup.test(folder.resolve(stamp + INCREMENTAL_SUFFIX), earlier);
+        if (isCreated
                 || backup.test(
-                        folder.resolve(stamp + ALL), Optional.empty())) { // An earlier one may be damaged, or gone.
+                        folder.resolve(stamp + FULL_SUFFIX),
+                        Optional.empty())) { // The base backup may be corrupt or missing.
             deleteOld();
         }
     }
 
-    /** Later than that of each backup that is there: when one of them was made, the clock may have been ahead. */
+    /**
+     * Returns a timestamp later than that of every existing backup, even if the clock was ahead when one was created.
+     */
     private String nextStamp() throws IOException {
         List<Path> present = files(NAME);
-        Optional<Instant> newest = present.isEmpty() ? Optional.empty() : madeAt(present.get(present.size() - 1));
+        Optional<Instant> newest = present.isEmpty() ? Optional.empty() : createdAt(present.get(present.size() - 1));
         Instant now = Instant.now();
-        return STAMP.format(
-                newest.map(made -> made.plusMillis(1)).filter(now::isBefore).orElse(now));
+        return STAMP.format(newest.map(created -> created.plusMillis(1))
+                .filter(now::isBefore)
+                .orElse(now));
     }
 
-    private static Optional<Instant> madeAt(Path file) {
+    private static Optional<Instant> createdAt(Path file) {
         Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
         try {
             return name.lookingAt() ? Optional.of(STAMP.parse(name.group(1), Instant::from)) : Optional.empty();
@@ -112,26 +123,26 @@ final class BackupSchedule {
         }
     }
 
-    /** Those that have such a name and a time in it, the oldest first; other files are none of this. */
+    /** Returns the files with a matching name and a valid timestamp, oldest first. Other files are ignored. */
     private List<Path> files(Pattern name) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             return files.filter(file ->
                             name.matcher(String.valueOf(file.getFileName())).matches())
-                    .filter(file -> madeAt(file).isPresent())
+                    .filter(file -> createdAt(file).isPresent())
                     .sorted()
                     .toList();
         }
     }
 
-    /** What backups have left that were killed in their midst. Whoever writes one holds its lock. */
-    private void deleteHalves() throws IOException {
-        for (Path half : files(HALF)) {
-            try (FileChannel opened = FileChannel.open(half, StandardOpenOption.WRITE)) {
+    /** Deletes the partial files of interrupted backups. A file that is being written is locked, and is kept. */
+    private void deletePartialFiles() throws IOException {
+        for (Path partial : files(PARTIAL_NAME)) {
+            try (FileChannel opened = FileChannel.open(partial, StandardOpenOption.WRITE)) {
                 if (opened.tryLock() != null) {
-                    Files.delete(half);
+                    Files.delete(partial);
                 }
             } catch (IOException | OverlappingFileLockException e) {
-                // It costs room, and no backup.
+                // A leftover file only wastes space.
             }
         }
     }
@@ -143,8 +154,10 @@ final class BackupSchedule {
         }
         for (int chain = 0; chain < chains.size() - keep; chain++) {
             List<Path> old = chains.get(chain);
-            if (haveAllOf(old, chains.subList(chain + 1, chains.size()))) {
-                for (int at = old.size() - 1; at >= 0; at--) { // So that what is left is whole at any time.
+            if (containAllGroups(old, chains.subList(chain + 1, chains.size()))) {
+                for (int at = old.size() - 1;
+                        at >= 0;
+                        at--) { // Newest first, so that the rest of the chain is valid at all times.
                     Files.deleteIfExists(old.get(at));
                     groups.remove(old.get(at));
                 }
@@ -152,8 +165,11 @@ final class BackupSchedule {
         }
     }
 
-    /** Whether {@code later} have every group of {@code old}. Looks at the newest first, which mostly has them all. */
-    private boolean haveAllOf(List<Path> old, List<List<Path>> later) throws IOException {
+    /**
+     * Returns whether {@code later} contain every group of {@code old}. Starts with the newest chain, which usually has
+     * them all.
+     */
+    private boolean containAllGroups(List<Path> old, List<List<Path>> later) throws IOException {
         Set<String> missing = new HashSet<>();
         for (Path file : old) {
             missing.addAll(groups(file));
@@ -168,7 +184,7 @@ final class BackupSchedule {
         return missing.isEmpty();
     }
 
-    /** None if it can't be read, for then it is of no use. */
+    /** Returns the groups in {@code file}; none if it is unusable. */
     private Set<String> groups(Path file) throws IOException {
         Set<String> known = groups.get(file);
         if (known == null) {
@@ -184,21 +200,21 @@ final class BackupSchedule {
         return known;
     }
 
-    private static Optional<Path> goesOnFrom(List<Path> chain) throws IOException {
-        long laterBytes = 0;
+    private static Optional<Path> nextBase(List<Path> chain) throws IOException {
+        long incrementalBytes = 0;
         for (Path later : chain.subList(1, chain.size())) {
-            laterBytes += Files.size(later);
+            incrementalBytes += Files.size(later);
         }
-        return chain.size() > MOST_LATER || laterBytes > Files.size(chain.get(0))
+        return chain.size() > MAX_INCREMENTALS || incrementalBytes > Files.size(chain.get(0))
                 ? Optional.empty()
                 : Optional.of(chain.get(chain.size() - 1));
     }
 
-    /** Each backup of all with those that go on from it, the oldest first. */
+    /** Returns each full backup with its incremental backups, oldest first. */
     private List<List<Path>> chains() throws IOException {
         List<List<Path>> chains = new ArrayList<>();
         for (Path file : files(NAME)) {
-            if (file.toString().endsWith(ALL)) {
+            if (file.toString().endsWith(FULL_SUFFIX)) {
                 chains.add(new ArrayList<>(List.of(file)));
             } else if (!chains.isEmpty()) {
                 chains.get(chains.size() - 1).add(file);

@@ -15,7 +15,7 @@ import org.uitto.backup.BackupSummary;
 import org.uitto.backup.GroupBackup;
 import org.uitto.backup.UnusableBackupException;
 
-/** Backups in words, for operators. */
+/** Renders the results of backup and restore as text. */
 final class BackupText {
     private BackupText() {}
 
@@ -24,52 +24,51 @@ final class BackupText {
         return file + ": " + count + (count == 1 ? " group, " : " groups, ") + size(report.lengthBytes()) + ".";
     }
 
-    /** What is in a backup, with those that it goes on from. */
+    /** Prints the contents of a backup and of its base backups. */
     static void print(PrintWriter out, BackupChain backup) {
         for (int at = 0; at < backup.files().size(); at++) {
             BackupSummary summary = backup.summaries().get(at);
             out.println(
-                    backup.files().get(at) + ": cluster \"" + summary.label().cluster() + "\", begun "
+                    backup.files().get(at) + ": cluster \"" + summary.label().cluster() + "\", started "
                             + summary.label().begun()
                             + summary.label()
                                     .before()
-                                    .map(before -> ", goes on from " + before.fileName())
+                                    .map(before -> ", incremental to " + before.fileName())
                                     .orElse(""));
             for (GroupBackup group : summary.groups()) {
-                out.println(
-                        "  " + group.name() + ": up to entry " + group.last().index() + " of nodes "
-                                + new TreeSet<>(group.voters()) + "; "
-                                + group.after()
-                                        .map(after -> "only what came after entry " + after.index() + ", ")
-                                        .orElse("state " + size(group.snapshotBytes()) + ", then ")
-                                + group.entryCount() + " entries (" + size(group.entryBytes()) + ").");
+                out.println("  " + group.name() + ": up to entry "
+                        + group.last().index() + " of nodes " + new TreeSet<>(group.voters()) + "; "
+                        + group.after()
+                                .map(after -> "incremental after entry " + after.index() + ", ")
+                                .orElse("snapshot " + size(group.snapshotBytes()) + ", then ")
+                        + group.entryCount() + " entries (" + size(group.entryBytes()) + ").");
             }
         }
-        printOutcome(out, backup);
+        printOmittedGroups(out, backup);
     }
 
-    /** What a restore takes from all these files together. */
-    private static void printOutcome(PrintWriter out, BackupChain backup) {
-        Set<String> left = leftOut(backup);
-        if (!left.isEmpty()) {
-            out.println("A restore brings back " + restored(backup) + ", and NOT " + left
+    /** Warns if a restore of the chain would omit groups. */
+    private static void printOmittedGroups(PrintWriter out, BackupChain backup) {
+        Set<String> omitted = omitted(backup);
+        if (!omitted.isEmpty()) {
+            out.println("A restore brings back " + restored(backup) + ", and NOT " + omitted
                     + ", which the last file does not have.");
         }
     }
 
-    /** The groups that a restore brings back. */
+    /** Returns the groups that a restore brings back. */
     static Set<String> restored(BackupChain backup) {
         Set<String> restored = new TreeSet<>();
         backup.newest().forEach(group -> restored.add(group.name()));
         return restored;
     }
 
-    /** The groups that only earlier files have. */
-    static Set<String> leftOut(BackupChain backup) {
-        Set<String> left = new TreeSet<>();
-        backup.summaries().forEach(summary -> summary.groups().forEach(group -> left.add(group.name())));
-        left.removeAll(restored(backup));
-        return left;
+    /** Returns the groups that are only in earlier files. */
+    static Set<String> omitted(BackupChain backup) {
+        Set<String> omitted = new TreeSet<>();
+        backup.summaries().forEach(summary -> summary.groups().forEach(group -> omitted.add(group.name())));
+        omitted.removeAll(restored(backup));
+        return omitted;
     }
 
     static String size(long bytes) {
@@ -81,10 +80,10 @@ final class BackupText {
                 : String.format(Locale.ROOT, "%.1f MiB", bytes / 1048576.0);
     }
 
-    /** Why a file could not be read or written. */
+    /** Describes why a file could not be read or written. */
     static String reason(@Nullable Throwable failure) {
         if (failure instanceof AccessDeniedException denied) {
-            return denied.getFile() + ": the user " + System.getProperty("user.name") + " may not read or write there.";
+            return denied.getFile() + ": permission denied for user " + System.getProperty("user.name") + ".";
         } else if (failure instanceof FileSystemException file) {
             return file.getFile() + ": "
                     + (file.getReason() == null ? file.getClass().getSimpleName() : file.getReason()) + ".";

@@ -28,43 +28,42 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code balance}: shares the replicas and leaders of a cluster out over its nodes. */
+/** {@code balance}: distributes the replicas and leaders of a cluster evenly over its nodes. */
 @Command(
         name = "balance",
         description =
-                "Has replicas and leaders move until each node carries its share, while all goes on. Without --yes it only says"
-                        + " what would move. It can be ended at any moment and run again.")
+                "Moves replicas and leaders until they are evenly distributed over the nodes, without downtime. Without --yes it only prints the plan. It can be interrupted at any time and run again.")
 public final class BalanceCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private ClusterAccess cluster = new ClusterAccess();
+    private ClusterOptions cluster = new ClusterOptions();
 
     @Mixin
-    private OutputFormat answer = new OutputFormat();
+    private OutputFormat format = new OutputFormat();
 
     @Parameters(
             arity = "0..*",
             paramLabel = "NODE=HOST:PORT",
             converter = NewMemberArgument.Converter.class,
             description =
-                    "New nodes that are to have their share. They must be up, with nothing but contact points in their settings.")
-    private List<NewMemberArgument> coming = new ArrayList<>();
+                    "New nodes to include. They must be running, with only contact points in their configuration.")
+    private List<NewMemberArgument> added = new ArrayList<>();
 
     @Option(
             names = "--without",
             split = ",",
             paramLabel = "NODE",
             converter = NodeConverter.class,
-            description = "Nodes that are to have no replica any more, with commas between them.")
+            description = "Nodes to drain of all replicas, separated by commas.")
     private @Nullable List<NodeId> leaving;
 
     @Option(
             names = "--replicas",
             paramLabel = "COUNT",
             description =
-                    "On how many nodes each group is to be, an odd number. Default: as many as now, and at least 3.")
+                    "The number of replicas per group, an odd number. Default: the current number, and at least 3.")
     private @Nullable Integer replicas;
 
     @Option(
@@ -72,27 +71,27 @@ public final class BalanceCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "GROUP",
             converter = GroupConverter.class,
-            description = "Only these groups, with commas between them. Default: all.")
+            description = "Only these groups, separated by commas. Default: all.")
     private @Nullable List<GroupId> groups;
 
-    @Option(names = "--yes", description = "Do it.")
+    @Option(names = "--yes", description = "Execute the plan.")
     private boolean yes;
 
     @Option(
             names = "--wait",
             defaultValue = "600",
             paramLabel = "SECONDS",
-            description = "How long to wait for each group until it has moved. Default: ${DEFAULT-VALUE} s.")
+            description = "How long to wait for each group's move. Default: ${DEFAULT-VALUE} s.")
     private double waitSeconds = 600;
 
     @Override
     public Integer call() {
-        goal(); // Refuses a wrong command line before any node is asked.
+        goal(); // Rejects an invalid command line before any node is contacted.
         cluster.seconds("--wait", waitSeconds);
-        return cluster.ask(raft -> {
+        return cluster.withClient(raft -> {
             if (groups != null
                     && groups.contains(AllGroups.NAME)
-                    && AllGroups.areMeantBy(AllGroups.NAME, ClusterView.ask(raft, cluster.timeout()))) {
+                    && AllGroups.areMeantBy(AllGroups.NAME, ClusterView.query(raft, cluster.timeout()))) {
                 groups = null;
             }
             BalanceGoal goal = goal();
@@ -100,12 +99,12 @@ public final class BalanceCommand implements Callable<Integer> {
             BalancePlan plan = plan(balancing, goal);
             if (plan.obstacle().isPresent()) {
                 String reason = plan.obstacle().get();
-                answer.printJson(out(), () -> line(null, "refused", reason));
-                complain("Refused, and nothing has changed: " + reason);
+                format.printJson(out(), () -> line(null, "refused", reason));
+                printError("Refused, and nothing has changed: " + reason);
                 return ExitCode.FAILED;
             }
-            plan.remarks().forEach(this::complain);
-            return yes ? carryOut(balancing, goal, plan, released(raft)) : preview(plan);
+            plan.remarks().forEach(this::printError);
+            return yes ? execute(balancing, goal, plan, releasedNodesText(raft)) : preview(plan);
         });
     }
 
@@ -120,7 +119,7 @@ public final class BalanceCommand implements Callable<Integer> {
                 goal = goal.onNodes(replicas);
             }
             Set<NodeId> named = new HashSet<>();
-            for (NewMemberArgument each : coming) {
+            for (NewMemberArgument each : added) {
                 if (!named.add(each.node())) {
                     throw new IllegalArgumentException(each.node() + " is named twice. Give each node once.");
                 }
@@ -138,97 +137,104 @@ public final class BalanceCommand implements Callable<Integer> {
     }
 
     private int preview(BalancePlan plan) {
-        plan.moves().forEach(move -> tell(move, "preview", ""));
-        if (!answer.isJson()) {
+        plan.moves().forEach(move -> printJson(move, "preview", ""));
+        if (!format.isJson()) {
             BalanceTable.of(plan).forEach(out()::println);
         }
-        answer.printText(
+        format.printText(
                 out(),
                 plan.moves().isEmpty()
-                        ? "Each node has its share: nothing is to move."
+                        ? "The cluster is balanced: nothing to move."
                         : "Nothing was changed. To do this, run it again with --yes.");
         return ExitCode.OK;
     }
 
-    /** Plans anew after each move: by then others may have moved something too, or begun to use another actor. */
-    private int carryOut(Balancing balancing, BalanceGoal goal, BalancePlan first, String released) {
+    /**
+     * Plans again after each move, because another operator may have moved something, or a new group may have started.
+     */
+    private int execute(Balancing balancing, BalanceGoal goal, BalancePlan first, String releasedNodesText) {
         BalancePlan plan = first;
-        Set<String> asked = new HashSet<>();
+        Set<String> attempted = new HashSet<>();
         while (true) {
-            List<Move> left = plan.moves().stream()
-                    .filter(move -> !asked.contains(move.group()))
+            List<Move> remaining = plan.moves().stream()
+                    .filter(move -> !attempted.contains(move.group()))
                     .toList();
-            if (left.isEmpty()) {
+            if (remaining.isEmpty()) {
                 break;
             }
-            Move move = left.get(0);
-            int count = asked.size() + left.size();
-            asked.add(move.group());
-            answer.printText(out(), asked.size() + " of " + count + ": " + inWords(move) + ".");
-            carryOut(balancing, move);
+            Move move = remaining.get(0);
+            int count = attempted.size() + remaining.size();
+            attempted.add(move.group());
+            format.printText(out(), attempted.size() + " of " + count + ": " + describe(move) + ".");
+            execute(balancing, move);
             plan = plan(balancing, goal);
         }
         Stream.concat(plan.obstacle().stream(), plan.remarks().stream())
-                .filter(remark -> !first.remarks().contains(remark))
-                .forEach(this::complain);
+                .filter(warning -> !first.remarks().contains(warning))
+                .forEach(this::printError);
         if (plan.obstacle().isEmpty()
                 && plan.moves().isEmpty()
                 && plan.remarks().isEmpty()) {
-            answer.printText(out(), "Each node has its share." + released);
-            if (!coming.isEmpty() || leaving != null) {
-                answer.printText(
+            format.printText(out(), "The cluster is balanced." + releasedNodesText);
+            if (!added.isEmpty() || leaving != null) {
+                format.printText(
                         out(),
-                        "Let uitto.members name " + plan.shares().keySet() + " on each of them at its next restart.");
+                        "Set uitto.members to " + plan.shares().keySet()
+                                + " on each of these nodes before its next restart.");
             }
             return ExitCode.OK;
         }
-        complain("Not all is in balance. Run the same command again when that is mended.");
+        printError("The cluster is not fully balanced. Fix the problems above, and run the same command again.");
         return ExitCode.FAILED;
     }
 
-    private void carryOut(Balancing balancing, Move move) {
+    private void execute(Balancing balancing, Move move) {
         MoveOutcome outcome = balancing
                 .carryOut(move, cluster.seconds("--wait", waitSeconds))
                 .toCompletableFuture()
                 .join();
-        tell(move, StatusTable.inWords(outcome.result()), outcome.reason());
+        printJson(move, StatusTable.inWords(outcome.result()), outcome.reason());
         switch (outcome.result()) {
             case DONE -> {}
             case LED_ELSEWHERE ->
-                complain(move.group() + " is where it should be, and "
+                printError(move.group() + " has the planned replicas, but "
                         + move.leader().orElseThrow() + " does not lead it: " + outcome.reason());
             case UNDER_WAY ->
-                complain(move.group() + ": begun, and not done yet; it goes on with that by itself. " + outcome.reason()
-                        + " Look at \"members list " + move.group() + "\".");
-            case REFUSED -> complain(move.group() + ": refused, and nothing has changed. " + outcome.reason());
+                printError(move.group() + ": still in progress; the group completes the move on its own. "
+                        + outcome.reason() + " See \"members list " + move.group() + "\".");
+            case REFUSED -> printError(move.group() + ": refused, and nothing has changed. " + outcome.reason());
         }
     }
 
     /** Returns what to print once the leaving nodes have left all groups. They are asked now, while the groups know their addresses. */
-    private String released(Raft raft) {
+    private String releasedNodesText(Raft raft) {
         List<NodeId> nodes = leaving;
         if (nodes == null || groups != null) {
             return "";
         }
-        ClusterView before = ClusterView.ask(raft, cluster.timeout());
-        return new FormerMembers(before.groups(), before).inWords(nodes);
+        ClusterView before = ClusterView.query(raft, cluster.timeout());
+        return new FormerMembers(before.groups(), before).advice(nodes);
     }
 
-    /** Such as {@code counter: d comes, a leaves}. */
-    public static String inWords(Move move) {
+    /** Describes a move, such as {@code counter: add d, remove a}. */
+    public static String describe(Move move) {
         Stream<String> members = Stream.concat(
-                move.coming().keySet().stream().map(node -> node + " comes"),
-                move.leaving().stream().map(node -> node + " leaves"));
+                move.coming().keySet().stream().map(node -> "add " + node),
+                move.leaving().stream().map(node -> "remove " + node));
         return move.group() + ": "
-                + Stream.concat(members, move.leader().stream().map(node -> node + " is to lead"))
+                + Stream.concat(members, move.leader().stream().map(node -> "transfer leadership to " + node))
                         .collect(Collectors.joining(", "));
     }
 
-    private void tell(Move move, String result, String reason) {
-        answer.printJson(out(), () -> line(move, result, reason));
+    private void printJson(Move move, String result, String reason) {
+        format.printJson(out(), () -> line(move, result, reason));
     }
 
-    /** @param move null if there is none for any group */
+    /**
+     * Returns the JSON line of a move.
+     *
+     * @param move null if the result is not about one group
+     */
     private static JsonLine line(@Nullable Move move, String result, String reason) {
         return new JsonLine()
                 .put("group", move == null ? null : move.group())
@@ -243,7 +249,7 @@ public final class BalanceCommand implements Callable<Integer> {
         return spec.commandLine().getOut();
     }
 
-    private void complain(String words) {
-        spec.commandLine().getErr().println(words);
+    private void printError(String text) {
+        spec.commandLine().getErr().println(text);
     }
 }

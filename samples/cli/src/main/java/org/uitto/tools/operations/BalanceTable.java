@@ -4,13 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.uitto.balance.BalancePlan;
 
-/** A plan for people: what moves, and what each node has before and after. */
+/** Renders a plan as text: the moves, and each node's load before and after. */
 final class BalanceTable {
     private BalanceTable() {}
 
     static List<String> of(BalancePlan plan) {
         List<String> lines = new ArrayList<>();
-        plan.moves().forEach(move -> lines.add(BalanceCommand.inWords(move)));
+        plan.moves().forEach(move -> lines.add(BalanceCommand.describe(move)));
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("NODE", "REPLICAS", "THEN", "LEADS", "THEN"));
         plan.shares()

@@ -4,12 +4,12 @@ import java.util.Map;
 import org.uitto.tools.operations.ClusterView.Replica;
 
 /**
- * A cluster, and when its nodes said how they stand.
+ * A view of a cluster, with the time of each node's reply.
  *
- * @param nanos when each node answered, by its contact, as {@link System#nanoTime} tells
+ * @param nanos the {@link System#nanoTime} of each reply, by address
  */
 record ClusterSample(ClusterView view, Map<String, Long> nanos) {
-    /** When {@code replica}, which is of this look, said how it stands. */
+    /** Returns the time at which the status of {@code replica} was received. */
     long nanosOf(Replica replica) {
         return nanos.getOrDefault(replica.contact(), 0L);
     }

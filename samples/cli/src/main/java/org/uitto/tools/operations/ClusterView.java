@@ -27,24 +27,24 @@ import org.uitto.role.PeerStatus;
 import org.uitto.tools.commandline.NearestName;
 
 /**
- * How the replicas of a cluster stand, as its nodes said when they were asked together.
+ * The status of a cluster's replicas, as reported by its nodes in one query.
  *
- * @param answers of the nodes that answered, by their contacts
- * @param absent the contacts of those that did not
- * @param strangers contacts of the settings at which nobody answers, and no group has a member
- * @param byGroup the replicas that answered, in the order of their nodes
+ * @param replies the status of each responding node, by address
+ * @param unresponsive the addresses of the nodes that did not reply
+ * @param staleContacts the configured addresses that did not reply and at which no group has a member
+ * @param byGroup the replicas that replied, in node order
  */
 record ClusterView(
-        SortedMap<String, NodeStatus> answers,
-        SortedSet<String> absent,
-        SortedSet<String> strangers,
+        SortedMap<String, NodeStatus> replies,
+        SortedSet<String> unresponsive,
+        SortedSet<String> staleContacts,
         SortedMap<GroupId, List<Replica>> byGroup) {
     private static final int MAX_NAMED = 20;
 
-    /** After how long without an answer a leader misses a node. */
-    private static final int MISSED_MILLIS = 1_000;
+    /** The time without a reply after which a leader counts as having lost contact with a node. */
+    private static final int LOST_CONTACT_MILLIS = 1_000;
 
-    /** A replica and the contact of its node. */
+    /** A replica, with the address of its node. */
     record Replica(String contact, ReplicaStatus status) {
         GroupId group() {
             return status.group().group();
@@ -55,35 +55,36 @@ record ClusterView(
         }
     }
 
-    ClusterView(SortedMap<String, NodeStatus> answers, SortedSet<String> absent, SortedSet<String> strangers) {
-        this(answers, absent, strangers, byGroup(answers));
+    ClusterView(
+            SortedMap<String, NodeStatus> replies, SortedSet<String> unresponsive, SortedSet<String> staleContacts) {
+        this(replies, unresponsive, staleContacts, byGroup(replies));
     }
 
-    private static SortedMap<GroupId, List<Replica>> byGroup(Map<String, NodeStatus> answers) {
+    private static SortedMap<GroupId, List<Replica>> byGroup(Map<String, NodeStatus> replies) {
         SortedMap<GroupId, List<Replica>> byGroup = new TreeMap<>();
-        answers.forEach((contact, status) -> status.groups()
+        replies.forEach((contact, status) -> status.groups()
                 .forEach(replica -> byGroup.computeIfAbsent(replica.group().group(), group -> new ArrayList<>())
                         .add(new Replica(contact, replica))));
         byGroup.values().forEach(replicas -> replicas.sort(Comparator.comparing(Replica::node)));
         return byGroup;
     }
 
-    /** Asks every node that the settings of {@code raft} name, and every other member of a group that these know of. */
-    static ClusterView ask(Raft raft, Duration timeout) {
-        return ClusterInquiry.of(raft).look(contact -> timeout).view();
+    /** Queries every node in the configuration of {@code raft}, and every other member that these report. */
+    static ClusterView query(Raft raft, Duration timeout) {
+        return ClusterStatusQuery.of(raft).sample(contact -> timeout).view();
     }
 
-    /** Where the members are whose replicas have not answered; whoever has answered from elsewhere need not be looked for there. */
-    Set<String> contactsOfUnheard() {
+    /** Returns the addresses of the members whose replicas have not replied from any address. */
+    Set<String> addressesOfMissingMembers() {
         Set<String> contacts = new TreeSet<>();
         byGroup.values().forEach(replicas -> {
-            Set<NodeId> heard = replicas.stream().map(Replica::node).collect(Collectors.toSet());
+            Set<NodeId> replied = replicas.stream().map(Replica::node).collect(Collectors.toSet());
             replicas.forEach(replica -> replica.status()
                     .group()
                     .configuration()
                     .members()
                     .forEach((node, member) -> {
-                        if (!heard.contains(node)) {
+                        if (!replied.contains(node)) {
                             member.contact().ifPresent(contacts::add);
                         }
                     }));
@@ -91,8 +92,11 @@ record ClusterView(
         return contacts;
     }
 
-    /** Whoever is absent and no member is a stranger, if all groups have said who their members are. */
-    ClusterView toldApart() {
+    /**
+     * Reclassifies unresponsive non-members as stale contacts, provided that every group has a leader to report its
+     * members.
+     */
+    ClusterView withStaleContacts() {
         Set<String> members = new TreeSet<>();
         for (GroupId group : groups()) {
             Optional<Replica> leader = leader(group);
@@ -106,65 +110,65 @@ record ClusterView(
                     .members()
                     .forEach((node, member) -> member.contact().ifPresent(members::add));
         }
-        SortedSet<String> missed = new TreeSet<>(absent);
-        missed.removeIf(contact -> !answers.isEmpty() && !members.contains(contact));
-        SortedSet<String> others = new TreeSet<>(absent);
+        SortedSet<String> missed = new TreeSet<>(unresponsive);
+        missed.removeIf(contact -> !replies.isEmpty() && !members.contains(contact));
+        SortedSet<String> others = new TreeSet<>(unresponsive);
         others.removeAll(missed);
-        return new ClusterView(answers, missed, others);
+        return new ClusterView(replies, missed, others);
     }
 
-    /** Whether {@code replica} is of a node that its group has removed, or not added yet. */
-    boolean isStranger(Replica replica) {
+    /** Returns whether {@code replica} is on a node that its group has removed, or not added yet. */
+    boolean isNonMember(Replica replica) {
         return leader(replica.group())
                 .filter(leader -> !leader.status().group().configuration().isMember(replica.node()))
                 .isPresent();
     }
 
-    /** Only {@code group}. */
+    /** Returns the view of {@code group} only. */
     ClusterView of(GroupId group) {
         SortedMap<String, NodeStatus> narrowed = new TreeMap<>();
-        answers.forEach((contact, status) -> narrowed.put(
+        replies.forEach((contact, status) -> narrowed.put(
                 contact,
                 new NodeStatus(
                         status.groups().stream()
                                 .filter(replica -> replica.group().group().equals(group))
                                 .toList(),
                         status.silent().stream().filter(group::equals).toList())));
-        return new ClusterView(narrowed, absent, strangers);
+        return new ClusterView(narrowed, unresponsive, staleContacts);
     }
 
-    /** All replicas that answered, by group and then by node. */
+    /** Returns all replicas that replied, ordered by group and then by node. */
     List<Replica> replicas() {
         return byGroup.values().stream().flatMap(List::stream).toList();
     }
 
-    /** The replicas of {@code group} that are like this. */
-    private Stream<Replica> of(GroupId group, Predicate<Replica> like) {
-        return byGroup.getOrDefault(group, List.of()).stream().filter(like);
+    /** Returns the replicas of {@code group} that match {@code filter}. */
+    private Stream<Replica> of(GroupId group, Predicate<Replica> filter) {
+        return byGroup.getOrDefault(group, List.of()).stream().filter(filter);
     }
 
-    /** The nodes with whose replicas of {@code group} something is wrong. */
-    List<NodeId> troubled(GroupId group) {
-        return of(group, replica -> troubleOf(replica).isPresent())
+    /** Returns the nodes whose replica of {@code group} is unhealthy. */
+    List<NodeId> unhealthyNodes(GroupId group) {
+        return of(group, replica -> problemOf(replica).isPresent())
                 .map(Replica::node)
                 .toList();
     }
 
-    /** The groups of which any node says that it has a replica. */
+    /** Returns the groups that any node reports a replica of. */
     SortedSet<GroupId> groups() {
         SortedSet<GroupId> groups = new TreeSet<>(byGroup.keySet());
-        answers.values().forEach(status -> groups.addAll(status.silent()));
+        replies.values().forEach(status -> groups.addAll(status.silent()));
         return groups;
     }
 
-    /** The replica that leads the highest term of {@code group} that anyone leads. */
+    /** Returns the leader of {@code group} with the highest term. */
     Optional<Replica> leader(GroupId group) {
         return of(group, replica -> replica.status().group().role() == Role.LEADER)
                 .max(Comparator.comparingLong(
                         replica -> replica.status().group().term()));
     }
 
-    /** What the leader knows of {@code replica}, if it follows one. */
+    /** Returns the leader's view of {@code replica}, if there is a leader. */
     Optional<PeerStatus> asSeenByLeader(Replica replica) {
         return leader(replica.group())
                 .flatMap(leader -> leader.status().group().peers().stream()
@@ -172,34 +176,36 @@ record ClusterView(
                         .findFirst());
     }
 
-    /** What is wrong with {@code replica}, in words for the operator: as it says itself, or since it has no part in what its group does. */
-    private Optional<String> troubleOf(Replica replica) {
+    /** Describes why {@code replica} is unhealthy: it reports an error, or it is cut off from its leader. */
+    private Optional<String> problemOf(Replica replica) {
         GroupStatus status = replica.status().group();
         if (status.trouble().isPresent()) {
-            return status.trouble().map(trouble -> inWords(replica, status.role() != Role.HALTED, trouble));
-        } else if (status.leader().isPresent() || !isMissedByLeader(replica)) {
+            return status.trouble().map(problem -> describe(replica, status.role() != Role.HALTED, problem));
+        } else if (status.leader().isPresent() || !hasLostLeaderContact(replica)) {
             return Optional.empty();
         }
         String reason = status.role() == Role.RECOVERING
-                ? "it still reads its data."
+                ? "it is still loading its data."
                 : "it is " + StatusTable.inWords(status.role())
-                        + " and knows no leader. Do the nodes reach each other?";
-        return Optional.of(inWords(replica, false, reason));
+                        + " and knows no leader. Can the nodes reach each other?";
+        return Optional.of(describe(replica, false, reason));
     }
 
-    /** Who has just been added, or elects a leader with the others, hears of that leader in a moment. */
-    private boolean isMissedByLeader(Replica replica) {
+    /** A node that was just added, or is in an election, learns of the leader shortly, and is not reported. */
+    private boolean hasLostLeaderContact(Replica replica) {
         return asSeenByLeader(replica)
-                .filter(peer -> peer.heardMillisAgo() >= MISSED_MILLIS)
+                .filter(peer -> peer.heardMillisAgo() >= LOST_CONTACT_MILLIS)
                 .isPresent();
     }
 
-    private static String inWords(Replica replica, boolean takesPart, String trouble) {
-        return "Node " + replica.node() + (takesPart ? " in group " : " takes no part in group ") + replica.group()
-                + ": " + trouble;
+    private static String describe(Replica replica, boolean isParticipating, String problem) {
+        return "Node " + replica.node() + (isParticipating ? " in group " : " is not participating in group ")
+                + replica.group() + ": " + problem;
     }
 
-    /** Who takes part in {@code group}, as its leader says, or else whoever has the newest configuration. */
+    /**
+     * Returns the configuration of {@code group} according to its leader, or else the newest one that any replica has.
+     */
     Optional<Configuration> members(GroupId group) {
         return leader(group)
                 .or(() -> of(group, replica -> true)
@@ -208,73 +214,78 @@ record ClusterView(
                 .map(replica -> replica.status().group().configuration());
     }
 
-    /** The members of {@code group} whose replicas have not answered. */
-    SortedSet<NodeId> unheard(GroupId group) {
-        SortedSet<NodeId> unheard = new TreeSet<>();
-        members(group).ifPresent(known -> unheard.addAll(known.members().keySet()));
-        of(group, replica -> true).forEach(replica -> unheard.remove(replica.node()));
-        return unheard;
+    /** Returns the members of {@code group} whose replicas have not replied. */
+    SortedSet<NodeId> unresponsiveMembers(GroupId group) {
+        SortedSet<NodeId> unresponsiveMembers = new TreeSet<>();
+        members(group)
+                .ifPresent(known -> unresponsiveMembers.addAll(known.members().keySet()));
+        of(group, replica -> true).forEach(replica -> unresponsiveMembers.remove(replica.node()));
+        return unresponsiveMembers;
     }
 
-    /** Whether the node that {@code group} knows as {@code node} answers, be it without a replica of the group. */
+    /**
+     * Returns whether the address that {@code group} has for {@code node} replied, with or without a replica of the
+     * group.
+     */
     boolean isReached(GroupId group, NodeId node) {
         return members(group)
                 .flatMap(known -> known.contactOf(node))
-                .filter(contact -> answers.containsKey(contact))
+                .filter(contact -> replies.containsKey(contact))
                 .isPresent();
     }
 
-    /** All contacts at which nobody has answered. */
-    Set<String> unanswered() {
-        Set<String> all = new TreeSet<>(absent);
-        all.addAll(strangers);
+    /** Returns all addresses that did not reply. */
+    Set<String> unresponsiveAddresses() {
+        Set<String> all = new TreeSet<>(unresponsive);
+        all.addAll(staleContacts);
         return all;
     }
 
-    /** Why nothing is known of {@code group}, in words for the operator; empty if any node has a replica of it. */
-    Optional<String> absenceOf(GroupId group) {
+    /** Explains to the operator why {@code group} was not found; empty if any node has a replica of it. */
+    Optional<String> notFoundMessage(GroupId group) {
         if (groups().contains(group)) {
             return Optional.empty();
-        } else if (answers.isEmpty()) {
-            return Optional.of("No replica of " + group + " answers, and none of the nodes: " + absent
+        } else if (replies.isEmpty()) {
+            return Optional.of("No replica of " + group + " responds, and neither does any node: " + unresponsive
                     + ". Are they up, and are these their addresses?");
         }
         List<String> known = groups().stream().map(GroupId::value).toList();
-        String missed = absent.isEmpty() ? "" : " " + absent + " do not answer, and may have it.";
-        String nearest = NearestName.didYouMean(group.value(), known);
-        String others = !nearest.isEmpty() || known.size() > MAX_NAMED ? "" : " The groups are " + known + ".";
-        return Optional.of("No replica of " + group + " answers." + nearest + others + missed);
+        String missed = unresponsive.isEmpty() ? "" : " " + unresponsive + " do not respond, and may have it.";
+        String suggestion = NearestName.didYouMean(group.value(), known);
+        String others = !suggestion.isEmpty() || known.size() > MAX_NAMED ? "" : " The groups are " + known + ".";
+        return Optional.of("No replica of " + group + " responds." + suggestion + others + missed);
     }
 
-    /** What is not as it should be, in words for the operator; empty if all is well. */
-    List<String> troubles() {
-        List<String> troubles = new ArrayList<>(new GroupVerdicts(this).duplicates());
-        absent.forEach(contact -> troubles.add("The node at " + contact + " does not answer."));
-        answers.forEach((contact, status) -> status.silent()
-                .forEach(group -> troubles.add("The replica of " + group + " at " + contact
-                        + " does not answer: does a handler of its actor block?")));
+    /** Returns the cluster's problems, as text for the operator; empty if it is healthy. */
+    List<String> problems() {
+        List<String> problems = new ArrayList<>(new GroupChecks(this).duplicates());
+        unresponsive.forEach(contact -> problems.add("The node at " + contact + " does not respond."));
+        replies.forEach((contact, status) -> status.silent()
+                .forEach(group -> problems.add("The replica of " + group + " at " + contact
+                        + " does not respond: is a handler of its actor blocking?")));
         groups().stream()
                 .filter(group -> leader(group).isEmpty())
-                .forEach(group -> troubles.add("Group " + group + " has no leader among the nodes that answer."));
-        replicas().forEach(replica -> troubleOf(replica).ifPresent(troubles::add));
-        replicas().forEach(replica -> troubles.addAll(failedEntities(replica)));
+                .forEach(group -> problems.add("Group " + group + " has no leader among the responding nodes."));
+        replicas().forEach(replica -> problemOf(replica).ifPresent(problems::add));
+        replicas().forEach(replica -> problems.addAll(failedEntities(replica)));
         for (GroupId group : groups()) {
             Configuration members = members(group).orElse(Configuration.UNKNOWN);
-            unheard(group).stream()
-                    .filter(node ->
-                            members.contactOf(node).filter(this::hasAnswered).isPresent())
-                    .forEach(node -> troubles.add("Node " + node + " has no replica of " + group + " at "
-                            + members.contactOf(node).orElse("?") + ", where its group believes it to be."));
+            unresponsiveMembers(group).stream()
+                    .filter(node -> members.contactOf(node)
+                            .filter(this::hasFullyReplied)
+                            .isPresent())
+                    .forEach(node -> problems.add("Node " + node + " has no replica of " + group + " at "
+                            + members.contactOf(node).orElse("?") + ", where its group expects one."));
         }
-        return troubles;
+        return problems;
     }
 
     private static List<String> failedEntities(Replica replica) {
         FailedEntities failed = replica.status().failedEntities();
         List<String> lines = new ArrayList<>();
-        failed.named().forEach(failure -> lines.add(inWords(replica, true, failure.text())));
+        failed.named().forEach(failure -> lines.add(describe(replica, true, failure.text())));
         if (failed.count() > 0) {
-            lines.add(inWords(
+            lines.add(describe(
                     replica,
                     true,
                     "failed entities: " + failed.count() + ". See UittoEntityFailed in docs/operate/runbook.md."));
@@ -282,17 +293,17 @@ record ClusterView(
         return lines;
     }
 
-    /** What could be tidied up although all is well, in words for the operator. */
+    /** Returns cleanup suggestions, which do not make the cluster unhealthy. */
     List<String> advice() {
-        return strangers.stream()
-                .map(contact -> "Nobody answers at " + contact
-                        + ", and no group has a member there: take it out of the contact points.")
+        return staleContacts.stream()
+                .map(contact -> "No node responds at " + contact
+                        + ", and no group has a member there: remove it from the contact points.")
                 .toList();
     }
 
-    /** Whether the node there has answered, and not just kept silent about a group. */
-    private boolean hasAnswered(String contact) {
-        NodeStatus status = answers.get(contact);
+    /** Returns whether the node at {@code contact} has replied for all of its groups. */
+    private boolean hasFullyReplied(String contact) {
+        NodeStatus status = replies.get(contact);
         return status != null && status.silent().isEmpty();
     }
 }

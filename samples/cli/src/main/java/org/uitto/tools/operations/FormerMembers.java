@@ -7,41 +7,41 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 
 /**
- * What may become of nodes that a group has removed: others may still need them and their data.
+ * Tells the operator whether removed nodes can be stopped: other groups may still need them and their data.
  *
- * @param left the groups that they have left
+ * @param left the groups that the nodes have left
  * @param cluster the state of the cluster before they left
  */
 record FormerMembers(Set<GroupId> left, ClusterView cluster) {
-    /** For the operator, a sentence or more. */
-    String inWords(Collection<NodeId> removed) {
+    /** Returns the advice for the {@code removed} nodes, with a leading space. */
+    String advice(Collection<NodeId> removed) {
         List<NodeId> free = removed.stream()
-                .filter(node -> othersWith(node).isEmpty() && hasNamedItsGroups(node))
+                .filter(node -> otherGroupsWith(node).isEmpty() && hasReportedItsGroups(node))
                 .toList();
-        StringBuilder words = new StringBuilder(free.isEmpty() ? "" : " " + free + " can be stopped for good.");
+        StringBuilder text = new StringBuilder(free.isEmpty() ? "" : " " + free + " can be stopped permanently.");
         for (NodeId node : removed) {
-            List<GroupId> others = othersWith(node);
+            List<GroupId> others = otherGroupsWith(node);
             if (!others.isEmpty()) {
-                words.append(' ').append(node).append(" is still a member of ").append(named(others));
-                words.append(": replace it there before you stop it for good.");
+                text.append(' ').append(node).append(" is still a member of ").append(named(others));
+                text.append(": replace it there before you stop it permanently.");
             } else if (!free.contains(node)) {
-                words.append(' ').append(node).append(" could not be asked for its groups: make sure that it is not");
-                words.append(" the only node of another group before you delete its data.");
+                text.append(' ').append(node).append(" could not be asked for its groups: make sure that it is not");
+                text.append(" the only node of another group before you delete its data.");
             }
         }
-        return words.toString();
+        return text.toString();
     }
 
-    /** The other nodes know nothing of a group that is on this node alone. */
-    private boolean hasNamedItsGroups(NodeId node) {
-        return cluster.answers().values().stream()
+    /** The other nodes do not know of a group that is on this node alone. */
+    private boolean hasReportedItsGroups(NodeId node) {
+        return cluster.replies().values().stream()
                 .filter(status -> status.silent().stream()
                         .allMatch(group -> cluster.members(group).isPresent()))
                 .flatMap(status -> status.groups().stream())
                 .anyMatch(replica -> replica.group().node().equals(node));
     }
 
-    private List<GroupId> othersWith(NodeId node) {
+    private List<GroupId> otherGroupsWith(NodeId node) {
         return cluster.groups().stream()
                 .filter(group -> !left.contains(group))
                 .filter(group -> cluster.members(group)

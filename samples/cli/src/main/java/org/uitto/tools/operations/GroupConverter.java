@@ -4,7 +4,7 @@ import org.uitto.log.GroupId;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads the name of a group from the command line. */
+/** Parses a group name from the command line. */
 final class GroupConverter implements ITypeConverter<GroupId> {
     @Override
     public GroupId convert(String text) {

@@ -11,34 +11,34 @@ import org.uitto.role.PeerStatus;
 import org.uitto.tools.operations.ClusterView.Replica;
 
 /**
- * How a group does, as two looks at its cluster tell.
+ * The activity and health of a group, derived from two samples of its cluster.
  *
- * @param writesPerSecond entries committed between the looks, if the group had a leader in both
- * @param slowest the other node that has the least of the leader's log, as the leader knows
- * @param wrong what is not as it should be, in a few words each
+ * @param writesPerSecond the commit rate between the samples, if the group had a leader in both
+ * @param slowest the follower with the greatest lag, according to the leader
+ * @param problems a short description of each problem
  */
 record GroupRates(
         GroupId group,
         Optional<Replica> leader,
         Optional<Long> writesPerSecond,
         Optional<PeerStatus> slowest,
-        List<String> wrong) {
+        List<String> problems) {
     static List<GroupRates> of(ClusterSample now, ClusterSample before) {
         List<GroupRates> all = new ArrayList<>();
         for (GroupId group : now.view().groups()) {
             Optional<Replica> leader = now.view().leader(group);
-            Set<NodeId> unheard = now.view().unheard(group);
+            Set<NodeId> unresponsive = now.view().unresponsiveMembers(group);
             all.add(new GroupRates(
                     group,
                     leader,
                     leader.flatMap(found -> writesPerSecond(found, now, before)),
-                    leader.flatMap(found -> slowest(found, unheard)),
-                    wrong(now.view(), group, leader, unheard)));
+                    leader.flatMap(found -> slowest(found, unresponsive)),
+                    problems(now.view(), group, leader, unresponsive)));
         }
         return all;
     }
 
-    /** Only leaders tell: a replica that has just started does not know yet how much of its log is committed. */
+    /** Uses leaders only: a replica that has just started does not know its commit index yet. */
     private static Optional<Long> writesPerSecond(Replica leader, ClusterSample now, ClusterSample before) {
         return before.view().leader(leader.group()).flatMap(earlier -> {
             double seconds = (now.nanosOf(leader) - before.nanosOf(earlier)) / 1e9;
@@ -48,23 +48,26 @@ record GroupRates(
         });
     }
 
-    /** Whoever has been away since before {@code leader} led may have all of the log but the end: nobody knows. */
-    private static Optional<PeerStatus> slowest(Replica leader, Set<NodeId> unheard) {
+    /**
+     * Skips followers that have been down since before the election of {@code leader}, because their lag is unknown.
+     */
+    private static Optional<PeerStatus> slowest(Replica leader, Set<NodeId> unresponsive) {
         return leader.status().group().peers().stream()
                 .filter(PeerStatus::isMatchKnown)
-                .filter(peer -> peer.matchIndex() > 0 || !unheard.contains(peer.node()))
+                .filter(peer -> peer.matchIndex() > 0 || !unresponsive.contains(peer.node()))
                 .max(Comparator.comparingLong(PeerStatus::lagEntries));
     }
 
-    private static List<String> wrong(ClusterView view, GroupId group, Optional<Replica> leader, Set<NodeId> unheard) {
-        List<String> wrong = new ArrayList<>();
+    private static List<String> problems(
+            ClusterView view, GroupId group, Optional<Replica> leader, Set<NodeId> unresponsive) {
+        List<String> problems = new ArrayList<>();
         if (leader.isEmpty()) {
-            wrong.add("no leader");
+            problems.add("no leader");
         }
-        unheard.forEach(node -> wrong.add(
-                view.isReached(group, node) ? "no replica on " + node + " answers" : node + " does not answer"));
-        view.troubled(group).forEach(node -> wrong.add("trouble on " + node));
-        return wrong;
+        unresponsive.forEach(node -> problems.add(
+                view.isReached(group, node) ? "no replica on " + node + " responds" : node + " does not respond"));
+        view.unhealthyNodes(group).forEach(node -> problems.add("error on " + node));
+        return problems;
     }
 
     long lag() {

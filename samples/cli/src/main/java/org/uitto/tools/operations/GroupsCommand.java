@@ -15,52 +15,51 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code groups}: which groups a running cluster has. */
+/** {@code groups}: lists the groups of a running cluster. */
 @Command(
         name = "groups",
         description =
-                "Lists the groups of a running cluster, with who leads each and which nodes have a replica of it. With --nodes it"
-                        + " has a column for each node.")
+                "Lists the groups of a running cluster, with the leader and the replicas of each. With --nodes it prints a column for each node.")
 public final class GroupsCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private ClusterAccess cluster = new ClusterAccess();
+    private ClusterOptions cluster = new ClusterOptions();
 
     @Mixin
-    private OutputFormat answer = new OutputFormat();
+    private OutputFormat format = new OutputFormat();
 
-    @Option(names = "--nodes", description = "Show what each node has of each group, and what moves.")
+    @Option(names = "--nodes", description = "Show each node's role in each group, including moves in progress.")
     private boolean byNodes;
 
     @Override
     public Integer call() {
-        ClusterView view = cluster.ask(raft -> ClusterView.ask(raft, cluster.timeout()));
+        ClusterView view = cluster.withClient(raft -> ClusterView.query(raft, cluster.timeout()));
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("GROUP", "LEADER", "REPLICAS"));
         PrintWriter out = spec.commandLine().getOut();
         for (GroupId group : view.groups()) {
             List<String> nodes = view.replicas().stream()
-                    .filter(replica -> replica.group().equals(group) && !view.isStranger(replica))
+                    .filter(replica -> replica.group().equals(group) && !view.isNonMember(replica))
                     .map(replica -> replica.node().value())
                     .toList();
             Optional<String> leader =
                     view.leader(group).map(replica -> replica.node().value());
             rows.add(List.of(group.value(), leader.orElse("-"), String.join(" ", nodes)));
-            answer.printJson(
+            format.printJson(
                     out,
                     () -> new JsonLine()
                             .put("group", group)
                             .put("leader", leader)
                             .put("replicas", nodes));
         }
-        (byNodes ? GroupMap.of(view) : StatusTable.aligned(rows)).forEach(row -> answer.printText(out, row));
+        (byNodes ? PlacementTable.of(view) : StatusTable.aligned(rows)).forEach(row -> format.printText(out, row));
         if (byNodes) {
-            answer.printText(out, GroupMap.LEGEND);
+            format.printText(out, PlacementTable.LEGEND);
         }
-        List<String> troubles = view.troubles();
-        troubles.forEach(spec.commandLine().getErr()::println);
-        return troubles.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+        List<String> problems = view.problems();
+        problems.forEach(spec.commandLine().getErr()::println);
+        return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 }

@@ -35,24 +35,22 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code members}: who takes part in a group, and to change that while it goes on. */
+/** {@code members}: lists the members of a group, or changes them online. */
 @Command(
         name = "members",
         description =
-                "Lists who takes part in the groups of a running cluster, or changes it while they go on. A node that is to"
-                        + " come must be up, with nothing but contact points in its settings. A change waits until it is"
-                        + " done; if it exits with 1 because it is under way, the group goes on with it by itself.",
+                "Lists the members of the groups of a running cluster, or changes them without downtime. A new node must be running, with only contact points in its configuration. A change waits until it is done; if it exits with 1 because it is still in progress, the group completes it on its own.",
         synopsisSubcommandLabel = "(list | add | remove | replace | promote)")
 public final class MembersCommand {
-    private static final String HEAD_OF_NODE = "NODE=HOST:PORT";
+    private static final String NODE_LABEL = "NODE=HOST:PORT";
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** Options that all changes have. */
-    static final class Changing {
+    /** The options that all membership changes share. */
+    static final class ChangeOptions {
         @Mixin
-        private OutputFormat answer = new OutputFormat();
+        private OutputFormat format = new OutputFormat();
 
         @Option(
                 names = "--wait",
@@ -63,7 +61,7 @@ public final class MembersCommand {
 
         @Option(
                 names = "--force",
-                description = "Change it although the nodes that are to decide don't answer as a majority just now.")
+                description = "Make the change even if a majority of the new voters does not respond.")
         private boolean force;
 
         @Option(names = "--yes", description = "Confirm a change that removes a majority of the voters.")
@@ -81,10 +79,10 @@ public final class MembersCommand {
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
-            description = "Lists the members of GROUP, or of all groups, as the log of whoever leads says.")
+            description = "Lists the members of GROUP, or of all groups, according to the leader's log.")
     int list(
-            @Mixin ClusterAccess cluster,
-            @Mixin OutputFormat answer,
+            @Mixin ClusterOptions cluster,
+            @Mixin OutputFormat format,
             @Parameters(
                             arity = "0..1",
                             paramLabel = AllGroups.LABEL,
@@ -93,7 +91,7 @@ public final class MembersCommand {
                             description = "Only this group. Default: all.")
                     @Nullable
                     GroupId group) {
-        ClusterView view = cluster.ask(raft -> ClusterView.ask(raft, cluster.timeout()));
+        ClusterView view = cluster.withClient(raft -> ClusterView.query(raft, cluster.timeout()));
         Collection<GroupId> groups =
                 group == null || AllGroups.areMeantBy(group, view) ? view.groups() : List.of(group);
         List<List<String>> rows = new ArrayList<>();
@@ -103,62 +101,67 @@ public final class MembersCommand {
         for (GroupId each : groups) {
             Optional<Replica> leader = view.leader(each);
             if (leader.isEmpty()) {
-                complain("Nobody that answers leads " + each + ". "
-                        + view.absenceOf(each).orElse("Look at \"status " + each + "\"."));
+                printError("No responding node leads " + each + ". "
+                        + view.notFoundMessage(each).orElse("See \"status " + each + "\"."));
                 exitCode = view.replicas().isEmpty() ? ExitCode.FAILED : ExitCode.NO_LEADER;
             }
             leader.ifPresent(found -> {
-                rows.addAll(rows(found, view.unheard(each)));
-                MembersJson.of(found, view.unheard(each)).forEach(member -> answer.printJson(out, () -> member));
+                rows.addAll(rows(found, view.unresponsiveMembers(each)));
+                MembersJson.of(found, view.unresponsiveMembers(each))
+                        .forEach(member -> format.printJson(out, () -> member));
             });
         }
-        StatusTable.aligned(rows).forEach(row -> answer.printText(out, row));
-        if (groups.isEmpty() && !view.troubles().isEmpty()) {
-            view.troubles().forEach(this::complain);
+        StatusTable.aligned(rows).forEach(row -> format.printText(out, row));
+        if (groups.isEmpty() && !view.problems().isEmpty()) {
+            view.problems().forEach(this::printError);
             exitCode = ExitCode.FAILED;
         }
         return exitCode;
     }
 
-    private static List<List<String>> rows(Replica leader, Set<NodeId> unheard) {
+    private static List<List<String>> rows(Replica leader, Set<NodeId> unresponsive) {
         Configuration configuration = leader.status().group().configuration();
         return configuration.members().entrySet().stream()
                 .map(entry -> List.of(
                         leader.group().value(),
                         entry.getKey().value(),
-                        part(configuration, entry.getKey()),
-                        entry.getValue().contact().orElse("as in the settings"),
+                        roleText(configuration, entry.getKey()),
+                        entry.getValue().contact().orElse("as configured"),
                         entry.getKey().equals(leader.node())
                                 ? "leads"
-                                : unheard.contains(entry.getKey()) ? "does not answer" : ""))
+                                : unresponsive.contains(entry.getKey()) ? "does not respond" : ""))
                 .toList();
     }
 
-    /** What {@code node} is in the group, and is on the way to be. */
-    static String part(Configuration present, NodeId node) {
-        boolean stays = present.voters().contains(node);
-        if (present.isJoint()) {
-            boolean was = present.outgoing().contains(node);
+    /**
+     * Returns the member's role, and the change in progress if there is one. The JSON values are derived from this
+     * text.
+     */
+    static String roleText(Configuration current, NodeId node) {
+        boolean stays = current.voters().contains(node);
+        if (current.isJoint()) {
+            boolean was = current.outgoing().contains(node);
             return stays ? (was ? "voter" : "voter, coming") : (was ? "voter, leaving" : "learner");
         }
-        boolean isTarget = present.target().isEmpty() ? stays : present.target().contains(node);
+        boolean isTarget = current.target().isEmpty() ? stays : current.target().contains(node);
         return stays ? (isTarget ? "voter" : "voter, leaving") : (isTarget ? "learner, to vote" : "learner");
     }
 
     @Command(
             name = "add",
             mixinStandardHelpOptions = true,
-            description = "Adds nodes to GROUP: each gets the log first and then votes.")
+            description = "Adds nodes to GROUP. Each catches up as a learner, and then becomes a voter.")
     int add(
-            @Mixin ClusterAccess cluster,
-            @Mixin Changing changing,
-            @Option(names = "--learner", description = "They are to get the log and decide nothing.") boolean learner,
+            @Mixin ClusterOptions cluster,
+            @Mixin ChangeOptions options,
+            @Option(names = "--learner", description = "Add them as learners, which receive the log but do not vote.")
+                    boolean learner,
             @Parameters(
                             index = "1",
                             arity = "1..*",
-                            paramLabel = HEAD_OF_NODE,
+                            paramLabel = NODE_LABEL,
                             converter = NewMemberArgument.Converter.class,
-                            description = "The nodes, and where they are reached.")
+                            description = "The nodes and their addresses.")
                     List<NewMemberArgument> nodes) {
         MembershipChange change = MembershipChange.NONE;
         for (NewMemberArgument node : nodes) {
@@ -167,13 +170,13 @@ public final class MembersCommand {
                     : change.adding(node.node(), node.member());
         }
         MembershipChange adding = change;
-        return run(cluster, changing, List.of(), isMember -> adding);
+        return run(cluster, options, List.of(), isMember -> adding);
     }
 
     @Command(name = "remove", mixinStandardHelpOptions = true, description = "Removes nodes from GROUP.")
     int remove(
-            @Mixin ClusterAccess cluster,
-            @Mixin Changing changing,
+            @Mixin ClusterOptions cluster,
+            @Mixin ChangeOptions options,
             @Parameters(
                             index = "1",
                             arity = "1..*",
@@ -181,16 +184,16 @@ public final class MembersCommand {
                             converter = NodeConverter.class,
                             description = "The nodes.")
                     List<NodeId> nodes) {
-        return run(cluster, changing, nodes, isMember -> each(nodes, isMember, MembershipChange::removing));
+        return run(cluster, options, nodes, isMember -> each(nodes, isMember, MembershipChange::removing));
     }
 
     @Command(
             name = "promote",
             mixinStandardHelpOptions = true,
-            description = "Has learners of GROUP vote, once they have the log.")
+            description = "Promotes learners of GROUP to voters, once they have caught up.")
     int promote(
-            @Mixin ClusterAccess cluster,
-            @Mixin Changing changing,
+            @Mixin ClusterOptions cluster,
+            @Mixin ChangeOptions options,
             @Parameters(
                             index = "1",
                             arity = "1..*",
@@ -198,30 +201,28 @@ public final class MembersCommand {
                             converter = NodeConverter.class,
                             description = "The nodes.")
                     List<NodeId> nodes) {
-        return run(cluster, changing, nodes, isMember -> each(nodes, isMember, MembershipChange::promoting));
+        return run(cluster, options, nodes, isMember -> each(nodes, isMember, MembershipChange::promoting));
     }
 
     @Command(
             name = "replace",
             mixinStandardHelpOptions = true,
             description =
-                    "Replaces nodes of GROUP by others, all in one change: none leaves before all who come have the"
-                            + " log.")
+                    "Replaces nodes of GROUP in one change. No node is removed before all new ones have caught up.")
     int replace(
-            @Mixin ClusterAccess cluster,
-            @Mixin Changing changing,
+            @Mixin ClusterOptions cluster,
+            @Mixin ChangeOptions options,
             @Parameters(
                             index = "1",
                             arity = "1..*",
                             paramLabel = "OLD=NEW=HOST:PORT",
                             converter = Replacement.Converter.class,
                             description =
-                                    "Who leaves, who comes instead, and where that is reached. If it is the same node, it"
-                                            + " stays, and is reached there.")
+                                    "The old node, the new node, and the new node's address. If both are the same node, only its address changes.")
                     List<Replacement> replacements) {
         return run(
                 cluster,
-                changing,
+                options,
                 replacements.stream().map(Replacement::leaving).toList(),
                 isMember -> {
                     MembershipChange change = MembershipChange.NONE;
@@ -229,8 +230,8 @@ public final class MembersCommand {
                         if (isMember.test(each.leaving())) {
                             change = change.replacing(
                                     each.leaving(),
-                                    each.newcomer().node(),
-                                    each.newcomer().member());
+                                    each.newMember().node(),
+                                    each.newMember().member());
                         }
                     }
                     return change;
@@ -250,49 +251,53 @@ public final class MembersCommand {
     }
 
     /**
-     * @param members the present members that the change is about; empty if it only adds nodes
-     * @param changes gives the change for a group, restricted to the nodes that are its members
+     * Runs a change, and returns the exit code.
+     *
+     * @param members the current members that the change affects; empty if it only adds nodes
+     * @param changes returns the change for a group, restricted to the nodes that are its members
      */
     private int run(
-            ClusterAccess cluster,
-            Changing changing,
+            ClusterOptions cluster,
+            ChangeOptions options,
             List<NodeId> members,
             Function<Predicate<NodeId>, MembershipChange> changes) {
-        Duration wait = cluster.seconds("--wait", changing.waitSeconds);
-        GroupId group = changing.group;
+        Duration wait = cluster.seconds("--wait", options.waitSeconds);
+        GroupId group = options.group;
         MembershipChange change = changes.apply(node -> true);
-        return cluster.ask(raft -> {
+        return cluster.withClient(raft -> {
             CompletableFuture<ClusterView> all = CompletableFuture.supplyAsync(
-                    () -> ClusterView.ask(raft, cluster.timeout()), MembersCommand::inBackground);
+                    () -> ClusterView.query(raft, cluster.timeout()), MembersCommand::inBackground);
             if (group.equals(AllGroups.NAME) && AllGroups.areMeantBy(group, all.join())) {
-                return runForAll(raft, changing, wait, all.join(), members, changes);
+                return runForAll(raft, options, wait, all.join(), members, changes);
             } else if (!change.removed().isEmpty()) {
                 all.join(); // Asks the leaving nodes while the group still knows their addresses.
             }
-            CompletableFuture<MembershipOutcome> changed = begin(raft, changing, group, change, wait, all::join);
-            // A name that nobody knows is not waited for: while the one looks for a leader, the other looks for the
-            // group.
-            CompletableFuture<Optional<String>> unknown = all.handle((view, failure) ->
-                    view != null && view.absent().isEmpty() ? view.absenceOf(group) : Optional.<String>empty());
+            CompletableFuture<MembershipOutcome> changed = startChange(raft, options, group, change, wait, all::join);
+            // Looks up the group while the change looks for a leader, so that an unknown name fails without waiting for
+            // the timeout.
+            CompletableFuture<Optional<String>> unknown = all.handle(
+                    (view, failure) -> view != null && view.unresponsive().isEmpty()
+                            ? view.notFoundMessage(group)
+                            : Optional.<String>empty());
             CompletableFuture.anyOf(
                             changed,
-                            unknown.thenCompose(words -> words.isPresent()
-                                    ? CompletableFuture.completedFuture(words)
-                                    : changed.thenApply(outcome -> words)))
+                            unknown.thenCompose(message -> message.isPresent()
+                                    ? CompletableFuture.completedFuture(message)
+                                    : changed.thenApply(outcome -> message)))
                     .join();
             if (!changed.isDone()) {
-                return nobodyHas(changing, unknown.join());
+                return reportUnknownGroup(options, unknown.join());
             }
             String removed = change.removed().isEmpty()
                     ? ""
-                    : new FormerMembers(Set.of(group), all.join()).inWords(change.removed());
-            return told(changing, group, change, changed.join(), removed);
+                    : new FormerMembers(Set.of(group), all.join()).advice(change.removed());
+            return report(options, group, change, changed.join(), removed);
         });
     }
 
     private int runForAll(
             Raft raft,
-            Changing changing,
+            ChangeOptions options,
             Duration wait,
             ClusterView view,
             List<NodeId> members,
@@ -302,40 +307,40 @@ public final class MembersCommand {
         int exitCode = AllGroups.forEach(view, members, spec.commandLine().getErr(), group -> {
             MembershipChange change = changes.apply(node -> AllGroups.mayHave(view, group, node));
             MembershipOutcome outcome =
-                    begin(raft, changing, group, change, wait, () -> view).join();
+                    startChange(raft, options, group, change, wait, () -> view).join();
             if (outcome.result() == MembershipOutcome.Result.DONE) {
                 done.add(group);
                 removed.addAll(change.removed());
             }
-            return told(changing, group, change, outcome, "");
+            return report(options, group, change, outcome, "");
         });
         if (!removed.isEmpty()) {
-            changing.answer.printText(
+            options.format.printText(
                     spec.commandLine().getOut(),
-                    new FormerMembers(done, view).inWords(removed).strip());
+                    new FormerMembers(done, view).advice(removed).strip());
         }
         return exitCode;
     }
 
-    private CompletableFuture<MembershipOutcome> begin(
+    private CompletableFuture<MembershipOutcome> startChange(
             Raft raft,
-            Changing changing,
+            ChangeOptions options,
             GroupId group,
             MembershipChange change,
             Duration wait,
             Supplier<ClusterView> view) {
-        Optional<String> unconfirmed = changing.isConfirmed || change.removed().isEmpty()
+        Optional<String> unconfirmed = options.isConfirmed || change.removed().isEmpty()
                 ? Optional.empty()
-                : new GroupVerdicts(view.get()).majorityRemoval(group, change);
+                : new GroupChecks(view.get()).majorityRemoval(group, change);
         if (unconfirmed.isPresent()) {
             return CompletableFuture.completedFuture(new MembershipOutcome(
                     MembershipOutcome.Result.REFUSED, view.get().members(group), unconfirmed.get()));
         }
         try {
             return raft.operations()
-                    .changeMembers(group.value(), changing.force ? change.byForce() : change, wait)
+                    .changeMembers(group.value(), options.force ? change.byForce() : change, wait)
                     .toCompletableFuture();
-        } catch (IllegalArgumentException e) { // An address is none.
+        } catch (IllegalArgumentException e) { // An address is invalid.
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
     }
@@ -346,31 +351,36 @@ public final class MembersCommand {
         thread.start();
     }
 
-    private int nobodyHas(Changing changing, Optional<String> words) {
-        GroupId group = changing.group;
-        tell(changing, group, MembershipOutcome.of(MembershipOutcome.Result.NOT_LEADER, words.orElse("")));
-        complain("Nobody that answers leads " + group + ". " + words.orElse("") + " Nothing has changed.");
+    private int reportUnknownGroup(ChangeOptions options, Optional<String> message) {
+        GroupId group = options.group;
+        printJson(options, group, MembershipOutcome.of(MembershipOutcome.Result.NOT_LEADER, message.orElse("")));
+        printError("No responding node leads " + group + ". " + message.orElse("") + " Nothing has changed.");
         return ExitCode.NO_LEADER;
     }
 
-    private void tell(Changing changing, GroupId group, MembershipOutcome outcome) {
-        changing.answer.printJson(spec.commandLine().getOut(), () -> MembersJson.of(group, outcome));
+    private void printJson(ChangeOptions options, GroupId group, MembershipOutcome outcome) {
+        options.format.printJson(spec.commandLine().getOut(), () -> MembersJson.of(group, outcome));
     }
 
-    /** @param removed printed after a change that is done: what may become of the nodes that were removed */
-    private int told(
-            Changing changing, GroupId group, MembershipChange change, MembershipOutcome outcome, String removed) {
-        tell(changing, group, outcome);
-        String which = group.equals(changing.group) ? "" : group + ": ";
+    /**
+     * Prints the outcome, and returns the exit code.
+     *
+     * @param removed the advice about removed nodes, printed if the change is done
+     */
+    private int report(
+            ChangeOptions options, GroupId group, MembershipChange change, MembershipOutcome outcome, String removed) {
+        printJson(options, group, outcome);
+        String which = group.equals(options.group) ? "" : group + ": ";
         switch (outcome.result()) {
-            case DONE -> changing.answer.printText(spec.commandLine().getOut(), done(group, change, outcome) + removed);
+            case DONE -> options.format.printText(spec.commandLine().getOut(), done(group, change, outcome) + removed);
             case UNDER_WAY ->
-                complain("Begun, and not done yet; " + group + " goes on with it by itself. " + outcome.reason()
-                        + " Look at \"members list " + group + "\".");
+                printError("Still in progress; " + group + " completes the change on its own. " + outcome.reason()
+                        + " See \"members list " + group + "\".");
             case REFUSED, BUSY ->
-                complain(which + "Refused, and nothing has changed: " + outcome.reason() + nearest(change, outcome));
-            case LOST -> complain(outcome.reason());
-            case NOT_LEADER -> complain(outcome.reason() + " Nothing has changed. Look at \"status " + group + "\".");
+                printError(
+                        which + "Refused, and nothing has changed: " + outcome.reason() + suggestion(change, outcome));
+            case LOST -> printError(outcome.reason());
+            case NOT_LEADER -> printError(outcome.reason() + " Nothing has changed. See \"status " + group + "\".");
         }
         return switch (outcome.result()) {
             case DONE -> ExitCode.OK;
@@ -379,8 +389,8 @@ public final class MembersCommand {
         };
     }
 
-    /** Who is likely to be meant by a node that is to leave or to vote, and is no member. */
-    private static String nearest(MembershipChange change, MembershipOutcome outcome) {
+    /** Suggests a member's name if a node to remove or promote is not a member. */
+    private static String suggestion(MembershipChange change, MembershipOutcome outcome) {
         List<String> members = outcome.configuration().stream()
                 .flatMap(configuration -> configuration.members().keySet().stream())
                 .map(NodeId::value)
@@ -395,17 +405,17 @@ public final class MembersCommand {
     }
 
     private static String done(GroupId group, MembershipChange change, MembershipOutcome outcome) {
-        String members = outcome.configuration().map(Configuration::toString).orElse("as they were to be");
+        String members = outcome.configuration().map(Configuration::toString).orElse("as requested");
         String moved = change.removed().isEmpty()
                 ? change.voters().entrySet().stream()
                         .flatMap(voter -> voter.getValue().contact().stream()
-                                .map(contact -> " " + voter.getKey() + " is reached at " + contact + "."))
+                                .map(contact -> " The address of " + voter.getKey() + " is " + contact + "."))
                         .collect(Collectors.joining())
                 : "";
         return "The voters of " + group + " are " + members + "." + moved;
     }
 
-    private void complain(String words) {
-        spec.commandLine().getErr().println(words);
+    private void printError(String message) {
+        spec.commandLine().getErr().println(message);
     }
 }

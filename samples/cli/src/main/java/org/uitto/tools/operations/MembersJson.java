@@ -10,17 +10,17 @@ import org.uitto.replicated.MembershipOutcome;
 import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.operations.ClusterView.Replica;
 
-/** Members and their changes for programs. */
+/** Renders members and membership changes as JSON. */
 final class MembersJson {
     private MembersJson() {}
 
-    /** A line for each member of the group that {@code leader} leads. */
-    static List<JsonLine> of(Replica leader, Set<NodeId> unheard) {
+    /** Returns one line for each member of the leader's group. */
+    static List<JsonLine> of(Replica leader, Set<NodeId> unresponsive) {
         Configuration configuration = leader.status().group().configuration();
         return configuration.members().entrySet().stream()
                 .map(member -> {
-                    String[] part =
-                            MembersCommand.part(configuration, member.getKey()).split(", ", 2);
+                    String[] part = MembersCommand.roleText(configuration, member.getKey())
+                            .split(", ", 2);
                     return new JsonLine()
                             .put("group", leader.group())
                             .put("node", member.getKey())
@@ -28,12 +28,12 @@ final class MembersJson {
                             .put("change", part.length == 1 ? null : part[1].replace(' ', '-'))
                             .put("contact", member.getValue().contact())
                             .put("leads", member.getKey().equals(leader.node()))
-                            .put("answers", !unheard.contains(member.getKey()));
+                            .put("answers", !unresponsive.contains(member.getKey()));
                 })
                 .toList();
     }
 
-    /** What came of a change. */
+    /** Returns the outcome of a change. */
     static JsonLine of(GroupId group, MembershipOutcome outcome) {
         Optional<Configuration> members = outcome.configuration();
         return new JsonLine()

@@ -4,7 +4,7 @@ import org.uitto.log.NodeId;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads the id of a node from the command line. */
+/** Parses a node id from the command line. */
 final class NodeConverter implements ITypeConverter<NodeId> {
     @Override
     public NodeId convert(String text) {

@@ -22,27 +22,26 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code recover}: lets groups go on after most of their nodes were lost for good. */
+/** {@code recover}: recovers groups that have permanently lost a majority of their nodes. */
 @Command(
         name = "recover",
         description =
-                "Lets GROUP, or every group, go on after more than half of its nodes were lost for good, with what the"
-                        + " others have. Without --yes it only says what they have, and what would be lost.")
+                "Recovers GROUP, or all groups, from the surviving nodes' data after a majority of the nodes is permanently lost. Without --yes it only prints what the survivors have, and what would be lost.")
 public final class RecoverCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private ClusterAccess cluster = new ClusterAccess();
+    private ClusterOptions cluster = new ClusterOptions();
 
     @Mixin
-    private OutputFormat answer = new OutputFormat();
+    private OutputFormat format = new OutputFormat();
 
     @Parameters(
             index = "0",
             paramLabel = "GROUP|all",
             completionCandidates = AllGroups.class,
-            description = "The group; \"all\" for all groups of the nodes that are left.")
+            description = "The group; \"all\" for all groups of the surviving nodes.")
     private String group = "";
 
     @Option(
@@ -51,34 +50,33 @@ public final class RecoverCommand implements Callable<Integer> {
             paramLabel = "NODE",
             converter = NodeConverter.class,
             description =
-                    "The nodes that are gone for good, with commas between them. They can never come back to the group with"
-                            + " their data.")
+                    "The permanently lost nodes, separated by commas. They can never rejoin the group with their data.")
     private @Nullable List<NodeId> lost;
 
-    @Option(names = "--yes", description = "Do it.")
+    @Option(names = "--yes", description = "Execute the recovery.")
     private boolean yes;
 
     @Option(
             names = "--wait",
             defaultValue = "60",
             paramLabel = "SECONDS",
-            description = "How long to wait for each group until it is done. Default: ${DEFAULT-VALUE} s.")
+            description = "How long to wait for each group's recovery. Default: ${DEFAULT-VALUE} s.")
     private double waitSeconds = 60;
 
     @Override
     public Integer call() {
-        return cluster.ask(raft -> {
+        return cluster.withClient(raft -> {
             Set<String> groups = new TreeSet<>();
             if (group.equals("all")) {
-                ClusterView.ask(raft, cluster.timeout()).groups().stream()
+                ClusterView.query(raft, cluster.timeout()).groups().stream()
                         .map(GroupId::value)
                         .forEach(groups::add);
             } else {
                 groups.add(new GroupConverter().convert(group).value());
             }
             if (groups.isEmpty()) {
-                complain("No node answers at any of " + raft.operations().contacts()
-                        + ". Start those that are left first.");
+                printError("No node responds at any of " + raft.operations().contacts()
+                        + ". Start the surviving nodes first.");
                 return ExitCode.FAILED;
             }
             return recover(raft, groups);
@@ -93,7 +91,7 @@ public final class RecoverCommand implements Callable<Integer> {
                         : recovery.plan(group, named, cluster.timeout()).thenApply(List::of))
                 .toCompletableFuture()
                 .join();
-        if (!answer.isJson()) {
+        if (!format.isJson()) {
             plans.forEach(plan -> RecoveryText.print(out(), plan));
         }
         boolean isOk =
@@ -102,14 +100,14 @@ public final class RecoverCommand implements Callable<Integer> {
         List<RecoveryPlan> possible =
                 plans.stream().filter(plan -> plan.obstacle().isEmpty()).collect(Collectors.toList());
         plans.forEach(plan -> plan.obstacle().ifPresent(reason -> {
-            tell(plan, plan.healthy() ? "healthy" : "refused", reason);
-            complain(plan.actor()
+            printJson(plan, plan.healthy() ? "healthy" : "refused", reason);
+            printError(plan.actor()
                     + (plan.healthy() ? ": nothing has changed. " : ": refused, and nothing has changed. ")
                     + reason);
         }));
         if (!yes && !possible.isEmpty()) {
-            possible.forEach(plan -> tell(plan, "preview", ""));
-            answer.printText(
+            possible.forEach(plan -> printJson(plan, "preview", ""));
+            format.printText(
                     out(),
                     "Nothing was changed. Copy the data folders of these nodes first, if you can. To do this, run it again with --yes.");
             return isOk ? ExitCode.OK : ExitCode.FAILED;
@@ -120,12 +118,12 @@ public final class RecoverCommand implements Callable<Integer> {
                     .join();
             isUnknown |= outcome.result() == RecoveryOutcome.Result.UNKNOWN;
             isOk &= outcome.result() == RecoveryOutcome.Result.DONE;
-            tell(plan, StatusTable.inWords(outcome.result()), outcome.reason());
+            printJson(plan, StatusTable.inWords(outcome.result()), outcome.reason());
             switch (outcome.result()) {
-                case DONE -> answer.printText(out(), RecoveryText.done(plan));
-                case PARTLY_DONE -> complain(plan.actor() + " goes on, and not all is done. " + outcome.reason());
-                case REFUSED -> complain(plan.actor() + ": refused, and nothing has changed. " + outcome.reason());
-                case UNKNOWN -> complain(plan.actor() + ": " + outcome.reason());
+                case DONE -> format.printText(out(), RecoveryText.done(plan));
+                case PARTLY_DONE -> printError(plan.actor() + " is partly recovered. " + outcome.reason());
+                case REFUSED -> printError(plan.actor() + ": refused, and nothing has changed. " + outcome.reason());
+                case UNKNOWN -> printError(plan.actor() + ": " + outcome.reason());
             }
         }
         if (isUnknown) {
@@ -134,15 +132,15 @@ public final class RecoverCommand implements Callable<Integer> {
         return isOk ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    private void tell(RecoveryPlan plan, String result, String reason) {
-        answer.printJson(out(), () -> RecoveryJson.of(plan, result, reason));
+    private void printJson(RecoveryPlan plan, String result, String reason) {
+        format.printJson(out(), () -> RecoveryJson.of(plan, result, reason));
     }
 
     private PrintWriter out() {
         return spec.commandLine().getOut();
     }
 
-    private void complain(String words) {
-        spec.commandLine().getErr().println(words);
+    private void printError(String text) {
+        spec.commandLine().getErr().println(text);
     }
 }

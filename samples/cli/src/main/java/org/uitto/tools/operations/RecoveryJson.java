@@ -5,7 +5,7 @@ import org.uitto.recovery.RecoveryPlan;
 import org.uitto.recovery.RecoveryPlan.Survivor;
 import org.uitto.tools.commandline.JsonLine;
 
-/** What is left of a group, what would be lost, and what came of it, for programs. */
+/** Renders a recovery plan and its result as JSON. */
 final class RecoveryJson {
     private RecoveryJson() {}
 

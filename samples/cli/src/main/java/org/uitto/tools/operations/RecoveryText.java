@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import org.uitto.recovery.RecoveryPlan;
 import org.uitto.recovery.RecoveryPlan.Survivor;
 
-/** What is left of a group, and what would be lost, in words for operators. */
+/** Renders a recovery plan as text: what the survivors have, and what would be lost. */
 final class RecoveryText {
     private RecoveryText() {}
 
@@ -23,23 +23,23 @@ final class RecoveryText {
         }
         Survivor best = plan.best().get();
         if (plan.unfinished()) {
-            out.println(plan.actor() + ": has begun again with the data of " + best.node() + ", and " + nodes(plan)
-                    + " have yet to be one group. Nothing more is lost by that.");
+            out.println(plan.actor() + ": was already recovered with the data of " + best.node() + ", but "
+                    + nodes(plan) + " are not yet one group. Completing this loses nothing more.");
             return;
         }
-        out.println(plan.actor() + ": certainly kept is what was acknowledged up to entry " + best.commitIndex()
-                + writtenAt(plan.committedWritten()) + ".");
+        out.println(plan.actor() + ": everything acknowledged up to entry " + best.commitIndex()
+                + writtenAt(plan.committedWritten()) + " is kept.");
         if (best.last().index() > best.commitIndex()) {
             out.println(plan.actor() + ": entries up to " + best.last().index() + writtenAt(plan.lastWritten())
-                    + " are there too, and take effect; others may have been acknowledged in their place.");
+                    + " also take effect; others may have been acknowledged in their place.");
         }
-        out.println(plan.actor() + ": LOST is whatever else was acknowledged.");
-        out.println(plan.actor() + ": it would go on with the data of " + best.node() + " and the nodes " + nodes(plan)
-                + ", and without " + new TreeSet<>(plan.lost()) + " for ever.");
+        out.println(plan.actor() + ": anything else that was acknowledged is LOST.");
+        out.println(plan.actor() + ": it would continue with the data of " + best.node() + " and the nodes "
+                + nodes(plan) + ", and permanently without " + new TreeSet<>(plan.lost()) + ".");
     }
 
     private static String writtenAt(Optional<Instant> time) {
-        return time.map(at -> ", written at " + at).orElse("");
+        return time.map(at -> " (written at " + at + ")").orElse("");
     }
 
     private static List<String> nodes(RecoveryPlan plan) {
@@ -47,7 +47,7 @@ final class RecoveryText {
     }
 
     static String done(RecoveryPlan plan) {
-        return plan.actor() + " goes on with " + nodes(plan) + ". Add nodes until it has three again: \"members add "
-                + plan.actor() + " NODE=HOST:PORT\".";
+        return plan.actor() + " is recovered with " + nodes(plan)
+                + ". Add nodes until it has three again: \"members add " + plan.actor() + " NODE=HOST:PORT\".";
     }
 }

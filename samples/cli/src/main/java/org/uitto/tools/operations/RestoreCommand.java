@@ -30,58 +30,55 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code restore}: begins a new cluster with a backup. */
+/** {@code restore}: bootstraps a new cluster from a backup. */
 @Command(
         name = "restore",
         description =
-                "Begins a new cluster with a backup: writes the data of its first node, which is stopped and has none. The"
-                        + " other nodes are started with nothing, and get theirs from it.")
+                "Bootstraps a new cluster from a backup: writes the data of its first node, which must be stopped and empty. The other nodes start empty, and replicate from it.")
 public final class RestoreCommand implements Callable<Integer> {
-    /** Five bytes each, for each group, on every node until its next snapshot. */
-    private static final int MOST_SKIPPED = 20_000_000;
+    /** Each skipped index takes five bytes per group on every node, until its next snapshot. */
+    private static final int MAX_SKIPPED = 20_000_000;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private OutputFormat answer = new OutputFormat();
+    private OutputFormat format = new OutputFormat();
 
     @Parameters(
             paramLabel = "FILE",
-            description = "The backup, with those that it goes on from beside it; or a pipe, \"-\" for standard input.")
+            description = "The backup, with its base backups in the same folder; or a pipe, \"-\" for standard input.")
     private Path file = Path.of("");
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "The settings of the first node of the new cluster, such as config/node-a.conf."
+            description = "The configuration of the first node of the new cluster, such as config/node-a.conf."
                     + EnvironmentSettings.DEFAULT)
     private @Nullable Path config;
 
-    @Option(names = "--preview", description = "Check the backup and say what is in it, and change nothing.")
+    @Option(names = "--preview", description = "Verify the backup and print its contents, without changing anything.")
     private boolean preview;
 
     @Option(
             names = "--members",
             paramLabel = "GROUP=NODE,...",
             description =
-                    "Which nodes of the new cluster are to have a group, if not all; \"all=NODE,...\" for every group that is not"
-                            + " named. Run it on the first of them, with its settings.")
+                    "The members of a group in the new cluster, if not all nodes; \"all=NODE,...\" for every group that is not listed. Run the command on the first of them, with its configuration.")
     private Map<String, String> members = new TreeMap<>();
 
     @Option(
             names = "--skip",
             paramLabel = "ENTRIES",
             description =
-                    "How many entries the former cluster may have written to a group since the backup. Stored offsets that name no history are recognized as lost only within this range."
-                            + " Default: as many as it had until then, from 10,000 to 1,000,000.")
+                    "The maximum number of entries that the original cluster may have written to a group since the backup. Stored offsets that do not identify their history are recognized as lost only within this range. Default: as many as the backup has, from 10,000 to 1,000,000.")
     private @Nullable Integer skipped;
 
     private RestoreChoice choice() {
         Integer skip = skipped;
-        if (skip != null && (skip < 0 || skip > MOST_SKIPPED)) {
+        if (skip != null && (skip < 0 || skip > MAX_SKIPPED)) {
             throw new ParameterException(
-                    spec.commandLine(), "--skip: from 0 to " + MOST_SKIPPED + ", not " + skip + ".");
+                    spec.commandLine(), "--skip: from 0 to " + MAX_SKIPPED + ", not " + skip + ".");
         }
         Map<String, Set<String>> named = new TreeMap<>();
         members.forEach((name, nodes) -> named.put(name, new TreeSet<>(List.of(nodes.split(",", -1)))));
@@ -92,7 +89,8 @@ public final class RestoreCommand implements Callable<Integer> {
     public Integer call() {
         if (!preview && config == null && !EnvironmentSettings.areGiven()) {
             throw new ParameterException(
-                    spec.commandLine(), "Missing: --config, the settings of the node to restore to; or --preview.");
+                    spec.commandLine(),
+                    "Missing: --config, the configuration of the node to restore to; or --preview.");
         }
         if (!BackupPipe.isPipe(file)) {
             return restore(null);
@@ -120,10 +118,10 @@ public final class RestoreCommand implements Callable<Integer> {
         try {
             BackupChain backup = read(pipe);
             if (preview) {
-                if (!answer.isJson()) {
+                if (!format.isJson()) {
                     BackupText.print(spec.commandLine().getOut(), backup);
                 }
-                answer.printJson(spec.commandLine().getOut(), () -> BackupJson.preview(backup));
+                format.printJson(spec.commandLine().getOut(), () -> BackupJson.preview(backup));
                 return ExitCode.OK;
             }
             Config settings = EnvironmentSettings.ofNode(spec, config);
@@ -134,35 +132,35 @@ public final class RestoreCommand implements Callable<Integer> {
                     .toList();
             int count = restored.actors().size();
             PrintWriter out = spec.commandLine().getOut();
-            answer.printJson(out, () -> BackupJson.restored(restored, others));
-            answer.printText(
+            format.printJson(out, () -> BackupJson.restored(restored, others));
+            format.printText(
                     out,
                     "Restored " + count + (count == 1 ? " group" : " groups") + " to node " + restored.node()
                             + ". Start it"
                             + (others.isEmpty() ? "." : ", and " + others + " with empty data folders."));
             if (!restored.folders().isEmpty()) {
                 Path log = restored.folders().get(restored.folders().size() - 1);
-                answer.printText(
+                format.printText(
                         out,
-                        "When it starts it has to say \"data in " + log
-                                + "\". If not, stop all nodes at once: it was started from another folder, and has nothing.");
+                        "At startup it must print \"data in " + log
+                                + "\". If it does not, stop all nodes at once: it was started from another folder, and has no data.");
             }
             restored.elsewhere()
                     .forEach(
-                            (name, first) -> answer.printText(
+                            (name, first) -> format.printText(
                                     out,
-                                    name + " begins on node " + first
-                                            + ": restore it there too, with the settings of that node, before any node is started."));
+                                    name + " must be restored on node " + first
+                                            + ": restore it there too, with the configuration of that node, before any node is started."));
             return ExitCode.OK;
         } catch (IOException e) {
             String reason = pipe != null && e instanceof UnusableBackupException
                     ? BackupText.reason(e).replace(pipe.file().toString(), "The input")
                     : BackupText.reason(e);
-            answer.printJson(spec.commandLine().getOut(), () -> BackupJson.refused(reason));
+            format.printJson(spec.commandLine().getOut(), () -> BackupJson.refused(reason));
             spec.commandLine().getErr().println("Nothing was restored. " + reason);
             return ExitCode.REFUSED;
         } catch (SettingsRefused e) {
-            answer.printJson(spec.commandLine().getOut(), () -> BackupJson.refused(BackupText.reason(e)));
+            format.printJson(spec.commandLine().getOut(), () -> BackupJson.refused(BackupText.reason(e)));
             throw e;
         }
     }

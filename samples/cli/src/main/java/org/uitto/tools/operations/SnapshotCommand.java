@@ -33,7 +33,7 @@ public final class SnapshotCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private ClusterAccess cluster = new ClusterAccess();
+    private ClusterOptions cluster = new ClusterOptions();
 
     @Mixin
     private OutputFormat answer = new OutputFormat();
@@ -56,8 +56,8 @@ public final class SnapshotCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return cluster.ask(raft -> {
-            ClusterView all = ClusterView.ask(raft, cluster.timeout());
+        return cluster.withClient(raft -> {
+            ClusterView all = ClusterView.query(raft, cluster.timeout());
             if (!AllGroups.areMeantBy(named, all)) {
                 return take(raft, all, named, "");
             }
@@ -76,7 +76,7 @@ public final class SnapshotCommand implements Callable<Integer> {
                 .filter(replica -> node == null || replica.node().equals(node))
                 .toList();
         if (replicas.isEmpty()) {
-            String reason = all.absenceOf(group)
+            String reason = all.notFoundMessage(group)
                     .orElseGet(() -> "No replica of " + group + (node == null ? "" : " on node " + node) + " answers. "
                             + members(view, group));
             tell(group, node, "no-answer", Optional.empty(), reason);
@@ -100,7 +100,7 @@ public final class SnapshotCommand implements Callable<Integer> {
 
     /** How many members were not there to be asked; each is named. */
     private int missed(ClusterView view, GroupId group, String prefix) {
-        Set<NodeId> unheard = view.unheard(group);
+        Set<NodeId> unheard = view.unresponsiveMembers(group);
         unheard.forEach(each -> {
             tell(group, each, "no-answer", Optional.empty(), "");
             complain(prefix + "node " + each + ": does not answer, and has taken no snapshot.");

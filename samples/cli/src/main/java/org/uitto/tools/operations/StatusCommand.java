@@ -40,7 +40,7 @@ public final class StatusCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private ClusterAccess cluster = new ClusterAccess();
+    private ClusterOptions cluster = new ClusterOptions();
 
     @Parameters(
             arity = "0..1",
@@ -75,13 +75,13 @@ public final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Duration interval = cluster.seconds("--interval", intervalSeconds);
-        return cluster.ask(raft -> {
-            ClusterInquiry inquiry = ClusterInquiry.of(raft);
+        return cluster.withClient(raft -> {
+            ClusterStatusQuery inquiry = ClusterStatusQuery.of(raft);
             return watch ? watch(raft, inquiry, interval) : look(raft, inquiry);
         });
     }
 
-    private int watch(Raft raft, ClusterInquiry inquiry, Duration interval) {
+    private int watch(Raft raft, ClusterStatusQuery inquiry, Duration interval) {
         int exitCode = look(raft, inquiry);
         for (int looked = 1; looked != times; looked++) {
             LinePrinter.checkIsHeard(spec.commandLine().getOut());
@@ -96,19 +96,17 @@ public final class StatusCommand implements Callable<Integer> {
         return exitCode;
     }
 
-    private int look(Raft raft, ClusterInquiry inquiry) {
-        ClusterView all = inquiry.look(contact -> cluster.timeout()).view();
+    private int look(Raft raft, ClusterStatusQuery inquiry) {
+        ClusterView all = inquiry.sample(contact -> cluster.timeout()).view();
         GroupId group = named == null || AllGroups.areMeantBy(named, all) ? null : named;
         ClusterView view = group == null ? all : all.of(group);
         PrintWriter out = spec.commandLine().getOut();
-        List<String> troubles = new ArrayList<>(view.troubles());
+        List<String> troubles = new ArrayList<>(view.problems());
         if (group != null) {
-            all.absenceOf(group).ifPresent(troubles::add);
+            all.notFoundMessage(group).ifPresent(troubles::add);
         }
         List<String> remarks = remarks(raft.operations().certificates(), view);
-        new GroupVerdicts(view)
-                .missingVoters(raft.operations().expectedVoters())
-                .ifPresent(remarks::add);
+        new GroupChecks(view).missingVoters(raft.operations().expectedVoters()).ifPresent(remarks::add);
         Set<Object> now = timeless(view);
         now.addAll(troubles);
         now.addAll(remarks);
@@ -120,7 +118,7 @@ public final class StatusCommand implements Callable<Integer> {
                             replica,
                             raft.operations().connections(),
                             Optional.ofNullable(ends.get(replica.contact())))));
-            view.absent().stream()
+            view.unresponsive().stream()
                     .filter(contact -> !printed.contains(contact))
                     .forEach(contact -> out.println(StatusJson.absent(contact)));
             Stream.concat(troubles.stream(), remarks.stream())
@@ -141,7 +139,7 @@ public final class StatusCommand implements Callable<Integer> {
     /** What is to be said of certificates: why nodes can't be reached with them, and which end soon. */
     private static List<String> remarks(Certificates certificates, ClusterView view) {
         List<String> remarks = new ArrayList<>();
-        view.absent()
+        view.unresponsive()
                 .forEach(contact -> certificates
                         .obstacle(contact)
                         .ifPresent(reason -> remarks.add("No connection to " + contact + ": " + reason + ".")));
@@ -150,8 +148,8 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private static Set<Object> timeless(ClusterView view) {
-        Set<Object> all = new HashSet<>(view.absent());
-        all.addAll(view.strangers());
+        Set<Object> all = new HashSet<>(view.unresponsive());
+        all.addAll(view.staleContacts());
         view.replicas().forEach(replica -> all.add(timeless(replica)));
         return all;
     }

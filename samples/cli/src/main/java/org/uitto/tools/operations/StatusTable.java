@@ -38,7 +38,7 @@ final class StatusTable {
         rows.add(
                 Stream.concat(HEAD.stream(), Stream.of("(" + connections + ")")).toList());
         view.replicas()
-                .forEach(replica -> rows.add(row(replica, view.asSeenByLeader(replica), view.isStranger(replica))));
+                .forEach(replica -> rows.add(row(replica, view.asSeenByLeader(replica), view.isNonMember(replica))));
         List<String> lines = new ArrayList<>(aligned(rows));
         lines.addAll(troubles);
         lines.addAll(view.advice());

@@ -34,7 +34,7 @@ public final class TopCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private ClusterAccess cluster = new ClusterAccess();
+    private ClusterOptions cluster = new ClusterOptions();
 
     @Option(
             names = "--interval",
@@ -64,8 +64,8 @@ public final class TopCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Duration interval = cluster.seconds("--interval", intervalSeconds);
-        return cluster.ask(raft -> {
-            TopPoller looks = new TopPoller(ClusterInquiry.of(raft), cluster.timeout(), interval);
+        return cluster.withClient(raft -> {
+            TopPoller looks = new TopPoller(ClusterStatusQuery.of(raft), cluster.timeout(), interval);
             Optional<FullScreen> terminal = FullScreen.open(spec.commandLine().getOut());
             if (terminal.isEmpty()) {
                 looks.next(); // How much is written takes two.

@@ -14,14 +14,14 @@ import java.util.concurrent.TimeUnit;
 final class TopPoller {
     private static final Duration SHORT = Duration.ofSeconds(1);
 
-    private final ClusterInquiry inquiry;
+    private final ClusterStatusQuery inquiry;
     private final Duration timeout;
     private final Duration shorter;
     private final Duration interval;
     private Optional<ClusterSample> last = Optional.empty();
     private long lastNanos;
 
-    TopPoller(ClusterInquiry inquiry, Duration timeout, Duration interval) {
+    TopPoller(ClusterStatusQuery inquiry, Duration timeout, Duration interval) {
         this.inquiry = inquiry;
         this.timeout = timeout;
         this.shorter = Collections.min(List.of(timeout, Collections.max(List.of(interval, SHORT))));
@@ -33,8 +33,8 @@ final class TopPoller {
         if (last.isPresent()) {
             sleep(lastNanos + interval.toNanos() - System.nanoTime());
         }
-        Set<String> away = last.map(look -> look.view().unanswered()).orElse(Set.of());
-        ClusterSample look = inquiry.look(contact -> away.contains(contact) ? shorter : timeout);
+        Set<String> away = last.map(look -> look.view().unresponsiveAddresses()).orElse(Set.of());
+        ClusterSample look = inquiry.sample(contact -> away.contains(contact) ? shorter : timeout);
         TopScreen picture = new TopScreen(
                 look.view(),
                 GroupRates.of(look, last.orElse(look)),

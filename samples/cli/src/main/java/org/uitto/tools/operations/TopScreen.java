@@ -16,7 +16,7 @@ record TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time, List
     private static final String KEYS = "q quit   s sort   n next groups   p previous groups";
 
     TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time) {
-        this(view, groups, time, view.troubles());
+        this(view, groups, time, view.problems());
     }
 
     /** By what groups are sorted; those with which something is wrong always come first. */
@@ -41,7 +41,7 @@ record TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time, List
                 case NAME -> Comparator.comparing(GroupRates::group);
             };
             return Comparator.<GroupRates, Boolean>comparing(
-                            group -> group.wrong().isEmpty())
+                            group -> group.problems().isEmpty())
                     .thenComparing(own)
                     .thenComparing(GroupRates::group);
         }
@@ -88,10 +88,10 @@ record TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time, List
         List<ScreenLine> remarks = new ArrayList<>();
         troubles.forEach(trouble -> remarks.add(new ScreenLine(trouble, Tone.WRONG)));
         view.advice().forEach(advice -> remarks.add(ScreenLine.plain(advice)));
-        int nodes = view.answers().size();
+        int nodes = view.replies().size();
         List<ScreenLine> lines = new ArrayList<>();
         lines.add(ScreenLine.plain(
-                time + "  " + nodes + " of " + (nodes + view.absent().size()) + " nodes answer, "
+                time + "  " + nodes + " of " + (nodes + view.unresponsive().size()) + " nodes answer, "
                         + groups.size() + (groups.size() == 1 ? " group, " : " groups, ") + writes + " writes/s, "
                         + (troubles.isEmpty() ? "all is well" : "NOT all is well")));
         remarks.stream().limit(mostRemarks).forEach(lines::add);
@@ -119,7 +119,7 @@ record TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time, List
 
     private List<List<String>> nodeRows() {
         List<List<String>> rows = new ArrayList<>();
-        view.answers().forEach((contact, status) -> {
+        view.replies().forEach((contact, status) -> {
             List<GroupRates> led = groups.stream()
                     .filter(group -> group.leader()
                             .filter(leader -> leader.contact().equals(contact))
@@ -140,7 +140,7 @@ record TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time, List
         });
         rows.sort(Comparator.comparing(row -> row.get(0)));
         rows.add(0, List.of("NODE", "CONTACT", "REPLICAS", "LEADS", "WRITES/S", "NOTES"));
-        view.absent().forEach(contact -> rows.add(List.of("-", contact, "-", "-", "-", "does not answer")));
+        view.unresponsive().forEach(contact -> rows.add(List.of("-", contact, "-", "-", "-", "does not answer")));
         return rows;
     }
 
@@ -164,7 +164,7 @@ record TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time, List
                                 .filter(peer -> peer.lagEntries() > 0)
                                 .map(peer -> peer.node().value())
                                 .orElse("-"),
-                        String.join(", ", group.wrong()))));
+                        String.join(", ", group.problems()))));
         return rows;
     }
 }

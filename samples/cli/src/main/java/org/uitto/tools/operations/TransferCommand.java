@@ -28,7 +28,7 @@ public final class TransferCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private ClusterAccess cluster = new ClusterAccess();
+    private ClusterOptions cluster = new ClusterOptions();
 
     @Mixin
     private OutputFormat answer = new OutputFormat();
@@ -52,9 +52,9 @@ public final class TransferCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Optional<NodeId> target = Optional.ofNullable(node);
-        return cluster.ask(raft -> {
+        return cluster.withClient(raft -> {
             if (named.equals(AllGroups.NAME)) {
-                ClusterView view = ClusterView.ask(raft, cluster.timeout());
+                ClusterView view = ClusterView.query(raft, cluster.timeout());
                 if (AllGroups.areMeantBy(named, view)) {
                     return AllGroups.forEach(
                             view,
@@ -100,8 +100,8 @@ public final class TransferCommand implements Callable<Integer> {
                         + " Look at \"status " + group + "\" and try again.");
             case NOT_LEADER ->
                 complain("Nobody that answers leads " + group + ". "
-                        + ClusterView.ask(raft, cluster.timeout())
-                                .absenceOf(group)
+                        + ClusterView.query(raft, cluster.timeout())
+                                .notFoundMessage(group)
                                 .orElse("Look at \"status " + group + "\"."));
             case NO_SUCCESSOR ->
                 complain(leader + " leads " + group + " on: "

@@ -34,7 +34,7 @@ public final class UpgradeCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private ClusterAccess cluster = new ClusterAccess();
+    private ClusterOptions cluster = new ClusterOptions();
 
     @Mixin
     private OutputFormat answer = new OutputFormat();
@@ -51,8 +51,8 @@ public final class UpgradeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return cluster.ask(raft -> {
-            ClusterView view = ClusterView.ask(raft, cluster.timeout());
+        return cluster.withClient(raft -> {
+            ClusterView view = ClusterView.query(raft, cluster.timeout());
             UpgradePlan plan = UpgradePlan.of(view);
             if (view.groups().isEmpty()) {
                 complain("No node with a group answers at any of "

@@ -41,7 +41,7 @@ record UpgradePlan(int version, List<GroupId> due, List<String> obstacles) {
         view.replicas().stream()
                 .filter(replica -> replica.status().group().version() < version)
                 .forEach(replica -> older.add(replica.node()));
-        view.groups().forEach(group -> silent.addAll(view.unheard(group)));
+        view.groups().forEach(group -> silent.addAll(view.unresponsiveMembers(group)));
         if (!older.isEmpty()) {
             obstacles.add("Nodes " + older + " do not speak version " + version + " yet. Update them first.");
         }

@@ -86,7 +86,7 @@ class BackupScheduleTest {
         BackupSchedule schedule = new BackupSchedule(folder, 2, Duration.ZERO);
 
         for (int i = 0; i < 12; i++) {
-            schedule.makeNext((file, since) -> write(file, since, 100, 40));
+            schedule.createNext((file, since) -> write(file, since, 100, 40));
         }
 
         // 40, 80 and 120 bytes later a new one begins: after three that go on from the first.
@@ -102,12 +102,12 @@ class BackupScheduleTest {
     @Test
     void theLastFileWithAGroupStaysThoughNoneOfAllHasIt() throws IOException {
         BackupSchedule schedule = new BackupSchedule(folder, 1, Duration.ZERO);
-        schedule.makeNext((file, since) -> write(file, "lasting"));
-        schedule.makeNext((file, since) -> write(file, "brief", "lasting"));
+        schedule.createNext((file, since) -> write(file, "lasting"));
+        schedule.createNext((file, since) -> write(file, "brief", "lasting"));
         List<Path> first = files();
 
         for (int i = 0; i < 3; i++) {
-            schedule.makeNext((file, since) -> since.isEmpty() && write(file, "lasting"));
+            schedule.createNext((file, since) -> since.isEmpty() && write(file, "lasting"));
         }
 
         assertEquals(3, files().size(), "of those that came later only the newest is kept");
@@ -118,22 +118,22 @@ class BackupScheduleTest {
     void whatFailsCostsNoOlderOne() throws IOException {
         BackupSchedule schedule = new BackupSchedule(folder, 1, Duration.ZERO);
         Files.writeString(folder.resolve("notes.txt"), "of somebody else");
-        schedule.makeNext((file, since) -> write(file, since, 100, 200));
-        schedule.makeNext((file, since) -> write(file, since, 100, 200));
+        schedule.createNext((file, since) -> write(file, since, 100, 200));
+        schedule.createNext((file, since) -> write(file, since, 100, 200));
 
-        schedule.makeNext((file, since) -> false);
+        schedule.createNext((file, since) -> false);
 
         assertEquals(3, files().size());
-        schedule.makeNext((file, since) -> write(file, since, 100, 200));
+        schedule.createNext((file, since) -> write(file, since, 100, 200));
         assertEquals(2, files().size(), "the notes and one of all");
     }
 
     @Test
     void allIsWrittenAnewIfTheEarlierOneIsOfNoUse() throws IOException {
         BackupSchedule schedule = new BackupSchedule(folder, 7, Duration.ZERO);
-        schedule.makeNext((file, since) -> write(file, since, 100, 10));
+        schedule.createNext((file, since) -> write(file, since, 100, 10));
 
-        schedule.makeNext((file, since) -> since.isEmpty() && write(file, since, 100, 10));
+        schedule.createNext((file, since) -> since.isEmpty() && write(file, since, 100, 10));
 
         assertEquals(List.of(Optional.empty(), Optional.empty()), earlier);
     }
@@ -145,7 +145,7 @@ class BackupScheduleTest {
         BackupSchedule schedule = new BackupSchedule(folder, 1, Duration.ZERO);
 
         for (int i = 0; i < 3; i++) {
-            schedule.makeNext((file, since) -> write(file, since, 100, 60));
+            schedule.createNext((file, since) -> write(file, since, 100, 60));
         }
 
         assertEquals(Optional.of(ahead), earlier.get(0));
@@ -161,7 +161,7 @@ class BackupScheduleTest {
 
         try (FileChannel writer = FileChannel.open(written, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             writer.lock();
-            new BackupSchedule(folder, 1, Duration.ZERO).makeNext((file, since) -> false);
+            new BackupSchedule(folder, 1, Duration.ZERO).createNext((file, since) -> false);
         }
 
         assertEquals(List.of(written, other), files());

@@ -31,7 +31,7 @@ class FormerMembersTest {
         TreeMap<String, NodeStatus> answers = new TreeMap<>();
         Stream.of(replies).forEach(reply -> answers.put("node:" + answers.size(), reply));
         ClusterView view = new ClusterView(answers, new TreeSet<>(), new TreeSet<>());
-        return new FormerMembers(Set.of(new GroupId("kv")), view).inWords(List.of(B));
+        return new FormerMembers(Set.of(new GroupId("kv")), view).advice(List.of(B));
     }
 
     private static String saidWithBothIn(String... groups) {

@@ -68,7 +68,7 @@ class GroupVerdictsTest {
         for (int leaving : removed.chars().toArray()) {
             change = change.removing(node(leaving));
         }
-        return new GroupVerdicts(view(leader(voters, 1))).majorityRemoval(GROUP, change);
+        return new GroupChecks(view(leader(voters, 1))).majorityRemoval(GROUP, change);
     }
 
     @Test
@@ -76,18 +76,18 @@ class GroupVerdictsTest {
         assertEquals(
                 List.of("Two groups are named kv, and both accept writes: a at host:1 leads one, b at host:2 the other."
                         + " See \"Two groups of one name\" in docs/operate/runbook.md."),
-                view(leader("a", 2), leader("bac", 1)).troubles());
+                view(leader("a", 2), leader("bac", 1)).problems());
     }
 
     @Test
     void aDeposedLeaderIsNoSecondGroup() {
-        assertEquals(List.of(), view(leader("abc", 1), leader("dbc", 1)).troubles());
+        assertEquals(List.of(), view(leader("abc", 1), leader("dbc", 1)).problems());
     }
 
     @Test
     void warnsOfFewerVotersThanExpected() {
-        assertEquals(Optional.empty(), new GroupVerdicts(view(leader("abc", 1))).missingVoters(3));
-        assertTrue(new GroupVerdicts(view(leader("ab", 1)))
+        assertEquals(Optional.empty(), new GroupChecks(view(leader("abc", 1))).missingVoters(3));
+        assertTrue(new GroupChecks(view(leader("ab", 1)))
                 .missingVoters(3)
                 .orElseThrow()
                 .startsWith(
@@ -109,6 +109,6 @@ class GroupVerdictsTest {
                 .replacing(node('b'), node('d'), Member.at("host:4"))
                 .replacing(node('c'), node('e'), Member.at("host:5"));
 
-        assertEquals(Optional.empty(), new GroupVerdicts(view(leader("abc", 1))).majorityRemoval(GROUP, change));
+        assertEquals(Optional.empty(), new GroupChecks(view(leader("abc", 1))).majorityRemoval(GROUP, change));
     }
 }

@@ -34,8 +34,8 @@ class TopLooksTest {
 
     @Test
     void onlyWhoWasAwayTheLastTimeIsGivenLessTime() {
-        TopPoller looks =
-                new TopPoller(new ClusterInquiry(List.of("away:1", "there:2"), this::ask), LONG, Duration.ofMillis(1));
+        TopPoller looks = new TopPoller(
+                new ClusterStatusQuery(List.of("away:1", "there:2"), this::ask), LONG, Duration.ofMillis(1));
 
         looks.next();
         assertEquals(Map.of("away:1", LONG, "there:2", LONG), timeouts);
@@ -49,18 +49,18 @@ class TopLooksTest {
         Set<String> up = new HashSet<>(Set.of("one:1", "two:2"));
         NodeStatus status =
                 new NodeStatus(List.of(TopPictureTest.replica("kv", Role.LEADER, 1, 0, Optional.empty())), List.of());
-        ClusterInquiry inquiry = new ClusterInquiry(
+        ClusterStatusQuery inquiry = new ClusterStatusQuery(
                 List.of("one:1"),
                 (contact, timeout) -> up.contains(contact)
                         ? CompletableFuture.completedFuture(status)
                         : CompletableFuture.failedFuture(new TimeoutException()));
-        inquiry.look(contact -> LONG);
+        inquiry.sample(contact -> LONG);
         up.remove("one:1");
 
         for (int i = 0; i < 2; i++) {
-            ClusterView view = inquiry.look(contact -> LONG).view();
+            ClusterView view = inquiry.sample(contact -> LONG).view();
 
-            assertEquals(Set.of("two:2"), view.answers().keySet());
+            assertEquals(Set.of("two:2"), view.replies().keySet());
         }
     }
 
@@ -71,10 +71,10 @@ class TopLooksTest {
                 .orTimeout(50, TimeUnit.MILLISECONDS)
                 .whenComplete((status, failure) -> gaveUp.set(System.nanoTime()));
 
-        ClusterSample look = new ClusterInquiry(
+        ClusterSample look = new ClusterStatusQuery(
                         List.of("away:1", "there:2"),
                         (contact, timeout) -> contact.equals("away:1") ? away : ask(contact, timeout))
-                .look(contact -> LONG);
+                .sample(contact -> LONG);
 
         assertEquals(Set.of("there:2"), look.nanos().keySet());
         assertTrue(look.nanos().getOrDefault("there:2", gaveUp.get()) < gaveUp.get());

@@ -93,7 +93,7 @@ class TopPictureTest {
 
     private static ClusterSample look(ClusterView view, int second) {
         Map<String, Long> nanos = new TreeMap<>();
-        view.answers().keySet().forEach(contact -> nanos.put(contact, TimeUnit.SECONDS.toNanos(second)));
+        view.replies().keySet().forEach(contact -> nanos.put(contact, TimeUnit.SECONDS.toNanos(second)));
         return new ClusterSample(view, nanos);
     }
 
@@ -138,7 +138,7 @@ class TopPictureTest {
                 List.of(
                         "Node b in group cart: entity \"anna\" cannot apply event Paid: Overflow",
                         "Node b in group cart: failed entities: 12. See UittoEntityFailed in docs/operate/runbook.md."),
-                view(List.of(leads("cart", 5, 0)), List.of(follower)).troubles());
+                view(List.of(leads("cart", 5, 0)), List.of(follower)).problems());
     }
 
     @Test
@@ -179,15 +179,15 @@ class TopPictureTest {
                 List.of(
                         "Node b takes no part in group counter: it is pre-candidate and knows no leader. Do the nodes reach"
                                 + " each other?"),
-                leaderAnd(Role.PRE_CANDIDATE, 5_000).troubles());
+                leaderAnd(Role.PRE_CANDIDATE, 5_000).problems());
         assertEquals(
                 List.of("Node b takes no part in group counter: it still reads its data."),
-                leaderAnd(Role.RECOVERING, 5_000).troubles());
+                leaderAnd(Role.RECOVERING, 5_000).problems());
         ClusterView cutOff = leaderAnd(Role.PRE_CANDIDATE, 5_000);
         assertTrue(lastLine(picture(cutOff, cutOff)).endsWith("  trouble on b"));
 
-        assertEquals(List.of(), leaderAnd(Role.PRE_CANDIDATE, 10).troubles(), "the leader was elected just now");
-        assertEquals(List.of(), leaderAnd(Role.FOLLOWER, 5_000).troubles());
+        assertEquals(List.of(), leaderAnd(Role.PRE_CANDIDATE, 10).problems(), "the leader was elected just now");
+        assertEquals(List.of(), leaderAnd(Role.FOLLOWER, 5_000).problems());
     }
 
     @Test
@@ -220,7 +220,7 @@ class TopPictureTest {
     @Test
     void aContactPointWithoutAMemberIsNamedAndNothingIsWrong() {
         ClusterView whole = view(List.of(leads("counter", 50, 0)), List.of(follows("counter", 50, Optional.empty())));
-        ClusterView now = new ClusterView(whole.answers(), whole.absent(), new TreeSet<>(List.of("three:3")));
+        ClusterView now = new ClusterView(whole.replies(), whole.unresponsive(), new TreeSet<>(List.of("three:3")));
 
         List<ScreenLine> lines = picture(now, now).whole();
 

@@ -156,7 +156,7 @@ final class BankRun implements AutoCloseable {
             throws InterruptedException, ExecutionException, TimeoutException {
         MoveOutcome outcome = await(balancing.carryOut(move, TIMEOUT));
         if (outcome.result() == MoveOutcome.Result.DONE) {
-            results.moved(BalanceCommand.inWords(move));
+            results.moved(BalanceCommand.describe(move));
         } else {
             results.note(move.group() + ": " + outcome.reason());
             TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());

@@ -14,7 +14,7 @@ import org.uitto.role.GroupStatus.Role;
 import org.uitto.tools.operations.ClusterView.Replica;
 
 /** Checks of whole groups, which no single replica can make. */
-record GroupVerdicts(ClusterView view) {
+record GroupChecks(ClusterView view) {
     /**
      * Returns an error for each name that two groups have. Two leaders of one group, as during a failover, name a common storage in their
      * configurations; leaders of different groups never do. This also finds groups that do not reach each other.
@@ -35,8 +35,7 @@ record GroupVerdicts(ClusterView view) {
                 .findFirst()
                 .map(other -> "Two groups are named " + other.group() + ", and both accept writes: "
                         + leaders.get(0).node() + " at " + leaders.get(0).contact() + " leads one, " + other.node()
-                        + " at " + other.contact()
-                        + " the other. See \"Two groups of one name\" in docs/operate/runbook.md.");
+                        + " at " + other.contact() + " the other. See docs/operate/runbook.md.");
     }
 
     private static Set<StorageId> storages(Replica replica) {
@@ -60,13 +59,13 @@ record GroupVerdicts(ClusterView view) {
 
     /** Returns why {@code change} needs a confirmation: it would leave {@code group} with fewer than half of its voters. */
     Optional<String> majorityRemoval(GroupId group, MembershipChange change) {
-        Configuration present = view.members(group).orElse(Configuration.UNKNOWN);
-        Set<NodeId> after = change.votersAfter(present);
+        Configuration current = view.members(group).orElse(Configuration.UNKNOWN);
+        Set<NodeId> after = change.votersAfter(current);
         // The leader refuses a change that leaves no voter.
-        if (after.isEmpty() || 2 * after.size() >= present.voters().size()) {
+        if (after.isEmpty() || 2 * after.size() >= current.voters().size()) {
             return Optional.empty();
         }
-        return Optional.of("This removes a majority of the voters " + present.voters() + ". " + group + " would have "
+        return Optional.of("This removes a majority of the voters " + current.voters() + ". " + group + " would have "
                 + tolerance(after) + ". To confirm, run it again with --yes.");
     }
 

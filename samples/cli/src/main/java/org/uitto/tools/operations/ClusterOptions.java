@@ -13,30 +13,30 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Which cluster a command is about, and how long it waits for a node: options that all operators' commands have. */
-final class ClusterAccess {
+/** The options that all operator commands share: which cluster to contact, and the timeout for a node's reply. */
+final class ClusterOptions {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "The client's settings, such as config/client.conf." + EnvironmentSettings.DEFAULT)
+            description = "The client's configuration, such as config/client.conf." + EnvironmentSettings.DEFAULT)
     private @Nullable Path config;
 
     @Option(
             names = "--timeout",
             defaultValue = "5",
             paramLabel = "SECONDS",
-            description = "How long to wait for a node to answer. Default: ${DEFAULT-VALUE} s.")
+            description = "The timeout for a node's reply. Default: ${DEFAULT-VALUE} s.")
     private double timeoutSeconds = 5;
 
-    /** How long to wait for a node. */
+    /** Returns the timeout for a node's reply. */
     Duration timeout() {
         return seconds("--timeout", timeoutSeconds);
     }
 
-    /** As many seconds as {@code option} says, if they can be. */
+    /** Validates the value of {@code option}, in seconds, and returns it as a duration. */
     Duration seconds(String option, double value) {
         if (!(value >= 0.001 && value <= 1_000_000)) {
             throw new ParameterException(spec.commandLine(), option + ": " + value + " must be 0.001 or more seconds.");
@@ -44,12 +44,12 @@ final class ClusterAccess {
         return Duration.ofMillis((long) (value * 1000));
     }
 
-    /** What {@code question} finds out over an actor system that is there for as long as that takes. */
-    <T> T ask(Function<Raft, T> question) {
+    /** Runs {@code task} with a temporary client actor system, and returns its result. */
+    <T> T withClient(Function<Raft, T> task) {
         timeout();
         ActorSystem<Void> system = ActorSystems.startClient(EnvironmentSettings.ofClient(spec, config));
         try {
-            return question.apply(Raft.get(system));
+            return task.apply(Raft.get(system));
         } finally {
             ActorSystems.stopClient(system);
         }

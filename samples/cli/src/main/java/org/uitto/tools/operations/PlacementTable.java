@@ -10,14 +10,14 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 
-/** Where everything is, and what moves: a line for each group, and a column for each node. */
-final class GroupMap {
-    /** What the signs mean. */
-    static final String LEGEND = "L leads, x votes, + comes, - leaves, o learns only, ? does not answer";
+/** Renders the placement of replicas as a table, with a row for each group and a column for each node. */
+final class PlacementTable {
+    /** The meaning of the symbols. */
+    static final String LEGEND = "L leader, x voter, + joining, - leaving, o learner, ? unresponsive";
 
-    private static final String NOTHING = ".";
+    private static final String NO_REPLICA = ".";
 
-    private GroupMap() {}
+    private PlacementTable() {}
 
     static List<String> of(ClusterView view) {
         SortedSet<NodeId> nodes = new TreeSet<>();
@@ -28,7 +28,7 @@ final class GroupMap {
         for (GroupId group : view.groups()) {
             rows.add(row(
                     group.value(),
-                    nodes.stream().map(node -> sign(view, group, node)).toList()));
+                    nodes.stream().map(node -> symbol(view, group, node)).toList()));
         }
         rows.add(row(
                 "replicas",
@@ -49,8 +49,8 @@ final class GroupMap {
         return row;
     }
 
-    private static String count(ClusterView view, Predicate<GroupId> wanted) {
-        return String.valueOf(view.groups().stream().filter(wanted).count());
+    private static String count(ClusterView view, Predicate<GroupId> filter) {
+        return String.valueOf(view.groups().stream().filter(filter).count());
     }
 
     private static Configuration members(ClusterView view, GroupId group) {
@@ -61,18 +61,18 @@ final class GroupMap {
         return Optional.of(node).equals(view.leader(group).map(ClusterView.Replica::node));
     }
 
-    private static String sign(ClusterView view, GroupId group, NodeId node) {
+    private static String symbol(ClusterView view, GroupId group, NodeId node) {
         Configuration members = members(view, group);
         if (!members.isMember(node)) {
-            return NOTHING;
+            return NO_REPLICA;
         }
         String part = leads(view, group, node) ? "L" : "x";
-        String sign = switch (MembersCommand.part(members, node)) {
+        String symbol = switch (MembersCommand.roleText(members, node)) {
             case "learner" -> "o";
             case "learner, to vote", "voter, coming" -> "+";
             case "voter, leaving" -> part + "-";
             default -> part;
         };
-        return view.unheard(group).contains(node) ? sign + "?" : sign;
+        return view.unresponsiveMembers(group).contains(node) ? symbol + "?" : symbol;
     }
 }

@@ -4,28 +4,28 @@ import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.KryoSerializable;
 
-/** What keepers ask of the registry. */
+/** The commands that lease keepers send to the registry. */
 sealed interface LeaseCommand extends KryoSerializable {
-    /** The name of the lease. */
+    /** Returns the name of the lease. */
     String lease();
 
-    /** Who asks. */
+    /** Returns the requesting owner. */
     LeaseOwner claim();
 
     /**
-     * Asks for the lease; answered with {@link LeaseReply.Held} or {@link LeaseReply.Taken}.
+     * Acquires the lease. The reply is {@link LeaseReply.Held} or {@link LeaseReply.Taken}.
      *
-     * @param timeout how long nobody else gets it if it is not renewed
+     * @param timeout how long the lease lasts without a renewal
      */
     record Acquire(String lease, LeaseOwner claim, Duration timeout, ActorRef<LeaseReply> replyTo)
             implements LeaseCommand {}
 
-    /** Asks to keep the lease; answered with {@link LeaseReply.Held} or {@link LeaseReply.NotHeld}. */
+    /** Renews the lease. The reply is {@link LeaseReply.Held} or {@link LeaseReply.NotHeld}. */
     record Renew(String lease, LeaseOwner claim, ActorRef<LeaseReply> replyTo) implements LeaseCommand {}
 
-    /** Asks for a fencing token; answered with {@link LeaseReply.Fenced} or {@link LeaseReply.NotHeld}. */
+    /** Requests a fencing token. The reply is {@link LeaseReply.Fenced} or {@link LeaseReply.NotHeld}. */
     record Fence(String lease, LeaseOwner claim, ActorRef<LeaseReply> replyTo) implements LeaseCommand {}
 
-    /** Gives the lease back, if this or an earlier attempt has it; answered with {@link LeaseReply.NotHeld}. */
+    /** Releases the lease if this or an earlier attempt holds it. The reply is {@link LeaseReply.NotHeld}. */
     record Release(String lease, LeaseOwner claim, ActorRef<LeaseReply> replyTo) implements LeaseCommand {}
 }

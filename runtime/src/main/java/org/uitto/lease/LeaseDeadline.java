@@ -1,25 +1,25 @@
 package org.uitto.lease;
 
 import java.util.Optional;
-import org.uitto.lease.LeaseKeeper.Tenure;
+import org.uitto.lease.LeaseKeeper.HeldLease;
 
-/** Until when a keeper has its lease, as the keeper says and anyone may read. Thread-safe. */
+/** The local expiry time of a held lease. Written by its keeper and read by any thread. */
 final class LeaseDeadline {
-    private volatile Optional<Tenure> held = Optional.empty();
+    private volatile Optional<HeldLease> held = Optional.empty();
 
-    Optional<Tenure> held() {
+    Optional<HeldLease> held() {
         return held;
     }
 
-    void hold(Tenure tenure) {
-        held = Optional.of(tenure);
+    void hold(HeldLease lease) {
+        held = Optional.of(lease);
     }
 
-    void end() {
+    void clear() {
         held = Optional.empty();
     }
 
     boolean isValidAt(long nowNanos) {
-        return held.filter(tenure -> tenure.isValidAt(nowNanos)).isPresent();
+        return held.filter(lease -> lease.isValidAt(nowNanos)).isPresent();
     }
 }

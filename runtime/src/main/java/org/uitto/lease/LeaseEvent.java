@@ -3,14 +3,14 @@ package org.uitto.lease;
 import java.time.Duration;
 import org.uitto.kryo.KryoSerializable;
 
-/** What changes who has which lease. Renewals do not, so they are not in the log. */
+/** A change of a lease's owner. Renewals do not change the owner, so they are not logged. */
 sealed interface LeaseEvent extends KryoSerializable {
-    /** The name of the lease. */
+    /** Returns the name of the lease. */
     String lease();
 
-    /** The lease belongs to {@code claim} from now on, and to nobody else until {@code timeout} after it was last renewed. */
+    /** The lease is granted to {@code claim}, exclusively until {@code timeout} after its last renewal. */
     record Granted(String lease, LeaseOwner claim, Duration timeout) implements LeaseEvent {}
 
-    /** The lease belongs to nobody. */
+    /** The lease is released and has no owner. */
     record Released(String lease) implements LeaseEvent {}
 }

@@ -26,55 +26,55 @@ import org.uitto.lease.LeaseReply.NotHeld;
 import org.uitto.lease.LeaseReply.Taken;
 
 /**
- * Holds one lease for one owner: acquires it, renews it, gives it back, and says so when it is lost. Acquisitions and
- * releases are done one after the other, in the order in which they were asked for.
+ * Manages one lease for one owner: acquires, renews and releases it, and reports its loss. Acquisitions and releases
+ * run one at a time, in request order.
  */
 final class LeaseKeeper extends AbstractBehavior<LeaseKeeper.Input> {
     /**
-     * What a keeper is given.
+     * The parameters of a keeper.
      *
-     * @param session names this keeper among all that ever ask for the lease
-     * @param registry the registry of leases
+     * @param session a unique id for this keeper
+     * @param registry the lease registry
      * @param clock monotonic nanoseconds
-     * @param tenure where the keeper says, for others to read, how long it has the lease
+     * @param deadline where the keeper publishes the lease's expiry time to other threads
      */
     record KeeperSetup(
             String lease,
             String owner,
             long session,
-            LeaseTimes times,
+            LeaseTimeouts times,
             ActorRef<LeaseCommand> registry,
             LongSupplier clock,
-            LeaseDeadline tenure) {}
+            LeaseDeadline deadline) {}
 
     /**
-     * The time for which a keeper has the lease.
+     * A lease that this keeper holds.
      *
-     * @param untilNanos by its own clock, exclusive
+     * @param untilNanos the expiry time by the keeper's clock, exclusive
      */
-    record Tenure(LeaseOwner claim, long untilNanos) {
+    record HeldLease(LeaseOwner claim, long untilNanos) {
         boolean isValidAt(long nowNanos) {
             return untilNanos - nowNanos > 0;
         }
     }
 
-    /** What a keeper is told. */
+    /** The messages of this actor. */
     sealed interface Input extends NoSerializationVerificationNeeded {}
 
-    /** Something that is asked of a keeper, done one at a time. */
+    /** A request to the keeper. Only one is in progress at a time. */
     sealed interface Operation extends Input {
-        /** Where its outcome goes. */
+        /** Returns the future to complete with the result. */
         CompletableFuture<Boolean> outcome();
     }
 
-    /** Acquire the lease; {@code onLoss} is called once if it is lost after that. */
+    /** Acquires the lease. {@code onLoss} is called once if the lease is lost afterwards. */
     record Acquire(CompletableFuture<Boolean> outcome, Consumer<Optional<Throwable>> onLoss) implements Operation {}
 
-    /** Give the lease back. */
+    /** Releases the lease. */
     record Release(CompletableFuture<Boolean> outcome) implements Operation {}
 
-    /** What the registry has answered, or why it has not. */
-    private record Answered(
+    /** The registry's reply, or the failure of the request. */
+    private record RegistryReply(
             Optional<Operation> operation,
             LeaseOwner claim,
             long sentNanos,
@@ -90,10 +90,10 @@ final class LeaseKeeper extends AbstractBehavior<LeaseKeeper.Input> {
     private final KeeperSetup setup;
     private final TimerScheduler<Input> timers;
     private final Queue<Operation> waiting = new ArrayDeque<>();
-    private boolean isUnderWay;
+    private boolean isInProgress;
     private long attempt;
 
-    /** The registry may believe that the lease is this keeper's, whether the keeper knows it or not. */
+    /** Whether the registry may consider this keeper the owner, even if the keeper never got the reply. */
     private boolean mayBeOurs;
 
     private Consumer<Optional<Throwable>> onLoss = reason -> {};
@@ -112,7 +112,7 @@ final class LeaseKeeper extends AbstractBehavior<LeaseKeeper.Input> {
     public Receive<Input> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Operation.class, this::onOperation)
-                .onMessage(Answered.class, this::onAnswered)
+                .onMessage(RegistryReply.class, this::onReply)
                 .onMessageEquals(Due.RENEWAL, this::onRenewalDue)
                 .onMessageEquals(Due.EXPIRY, this::onExpiryDue)
                 .build();
@@ -120,30 +120,30 @@ final class LeaseKeeper extends AbstractBehavior<LeaseKeeper.Input> {
 
     private Behavior<Input> onOperation(Operation operation) {
         waiting.add(operation);
-        beginNext();
+        startNext();
         return this;
     }
 
-    private void beginNext() {
-        while (!isUnderWay && !waiting.isEmpty()) {
+    private void startNext() {
+        while (!isInProgress && !waiting.isEmpty()) {
             Operation operation = waiting.remove();
             if (operation instanceof Acquire acquire) {
-                begin(acquire);
+                start(acquire);
             } else {
-                begin((Release) operation);
+                start((Release) operation);
             }
         }
     }
 
-    private void begin(Acquire operation) {
-        onExpiryDue(); // So that a loss is told before the lease is had again.
-        if (setup.tenure().isValidAt(now())) {
+    private void start(Acquire operation) {
+        onExpiryDue(); // Reports a pending loss before the lease is acquired again.
+        if (setup.deadline().isValidAt(now())) {
             onLoss = operation.onLoss();
             operation.outcome().complete(true);
             return;
         }
         attempt++;
-        isUnderWay = true;
+        isInProgress = true;
         mayBeOurs = true;
         Duration timeout = setup.times().timeout();
         ask(
@@ -151,116 +151,118 @@ final class LeaseKeeper extends AbstractBehavior<LeaseKeeper.Input> {
                 (claim, replyTo) -> new LeaseCommand.Acquire(setup.lease(), claim, timeout, replyTo));
     }
 
-    private void begin(Release operation) {
-        end();
+    private void start(Release operation) {
+        clear();
         if (!mayBeOurs) {
             operation.outcome().complete(true);
             return;
         }
-        isUnderWay = true;
+        isInProgress = true;
         ask(Optional.of(operation), (claim, replyTo) -> new LeaseCommand.Release(setup.lease(), claim, replyTo));
     }
 
     private void ask(
-            Optional<Operation> operation, BiFunction<LeaseOwner, ActorRef<LeaseReply>, LeaseCommand> question) {
+            Optional<Operation> operation, BiFunction<LeaseOwner, ActorRef<LeaseReply>, LeaseCommand> request) {
         LeaseOwner claim = new LeaseOwner(setup.owner(), setup.session(), attempt);
         long sentNanos = now();
         ActorRef<Input> self = getContext().getSelf();
         AskPattern.<LeaseCommand, LeaseReply>ask(
                         setup.registry(),
-                        replyTo -> question.apply(claim, replyTo),
-                        setup.times().patience(),
+                        replyTo -> request.apply(claim, replyTo),
+                        setup.times().operationTimeout(),
                         getContext().getSystem().scheduler())
                 .whenCompleteAsync(
-                        (reply, failure) -> self.tell(new Answered(operation, claim, sentNanos, reply, failure)),
+                        (reply, failure) -> self.tell(new RegistryReply(operation, claim, sentNanos, reply, failure)),
                         getContext().getExecutionContext());
     }
 
-    private Behavior<Input> onAnswered(Answered answered) {
-        if (answered.reply() instanceof NotHeld || answered.reply() instanceof Taken) {
-            mayBeOurs = mayBeOurs && answered.claim().attempt() < attempt;
+    private Behavior<Input> onReply(RegistryReply response) {
+        if (response.reply() instanceof NotHeld || response.reply() instanceof Taken) {
+            mayBeOurs = mayBeOurs && response.claim().attempt() < attempt;
         }
-        if (answered.operation().isEmpty()) {
-            onRenewalAnswered(answered);
+        if (response.operation().isEmpty()) {
+            onRenewalReply(response);
             return this;
         }
-        isUnderWay = false;
-        Operation operation = answered.operation().get();
+        isInProgress = false;
+        Operation operation = response.operation().get();
         if (operation instanceof Acquire acquire) {
-            onAcquisitionAnswered(acquire, answered);
-        } else if (answered.reply() != null) {
+            onAcquireReply(acquire, response);
+        } else if (response.reply() != null) {
             operation.outcome().complete(true);
         } else {
-            operation.outcome().completeExceptionally(unanswered("given back", answered.failure()));
+            operation.outcome().completeExceptionally(timeoutFailure("released", response.failure()));
         }
-        beginNext();
+        startNext();
         return this;
     }
 
-    private void onAcquisitionAnswered(Acquire operation, Answered answered) {
-        long untilNanos = validityFrom(answered.sentNanos());
-        if (answered.reply() instanceof Held && untilNanos - now() > 0) {
+    private void onAcquireReply(Acquire operation, RegistryReply response) {
+        long untilNanos = expiryFrom(response.sentNanos());
+        if (response.reply() instanceof Held && untilNanos - now() > 0) {
             onLoss = operation.onLoss();
-            hold(new Tenure(answered.claim(), untilNanos));
+            hold(new HeldLease(response.claim(), untilNanos));
             timers.startTimerWithFixedDelay(Due.RENEWAL, setup.times().renewEvery());
             operation.outcome().complete(true);
-        } else if (answered.reply() instanceof Taken taken) {
-            getContext().getLog().debug("The lease {} belongs to {}", setup.lease(), taken.owner());
+        } else if (response.reply() instanceof Taken taken) {
+            getContext().getLog().debug("Lease {} is held by {}", setup.lease(), taken.owner());
             operation.outcome().complete(false);
         } else {
-            operation.outcome().completeExceptionally(unanswered("acquired", answered.failure()));
+            operation.outcome().completeExceptionally(timeoutFailure("acquired", response.failure()));
         }
     }
 
-    private LeaseException unanswered(String what, @Nullable Throwable failure) {
-        String why = failure == null ? "the answer came too late to rely on" : String.valueOf(failure.getMessage());
+    private LeaseException timeoutFailure(String action, @Nullable Throwable failure) {
+        String reason =
+                failure == null ? "the reply arrived too late to be valid" : String.valueOf(failure.getMessage());
         return new LeaseTimeoutException(
-                "The lease " + setup.lease() + " could not be " + what + " for " + setup.owner()
-                        + " within " + setup.times().patience() + ": " + why
+                "The lease " + setup.lease() + " could not be " + action + " for " + setup.owner() + " within "
+                        + org.uitto.text.internal.Durations.format(setup.times().operationTimeout()) + ": " + reason
                         + ". A majority of uitto.members must be up, run the"
                         + " group of uitto.lease.group, and be reachable from here.");
     }
 
-    private void onRenewalAnswered(Answered answered) {
-        Optional<Tenure> held = setup.tenure().held().filter(own -> own.claim().equals(answered.claim()));
+    private void onRenewalReply(RegistryReply response) {
+        Optional<HeldLease> held =
+                setup.deadline().held().filter(own -> own.claim().equals(response.claim()));
         if (held.isEmpty()) {
             return;
         }
-        if (answered.reply() instanceof Held) {
-            long untilNanos = validityFrom(answered.sentNanos());
+        if (response.reply() instanceof Held) {
+            long untilNanos = expiryFrom(response.sentNanos());
             if (untilNanos - held.get().untilNanos() > 0) {
-                hold(new Tenure(answered.claim(), untilNanos));
+                hold(new HeldLease(response.claim(), untilNanos));
             }
-        } else if (answered.reply() != null) {
+        } else if (response.reply() != null) {
             lose(Optional.empty());
         } else {
-            getContext()
-                    .getLog()
-                    .debug("A renewal of the lease {} was not answered", setup.lease(), answered.failure());
+            getContext().getLog().debug("No reply to a renewal of lease {}", setup.lease(), response.failure());
         }
     }
 
-    private void hold(Tenure held) {
+    private void hold(HeldLease held) {
         timers.startSingleTimer(Due.EXPIRY, Duration.ofNanos(Math.max(1, held.untilNanos() - now())));
-        setup.tenure().hold(held);
+        setup.deadline().hold(held);
     }
 
     private Behavior<Input> onRenewalDue() {
-        if (setup.tenure().held().isPresent()) {
+        if (setup.deadline().held().isPresent()) {
             ask(Optional.empty(), (claim, replyTo) -> new LeaseCommand.Renew(setup.lease(), claim, replyTo));
         }
         return this;
     }
 
     private Behavior<Input> onExpiryDue() {
-        setup.tenure().held().ifPresent(held -> {
+        setup.deadline().held().ifPresent(held -> {
             if (held.isValidAt(now())) {
                 hold(held); // The timer ran faster than the clock.
             } else {
                 lose(Optional.of(new LeaseException("The lease " + setup.lease() + " of " + setup.owner()
-                        + " could not be renewed for " + setup.times().validity()
-                        + ". What it protects must stop now: others may get it in "
-                        + setup.times().timeout().minus(setup.times().validity())
+                        + " could not be renewed for "
+                        + org.uitto.text.internal.Durations.format(setup.times().validity())
+                        + ". Stop using the protected resource now: another owner may acquire the lease in "
+                        + org.uitto.text.internal.Durations.format(
+                                setup.times().timeout().minus(setup.times().validity()))
                         + ". A majority of uitto.members must be up and reachable from here.")));
             }
         });
@@ -268,33 +270,30 @@ final class LeaseKeeper extends AbstractBehavior<LeaseKeeper.Input> {
     }
 
     private void lose(Optional<Throwable> reason) {
-        end();
+        clear();
         getContext()
                 .getLog()
                 .warn(
                         "The lease {} of {} is lost: {}",
                         setup.lease(),
                         setup.owner(),
-                        reason.map(Throwable::getMessage).orElse("someone else has taken it over"));
+                        reason.map(Throwable::getMessage).orElse("another owner has acquired it"));
         try {
             onLoss.accept(reason);
         } catch (Throwable e) {
             getContext()
                     .getLog()
-                    .error(
-                            "What was to be told of the loss of the lease {} failed",
-                            setup.lease(),
-                            UserFailures.contain(e));
+                    .error("The lease-lost callback of lease {} failed", setup.lease(), UserFailures.contain(e));
         }
     }
 
-    private void end() {
-        setup.tenure().end();
+    private void clear() {
+        setup.deadline().clear();
         timers.cancel(Due.RENEWAL);
         timers.cancel(Due.EXPIRY);
     }
 
-    private long validityFrom(long sentNanos) {
+    private long expiryFrom(long sentNanos) {
         return sentNanos + setup.times().validity().toNanos();
     }
 

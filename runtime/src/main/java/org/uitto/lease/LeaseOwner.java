@@ -3,15 +3,15 @@ package org.uitto.lease;
 import org.uitto.kryo.KryoSerializable;
 
 /**
- * Who wants a lease, or has it.
+ * Identifies one attempt of an owner to acquire a lease.
  *
- * @param owner the name under which the application asks for the lease; no two processes may use the same at a time
- * @param session names the keeper that asks: another start of the owner is another session
- * @param attempt counts up with each attempt of the session to acquire the lease, from 1; what is said late of an earlier
- *     attempt has no effect on a later one
+ * @param owner the owner name that the application uses; no two processes may use the same name at the same time
+ * @param session the id of the keeper; a restarted owner has a new session
+ * @param attempt the number of the acquisition attempt in this session, from 1, so that a delayed message of an earlier
+ *     attempt cannot affect a later one
  */
 record LeaseOwner(String owner, long session, long attempt) implements KryoSerializable {
-    /** Whether this and {@code other} are attempts of one session, and this is not the later one. */
+    /** Returns whether both belong to the same session, and this attempt is not later than {@code other}. */
     boolean isNoLaterThan(LeaseOwner other) {
         return session == other.session && attempt <= other.attempt;
     }

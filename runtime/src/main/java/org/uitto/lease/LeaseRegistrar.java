@@ -3,7 +3,10 @@ package org.uitto.lease;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 
-/** The layouts of what keepers and the registry say to each other, and of what is in its log; named in {@code uitto.kryo.registrars}. */
+/**
+ * Registers the Kryo serializers for the commands, replies, events and state of the lease registry. Named in
+ * {@code uitto.kryo.registrars}.
+ */
 public final class LeaseRegistrar implements KryoRegistrar {
     /** Called when the actor system starts. */
     public LeaseRegistrar() {}
@@ -19,7 +22,7 @@ public final class LeaseRegistrar implements KryoRegistrar {
         registrations.register(LeaseReply.Taken.class, 186);
         registrations.register(LeaseEvent.Granted.class, 187);
         registrations.register(LeaseEvent.Released.class, 188);
-        registrations.register(LeaseRegistry.Tenancy.class, 189);
+        registrations.register(LeaseRegistry.Grant.class, 189);
         registrations.register(LeaseRegistry.State.class, 190);
         registrations.register(LeaseCommand.Fence.class, 191);
         registrations.register(LeaseReply.Fenced.class, 192);

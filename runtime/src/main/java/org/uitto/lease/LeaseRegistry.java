@@ -29,36 +29,37 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
 
 /**
- * All leases, as a replicated actor. Who has a lease is replicated; when it was last renewed only the leader knows, by its
- * own monotonic clock. A leader that has just been elected takes every lease for renewed at that moment.
+ * The replicated actor that holds all leases. Ownership is replicated. Renewal times are known only to the leader, by
+ * its own monotonic clock, and a new leader treats every lease as renewed at the time of its election.
  *
- * <p>That is never too early: a renewal is answered only once its leader is known to have led after it came in, and whoever
- * leads next was elected after that. So nobody else gets a lease before its timeout has passed since its owner sent the
- * last renewal that was answered.
+ * <p>This never expires a lease early: a leader acknowledges a renewal only after confirming that it still led after
+ * the renewal arrived, so the next leader was elected later. No other owner therefore gets the lease until its timeout
+ * has passed since the owner sent its last acknowledged renewal.
  *
- * <p>A restore or a recovery may lose a grant whose owner still relies on it. So a new history grants no lease for one timeout.
+ * <p>A restore or a recovery may lose a grant whose owner still relies on it. So a new history grants no lease for one
+ * timeout.
  */
 final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, LeaseRegistry.State>
         implements LineageAware {
     /**
-     * Who has a lease, or had it last and did not give it back.
+     * The current owner of a lease, or the last one if the lease expired without being released.
      *
-     * @param timeout how long after its last renewal it is nobody else's
+     * @param timeout how long the lease lasts after its last renewal
      */
-    record Tenancy(LeaseOwner claim, Duration timeout) implements KryoSerializable {}
+    record Grant(LeaseOwner claim, Duration timeout) implements KryoSerializable {}
 
-    /** Every lease that was not given back, by its name. */
+    /** All leases that were not released, by name. */
     @Immutable
-    record State(TreeMap<String, Tenancy> tenancies) implements KryoSerializable {
+    record State(TreeMap<String, Grant> tenancies) implements KryoSerializable {
         @Nullable
-        Tenancy of(String lease) {
+        Grant of(String lease) {
             return tenancies.get(lease);
         }
 
         private State after(LeaseEvent event) {
-            TreeMap<String, Tenancy> next = new TreeMap<>(tenancies);
+            TreeMap<String, Grant> next = new TreeMap<>(tenancies);
             if (event instanceof Granted granted) {
-                next.put(granted.lease(), new Tenancy(granted.claim(), granted.timeout()));
+                next.put(granted.lease(), new Grant(granted.claim(), granted.timeout()));
             } else {
                 next.remove(event.lease());
             }
@@ -73,7 +74,7 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
     private int historyId;
     private long historyStartedAtMillis;
 
-    // Leader only, volatile: by names of leases.
+    // Volatile, leader only: the last renewal time by lease name.
     private final Map<String, Long> renewedAtNanos = new HashMap<>();
     private long leadingSinceNanos;
     private long term;
@@ -84,7 +85,7 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
         this(clock, System::currentTimeMillis);
     }
 
-    /** @param timeOfDay milliseconds since 1970 */
+    /** @param timeOfDay milliseconds since the epoch */
     LeaseRegistry(LongSupplier clock, LongSupplier timeOfDay) {
         this.timeOfDay = timeOfDay;
         this.clock = clock;
@@ -126,11 +127,11 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
 
     private Effect<LeaseEvent, State> acquire(State state, Acquire command) {
         String lease = command.lease();
-        Tenancy wanted = new Tenancy(command.claim(), command.timeout());
-        Tenancy current = state.of(lease);
-        if (wanted.equals(current)) {
+        Grant requested = new Grant(command.claim(), command.timeout());
+        Grant current = state.of(lease);
+        if (requested.equals(current)) {
             return held(lease, command.replyTo());
-        } else if (current != null && !mayPass(lease, current, command.claim())) {
+        } else if (current != null && !canTakeOver(lease, current, command.claim())) {
             return Effect().reply(command.replyTo(), new Taken(current.claim().owner()));
         } else if (mayHaveLostGrant(command.timeout())) {
             return Effect().reply(command.replyTo(), new Taken(FORMER_OWNER));
@@ -148,20 +149,20 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
                 && timeOfDay.getAsLong() - historyStartedAtMillis < timeout.toMillis();
     }
 
-    /** Its owner takes a lease over from its own earlier attempts; others get it when its time is over. */
-    private boolean mayPass(String lease, Tenancy current, LeaseOwner next) {
+    /** An owner can take over a lease from its own earlier attempts. Other owners must wait until it has expired. */
+    private boolean canTakeOver(String lease, Grant current, LeaseOwner next) {
         return current.claim().owner().equals(next.owner())
                 ? !next.isNoLaterThan(current.claim())
-                : isOver(lease, current);
+                : isExpired(lease, current);
     }
 
-    private boolean isOver(String lease, Tenancy tenancy) {
+    private boolean isExpired(String lease, Grant grant) {
         long renewedAt = renewedAtNanos.getOrDefault(lease, leadingSinceNanos);
-        return clock.getAsLong() - renewedAt >= tenancy.timeout().toNanos();
+        return clock.getAsLong() - renewedAt >= grant.timeout().toNanos();
     }
 
     private Effect<LeaseEvent, State> renew(State state, Renew command) {
-        Tenancy current = state.of(command.lease());
+        Grant current = state.of(command.lease());
         return current != null && current.claim().equals(command.claim())
                 ? held(command.lease(), command.replyTo())
                 : Effect().reply(command.replyTo(), new NotHeld());
@@ -169,7 +170,7 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
 
     /** Tokens need no event: only the present owner gets one, and the reply waits until this leader is confirmed. */
     private Effect<LeaseEvent, State> fence(State state, Fence command) {
-        Tenancy current = state.of(command.lease());
+        Grant current = state.of(command.lease());
         return Effect()
                 .reply(
                         command.replyTo(),
@@ -184,7 +185,7 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
     }
 
     private Effect<LeaseEvent, State> release(State state, Release command) {
-        Tenancy current = state.of(command.lease());
+        Grant current = state.of(command.lease());
         if (current == null || !current.claim().isNoLaterThan(command.claim())) {
             return Effect().reply(command.replyTo(), new NotHeld());
         }

@@ -2,17 +2,17 @@ package org.uitto.lease;
 
 import org.uitto.kryo.KryoSerializable;
 
-/** What the registry answers. */
+/** The replies of the lease registry. */
 sealed interface LeaseReply extends KryoSerializable {
-    /** The lease belongs to the claim that asked, for its timeout from when the registry got the question. */
+    /** The requester holds the lease, for its timeout from the time that the registry received the request. */
     record Held() implements LeaseReply {}
 
-    /** The lease does not belong to the claim that asked. */
+    /** The requester does not hold the lease. */
     record NotHeld() implements LeaseReply {}
 
-    /** The lease belongs to the claim that asked, and this is its token. */
+    /** The requester holds the lease, and this is its fencing token. */
     record Fenced(FencingToken token) implements LeaseReply {}
 
-    /** The lease belongs to someone else. */
+    /** Another owner holds the lease. */
     record Taken(String owner) implements LeaseReply {}
 }

@@ -11,12 +11,12 @@ import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 
 /**
- * The leases that the members of the cluster keep. On a member this extension runs a replica of them; a lease that is used
- * there brings it along. Members that use no lease themselves should run one too, for a majority has to:
- *
+ * The extension that hosts the lease registry. On a member it runs a replica of the registry, and it starts
+ * automatically when a lease is used there. A majority of the members must run a replica, so enable it also on members
+ * that use no lease:
  * <pre>{@code pekko.actor.typed.extensions = ["org.uitto.lease.Leases$Id"]}</pre>
  *
- * <p>or {@code Leases.get(system)} when the application starts. Thread-safe.
+ * <p>Alternatively, call {@code Leases.get(system)} when the application starts. Thread-safe.
  */
 public final class Leases implements Extension {
     private static final Id ID = new Id();
@@ -34,7 +34,7 @@ public final class Leases implements Extension {
                 : raft.ref(LeaseCommand.class, group);
     }
 
-    /** The leases of {@code system}'s cluster. */
+    /** Returns the extension of {@code system}. */
     public static Leases get(ActorSystem<?> system) {
         return ID.apply(system);
     }
@@ -47,10 +47,11 @@ public final class Leases implements Extension {
         return system.systemActorOf(
                 keeper,
                 "uitto-lease-keeper-" + keeperCount.incrementAndGet(),
-                DispatcherSelector.fromConfig("pekko.actor.internal-dispatcher")); // Where no application blocks.
+                DispatcherSelector.fromConfig(
+                        "pekko.actor.internal-dispatcher")); // Application code cannot block this dispatcher.
     }
 
-    /** Finds the extension, by its name in {@code pekko.actor.typed.extensions} too. */
+    /** The extension id, which can be listed in {@code pekko.actor.typed.extensions}. */
     public static final class Id extends ExtensionId<Leases> {
         private Id() {}
 

@@ -22,20 +22,19 @@ import org.uitto.concurrent.internal.Stages;
 import org.uitto.lease.LeaseKeeper.KeeperSetup;
 
 /**
- * A lease of Pekko Coordination that a majority of the members of a Uitto cluster vouches for. Made by Pekko, where {@code
- * uitto.lease} is named as the lease to use:
- *
+ * A Pekko Coordination lease that is backed by a majority of the members of a Uitto cluster. Pekko creates it wherever
+ * {@code uitto.lease} is configured as the lease:
  * <pre>{@code pekko.cluster.singleton.use-lease = "uitto.lease"}</pre>
  *
- * <p>Its owner is told of the loss {@code stop-margin} before anyone else can get the lease: when no renewal has been
- * answered for {@code heartbeat-timeout} less {@code stop-margin} since it was sent, by the owner's monotonic clock. This
- * holds as long as the clocks of owner and leader run at speeds that differ by less than {@code stop-margin} is of {@code
- * heartbeat-timeout}, and as long as a machine's monotonic clock does not stand still while it is suspended. Thread-safe.
+ * <p>The owner is notified of a loss {@code stop-margin} before another owner can acquire the lease: when, by the
+ * owner's monotonic clock, {@code heartbeat-timeout} minus {@code stop-margin} has passed since it sent its last
+ * acknowledged renewal. This assumes that the clock drift between owner and leader is less than {@code stop-margin} /
+ * {@code heartbeat-timeout}, and that a machine's monotonic clock keeps running while it is suspended. Thread-safe.
  */
 public final class ReplicatedLease extends Lease {
     private final LeaseSettings settings;
     private final LongSupplier clock = System::nanoTime;
-    private final LeaseDeadline tenure = new LeaseDeadline();
+    private final LeaseDeadline deadline = new LeaseDeadline();
     private final Leases leases;
     private final ExtendedActorSystem system;
     private final Scheduler scheduler;
@@ -45,9 +44,9 @@ public final class ReplicatedLease extends Lease {
     /** Called by Pekko. */
     public ReplicatedLease(LeaseSettings settings, ExtendedActorSystem system) {
         Config all = system.settings().config();
-        Config config = withOurDefaults(settings.leaseConfig(), all);
+        Config config = withUittoDefaults(settings.leaseConfig(), all);
         this.settings = settings.withTimeoutSettings(TimeoutSettings.apply(config));
-        LeaseTimes times = LeaseTimes.of(this.settings.timeoutSettings(), config, "uitto.lease.stop-margin");
+        LeaseTimeouts times = LeaseTimeouts.of(this.settings.timeoutSettings(), config, "uitto.lease.stop-margin");
         this.system = system;
         this.scheduler = Adapter.toTyped(system).scheduler();
         this.leases = Leases.get(Adapter.toTyped(system));
@@ -58,27 +57,29 @@ public final class ReplicatedLease extends Lease {
                 times,
                 leases.registry(),
                 clock,
-                tenure);
+                deadline);
     }
 
     /**
-     * What {@code lease}, a block of the application's own, leaves out is as in {@code uitto.lease}. Pekko has put its defaults
-     * there, which are made for other leases.
+     * Fills in the settings that the application's {@code lease} block omits from {@code uitto.lease}, replacing
+     * Pekko's defaults, which are meant for other lease implementations.
      */
-    private static Config withOurDefaults(Config lease, Config all) {
+    private static Config withUittoDefaults(Config lease, Config all) {
         Config own = lease;
-        for (Map.Entry<String, ConfigValue> byPekko :
+        for (Map.Entry<String, ConfigValue> pekkoDefault :
                 all.getConfig("pekko.coordination.lease").entrySet()) {
-            String path = byPekko.getKey();
+            String path = pekkoDefault.getKey();
             if (lease.hasPath(path)
-                    && lease.getValue(path).origin().equals(byPekko.getValue().origin())) {
+                    && lease.getValue(path)
+                            .origin()
+                            .equals(pekkoDefault.getValue().origin())) {
                 own = own.withoutPath(path);
             }
         }
         return own.withFallback(all.getConfig("uitto.lease")).withFallback(lease);
     }
 
-    /** Started when it is first needed: Pekko makes two leases to see whether they are of Scala's kind, and uses one. */
+    /** Starts the keeper lazily, because Pekko creates two instances to check for the Scala API, and uses only one. */
     private synchronized ActorRef<LeaseKeeper.Input> keeper() {
         ActorRef<LeaseKeeper.Input> started = keeper == null ? leases.startKeeper(LeaseKeeper.create(setup)) : keeper;
         keeper = started;
@@ -116,7 +117,7 @@ public final class ReplicatedLease extends Lease {
      *     its leader runs Uitto 0.2 or older
      */
     public CompletionStage<Optional<FencingToken>> fencingToken() {
-        return tenure.held()
+        return deadline.held()
                 .map(held -> Stages.of(
                                 system,
                                 AskPattern.<LeaseCommand, LeaseReply>ask(
@@ -132,6 +133,6 @@ public final class ReplicatedLease extends Lease {
 
     @Override
     public boolean checkLease() {
-        return tenure.isValidAt(clock.getAsLong());
+        return deadline.isValidAt(clock.getAsLong());
     }
 }

@@ -1,11 +1,12 @@
 /**
- * Leases of Pekko Coordination on a replicated actor: what a Cluster Singleton, Cluster Sharding or a split-brain resolver
- * asks before it acts, so that no two nodes do what only one may.
+ * Pekko Coordination leases on top of a replicated actor. Cluster Singleton, Cluster Sharding and the split-brain
+ * resolver use a lease for mutual exclusion between nodes.
  *
- * <p>{@code LeaseRegistry} is the replicated actor: it knows who has which lease, and its leader measures how
- * long ago each was renewed. {@code LeaseKeeper} holds one lease for one owner. Neither compares clocks of
- * two machines: the owner counts from when it sent what was answered, the leader from when it got it, so the owner's time
- * ends first. Needs {@code pekko-coordination} on the class path, which {@code uitto-runtime} does not bring along.
+ * <p>{@code LeaseRegistry} is the replicated actor: it stores the owner of each lease, and its leader measures the time
+ * since each renewal. {@code LeaseKeeper} holds one lease for one owner. Clocks of different machines are never
+ * compared: the owner measures from when it sent an acknowledged request and the leader from when it received it, so
+ * the lease expires at the owner first. Needs {@code pekko-coordination} on the class path, which {@code uitto-runtime}
+ * does not bring in.
  */
 @NullMarked
 package org.uitto.lease;

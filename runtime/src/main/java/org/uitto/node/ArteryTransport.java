@@ -36,11 +36,12 @@ import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
 /**
- * Carries one group's messages over Pekko remoting, from actor to actor. Peers are found by node id and path, never by a
- * remembered actor: a node that restarts is the same peer. One that has not spoken yet is reached by a selection, and sought in all places
- * where it may be. Used by the actor that takes part in the group, and for snapshots by the one that keeps them.
+ * Sends one group's messages over Pekko remoting. Peers are addressed by node id and path, never by a remembered actor
+ * instance, so a restarted node is the same peer. A peer that has not sent a message yet is reached through an actor
+ * selection, at all of its candidate addresses. Used by the group's Raft actor and by its snapshot actor.
  *
- * <p>Greetings, and heartbeats that nobody waits for, take the way over {@link NodeHub}, together with those of other groups.
+ * <p>Hello messages, and heartbeats that no request is waiting for, go through the {@link NodeHub}, batched with those
+ * of other groups.
  */
 public final class ArteryTransport implements PeerTransport {
     private final ActorSystem<?> system;
@@ -53,20 +54,20 @@ public final class ArteryTransport implements PeerTransport {
     private final Map<ReplicaAddress, ActorRef<SnapshotTransfer>> snapshots = new ConcurrentHashMap<>();
     private final Discovery discovery;
     private final LargeMessages messages;
-    private final SnapshotChannelSelector ways = new SnapshotChannelSelector();
+    private final SnapshotChannelSelector snapshotChannels = new SnapshotChannelSelector();
 
     /**
      * Describes the search for an existing group that precedes a bootstrap.
      *
-     * @param nodes the configured nodes that are not first members of the group
+     * @param nodes the configured nodes that are not initial members of the group
      * @param time see {@link PeerTransport#discoveryTime()}
      */
     public record Discovery(List<Contact> nodes, Supplier<Duration> time) {}
 
     /**
-     * The ways of {@code group}'s messages.
+     * Creates the transport for {@code group}.
      *
-     * @param contacts where its nodes are
+     * @param contacts the addresses of its nodes
      * @param hub this node's hub
      */
     public ArteryTransport(
@@ -93,7 +94,7 @@ public final class ArteryTransport implements PeerTransport {
 
     @Override
     public Optional<String> whereabouts(NodeId node) {
-        return contacts.heardAt(node);
+        return contacts.reportedAddress(node);
     }
 
     @Override
@@ -135,10 +136,10 @@ public final class ArteryTransport implements PeerTransport {
 
     @Override
     public void send(NodeId to, PeerEnvelope envelope) {
-        if (seeks(envelope.message())) {
-            List<ReplicaAddress> places = contacts.placesOf(to);
-            for (int i = 0; i < places.size(); i++) {
-                send(places.get(i), i == 0 ? envelope : forWhoeverIsThere(envelope));
+        if (isDiscoveryMessage(envelope.message())) {
+            List<ReplicaAddress> addresses = contacts.candidateAddresses(to);
+            for (int i = 0; i < addresses.size(); i++) {
+                send(addresses.get(i), i == 0 ? envelope : withoutCommitIndex(envelope));
             }
         } else {
             contacts.addressOf(to).ifPresent(address -> send(address, envelope));
@@ -151,10 +152,10 @@ public final class ArteryTransport implements PeerTransport {
     }
 
     private void send(ReplicaAddress address, PeerEnvelope envelope) {
-        if (canWait(envelope.message())) {
+        if (isBatchable(envelope.message())) {
             hub.tell(new Outgoing(address.contact(), envelope));
         } else if (address.isExact() && envelope.message() instanceof AppendEntries entries) {
-            // What follows on a large one would only be refused before it.
+            // Must not overtake a large, chunked AppendEntries: the follower would reject it.
             messages.tellUrgently(
                     peers.computeIfAbsent(address, this::peerAt),
                     envelope,
@@ -163,20 +164,26 @@ public final class ArteryTransport implements PeerTransport {
         } else if (address.isExact()) {
             peers.computeIfAbsent(address, this::peerAt).tell(envelope);
         } else {
-            select(members.raftPath(group, address), envelope);
+            sendToSelection(members.raftPath(group, address), envelope);
         }
     }
 
-    /** Whether {@code message} is the first that a node may hear of another: its answer tells where it is. */
-    private static boolean seeks(PeerMessage message) {
+    /**
+     * Returns whether {@code message} may be the first that a peer receives from this node. The reply reveals the
+     * peer's address.
+     */
+    private static boolean isDiscoveryMessage(PeerMessage message) {
         return message instanceof Hello
                 || message instanceof RequestPreVote
                 || message instanceof RequestVote
                 || message instanceof Heartbeat;
     }
 
-    /** By now another node may be there, which has other entries than the one that a heartbeat is for. */
-    private static PeerEnvelope forWhoeverIsThere(PeerEnvelope envelope) {
+    /**
+     * Removes the commit index from a heartbeat, because the address may now belong to another node with a different
+     * log.
+     */
+    private static PeerEnvelope withoutCommitIndex(PeerEnvelope envelope) {
         if (!(envelope.message() instanceof Heartbeat beat)) {
             return envelope;
         }
@@ -185,8 +192,8 @@ public final class ArteryTransport implements PeerTransport {
                 envelope.group(), envelope.start(), envelope.contact(), withoutCommit, envelope.allegiance());
     }
 
-    /** Whether neither a command nor an election waits for {@code message}. */
-    private static boolean canWait(PeerMessage message) {
+    /** Returns whether {@code message} can be batched, because neither a command nor an election waits for it. */
+    private static boolean isBatchable(PeerMessage message) {
         return message instanceof Hello
                 || message instanceof HelloReply
                 || (message instanceof Heartbeat heartbeat && !heartbeat.awaited())
@@ -196,16 +203,16 @@ public final class ArteryTransport implements PeerTransport {
     @Override
     public void send(NodeId to, SnapshotTransfer message) {
         contacts.addressOf(to).ifPresent(address -> {
-            if (address.isExact() && !ways.isOrdinary(to, message)) {
+            if (address.isExact() && !snapshotChannels.usesOrdinaryChannel(to, message)) {
                 snapshots.computeIfAbsent(address, this::snapshotsAt).tell(message);
             } else {
-                select(members.snapshotsPath(group, address), message);
+                sendToSelection(members.snapshotsPath(group, address), message);
             }
         });
     }
 
-    /** Artery has no connection of its own for what is sent to a selection. */
-    private void select(String pattern, Object message) {
+    /** Messages to a selection use Artery's ordinary channel, never the one for large messages. */
+    private void sendToSelection(String pattern, Object message) {
         Adapter.toClassic(system).actorSelection(pattern).tell(message, org.apache.pekko.actor.ActorRef.noSender());
     }
 

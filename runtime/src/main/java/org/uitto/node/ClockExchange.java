@@ -24,7 +24,7 @@ final class ClockExchange {
 
     private static final int MAX_UNANSWERED = 2;
 
-    /** @param offsetMillis the node's time of day less this node's monotonic time */
+    /** @param offsetMillis the node's time of day minus this node's monotonic time */
     private record Reading(long offsetMillis, long atMillis, boolean isDirect) {}
 
     private final Contact own;
@@ -44,7 +44,7 @@ final class ClockExchange {
     }
 
     /** Notes the sender of {@code envelope} as a node to ask, if its version knows the request. */
-    void onHeard(PeerEnvelope envelope) {
+    void onEnvelope(PeerEnvelope envelope) {
         if (envelope.allegiance().version() >= ProtocolVersion.THIRD) {
             ReplicaAddress.parse(envelope.contact()).ifPresent(address -> add(address.contact()));
         }

@@ -29,7 +29,10 @@ public final class ClusterClock implements Extension {
     private final LongSupplier wallMillis;
     private final LongSupplier nanos;
 
-    /** Each peer's time of day less {@link #monotonicMillis()}, in ascending order. The array is replaced, never changed. */
+    /**
+     * Each peer's time of day minus {@link #monotonicMillis()}, in ascending order. The array is replaced, never
+     * changed.
+     */
     private volatile long[] peerOffsets = {};
 
     ClusterClock(LongSupplier wallMillis, LongSupplier nanos) {
@@ -42,7 +45,7 @@ public final class ClusterClock implements Extension {
         return ID.apply(system);
     }
 
-    /** Returns the bounded time of day, in milliseconds since 1970. */
+    /** Returns the bounded time of day, in milliseconds since the epoch. */
     public long millis() {
         long[] peers = peerOffsets;
         if (peers.length < 2) {
@@ -78,7 +81,7 @@ public final class ClusterClock implements Extension {
         return TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong());
     }
 
-    /** Replaces the peers' readings, each given as its time of day less {@link #monotonicMillis()}. */
+    /** Replaces the peers' readings, each given as its time of day minus {@link #monotonicMillis()}. */
     void setPeerOffsets(long[] offsets) {
         peerOffsets = Arrays.stream(offsets).sorted().toArray();
     }

@@ -5,17 +5,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a node is reached.
+ * The network address of a node.
  *
- * @param host as the node's own {@code pekko.remote.artery.canonical.hostname} says
- * @param port as the node's own {@code pekko.remote.artery.canonical.port} says, 1 to 65535
+ * @param host the node's {@code pekko.remote.artery.canonical.hostname}
+ * @param port the node's {@code pekko.remote.artery.canonical.port}, 1 to 65535
  */
 public record Contact(String host, int port) {
-    private static final Pattern FORM = Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[A-Za-z0-9][A-Za-z0-9.-]*):([0-9]{1,5})");
+    private static final Pattern FORMAT =
+            Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[A-Za-z0-9][A-Za-z0-9.-]*):([0-9]{1,5})");
 
-    /** The contact that {@code text}, of the form {@code host:port}, names; empty if it names none. */
+    /** Parses an address of the form {@code host:port}; empty if {@code text} is invalid. */
     public static Optional<Contact> parse(String text) {
-        Matcher matcher = FORM.matcher(text);
+        Matcher matcher = FORMAT.matcher(text);
         if (!matcher.matches()) {
             return Optional.empty();
         }
@@ -23,7 +24,7 @@ public record Contact(String host, int port) {
         return port < 1 || port > 65535 ? Optional.empty() : Optional.of(new Contact(matcher.group(1), port));
     }
 
-    /** The address of the actor system {@code systemName} there. */
+    /** Returns the Pekko address of the actor system {@code systemName} on this node. */
     public String address(String systemName) {
         return "pekko://" + systemName + "@" + this;
     }

@@ -10,71 +10,76 @@ import org.uitto.log.Configuration;
 import org.uitto.log.NodeId;
 
 /**
- * Where the nodes of one group are reached: as they have said themselves, else as this node's settings say, else as the group's
- * configuration says. So a member may move to another address: it is known there as soon as it speaks. Thread-safe.
+ * The addresses of one group's nodes. An address that a node has reported itself takes precedence over this node's
+ * settings, which take precedence over the group's configuration. A member can therefore move to another address, which
+ * is learned from its first message. Thread-safe.
  */
 public final class GroupContacts {
-    /** What a node has said of itself. */
-    private record Heard(String text, ReplicaAddress address, String contact) {
-        Heard(String text, ReplicaAddress address) {
+    /** The address that a node has reported for itself. */
+    private record ReportedAddress(String text, ReplicaAddress address, String contact) {
+        ReportedAddress(String text, ReplicaAddress address) {
             this(text, address, address.contact().toString());
         }
     }
 
     private final Members members;
-    private final Map<NodeId, Heard> heard = new ConcurrentHashMap<>();
+    private final Map<NodeId, ReportedAddress> reported = new ConcurrentHashMap<>();
     private volatile Configuration configuration = Configuration.UNKNOWN;
 
-    /** The contacts of a group whose first members, and perhaps others, are {@code members}. */
+    /** Creates the address book of a group. {@code members} includes its initial members, and possibly other nodes. */
     public GroupContacts(Members members) {
         this.members = members;
     }
 
-    /** {@code node} says that it is reached at {@code address}, which is ignored if it is none. */
+    /** Records the address that {@code node} has reported. An invalid address is ignored. */
     public void heardFrom(NodeId node, String address) {
-        Heard known = heard.get(node);
+        ReportedAddress known = reported.get(node);
         if (known == null || !known.text().equals(address)) {
-            ReplicaAddress.parse(address).ifPresent(parsed -> heard.put(node, new Heard(address, parsed)));
+            ReplicaAddress.parse(address).ifPresent(parsed -> reported.put(node, new ReportedAddress(address, parsed)));
         }
     }
 
-    /** Where {@code node} is as it has said itself, {@code host:port}. */
-    Optional<String> heardAt(NodeId node) {
-        return Optional.ofNullable(heard.get(node)).map(Heard::contact);
+    /** Returns the {@code host:port} that {@code node} has reported. */
+    Optional<String> reportedAddress(NodeId node) {
+        return Optional.ofNullable(reported.get(node)).map(ReportedAddress::contact);
     }
 
-    /** Who takes part from now on. */
+    /** Sets the group's current configuration. */
     void onConfiguration(Configuration newConfiguration) {
         configuration = newConfiguration;
     }
 
-    /** Whether {@code node} takes no part, or its log has yet to say that it does: the settings may name nodes that never did. */
+    /**
+     * Returns whether {@code node} is not a member according to the log so far. The settings may list nodes that were
+     * never members.
+     */
     public boolean isLeftOut(NodeId node) {
         return !configuration.isMember(node);
     }
 
-    /** Where {@code node}'s replica is reached, if that is known. */
+    /** Returns the address of {@code node}'s replica, if known. */
     public Optional<ReplicaAddress> addressOf(NodeId node) {
-        return Optional.ofNullable(heard.get(node))
-                .map(Heard::address)
+        return Optional.ofNullable(reported.get(node))
+                .map(ReportedAddress::address)
                 .or(() -> members.contactOf(node).map(ReplicaAddress::at))
                 .or(() -> configuration.contactOf(node).flatMap(ReplicaAddress::parse));
     }
 
     /**
-     * Every place where {@code node}'s replica may be: where it is reached, and where the configuration says, if that is elsewhere. Either may be
-     * of old, and two that have both moved hear nothing of each other until one asks where the other is.
+     * Returns all candidate addresses of {@code node}'s replica: its current address, and the one in the configuration
+     * if that differs. Either may be stale, and two nodes that have both moved stay disconnected until one tries the
+     * other's new address.
      */
-    List<ReplicaAddress> placesOf(NodeId node) {
-        Stream<ReplicaAddress> logged = configuration
+    List<ReplicaAddress> candidateAddresses(NodeId node) {
+        Stream<ReplicaAddress> fromLog = configuration
                 .contactOf(node)
-                .filter(contact -> heardAt(node).filter(contact::equals).isEmpty())
+                .filter(contact -> reportedAddress(node).filter(contact::equals).isEmpty())
                 .flatMap(ReplicaAddress::parse)
                 .stream();
-        return Stream.concat(addressOf(node).stream(), logged).distinct().toList();
+        return Stream.concat(addressOf(node).stream(), fromLog).distinct().toList();
     }
 
-    /** Where the members of the group are; the settings' members as long as the group has not said who they are. */
+    /** Returns the addresses of the group's members; those from the settings until the configuration is known. */
     public List<String> all() {
         Set<NodeId> nodes = configuration.members().isEmpty()
                 ? members.contacts().keySet()

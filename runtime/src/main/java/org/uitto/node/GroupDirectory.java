@@ -10,22 +10,22 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.log.GroupId;
 
-/** Says which groups a node hosts, to whoever knows only where the node is. One for each node. */
+/** Lists the groups that a node hosts, for callers that know only the node's address. One per node. */
 public final class GroupDirectory {
     private GroupDirectory() {}
 
     /**
-     * Asks for the groups, in the order of their names.
+     * Requests a page of the groups, sorted by name.
      *
-     * @param after leaves out this one and those before it; empty for the first
+     * @param after the last group of the previous page; empty for the first page
      */
     public record ListGroups(Optional<GroupId> after, ActorRef<Groups> replyTo)
             implements NoSerializationVerificationNeeded {}
 
     /**
-     * Groups of a node, in the order of their names.
+     * A page of a node's groups, sorted by name.
      *
-     * @param more whether there are others behind the last
+     * @param more whether more groups follow
      */
     public record Groups(List<GroupId> groups, boolean more) implements NoSerializationVerificationNeeded {
         public Groups {
@@ -34,29 +34,30 @@ public final class GroupDirectory {
     }
 
     /**
-     * The directory.
+     * Creates the behavior.
      *
-     * @param hosted the groups at this moment, in any order; called by the directory's thread
+     * @param hosted supplies the current groups, in any order; called on this actor's thread
      */
     public static Behavior<ListGroups> create(Supplier<Collection<GroupId>> hosted) {
         return Behaviors.setup(context -> {
-            MessageParts parts = new MessageParts(context.getSystem().settings().config());
+            MessageSplitter splitter =
+                    new MessageSplitter(context.getSystem().settings().config());
             return Behaviors.receive(ListGroups.class)
-                    .onMessage(ListGroups.class, question -> {
-                        question.replyTo().tell(groups(parts, hosted.get(), question.after()));
+                    .onMessage(ListGroups.class, request -> {
+                        request.replyTo().tell(groups(splitter, hosted.get(), request.after()));
                         return Behaviors.same();
                     })
                     .build();
         });
     }
 
-    private static Groups groups(MessageParts parts, Collection<GroupId> hosted, Optional<GroupId> after) {
+    private static Groups groups(MessageSplitter splitter, Collection<GroupId> hosted, Optional<GroupId> after) {
         List<GroupId> rest = hosted.stream()
                 .filter(group ->
                         after.filter(last -> last.compareTo(group) >= 0).isEmpty())
                 .sorted()
                 .toList();
-        List<GroupId> first = parts.first(rest, MessageParts::bytesOf);
+        List<GroupId> first = splitter.firstPart(rest, MessageSplitter::bytesOf);
         return new Groups(first, first.size() < rest.size());
     }
 }

@@ -32,27 +32,27 @@ import org.uitto.role.internal.RaftInput.PeerCrashed;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
 /**
- * Speaks for all groups of a node: their heartbeats and greetings travel as one message to each peer, for there may be
- * thousands of them at a time. It carries and decides nothing: each group's words reach the one actor that owns the group's term.
+ * Batches the heartbeats and hello messages of all groups of a node into one message per peer, because there may be
+ * thousands at a time. It makes no Raft decisions: each message is delivered to the one actor that owns its group's
+ * term.
  *
- * <p>For groups that are {@link Quiescent} it speaks and listens itself, for all of them at once, and wakes them if the other side is
- * not heard.
+ * <p>For {@link Quiescent} groups it exchanges a single keep-alive per peer, and wakes the groups if that peer stops
+ * responding.
  *
- * <p>It also has the nodes watched that lead any of the groups, and tells all groups when one of them has crashed.
+ * <p>It also runs crash detection for the nodes that lead any of the groups, and notifies all groups when one of them
+ * crashes.
  */
 public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
-    /** What the hub hears. */
+    /** The messages of the hub. */
     public sealed interface Message extends NoSerializationVerificationNeeded, DeadLetterSuppression {}
 
-    /** What a group on this node says. Heartbeats, and the answers to them, may wait a moment for those of others. */
+    /** A message from a local group. Heartbeats and their replies may be delayed briefly for batching. */
     public record Outgoing(Contact to, PeerEnvelope envelope) implements Message {}
 
-    /**
-     * This node takes part in {@code group}: what others say to that group goes to {@code raft}. Said anew at each start.
-     */
+    /** Registers {@code raft} as the recipient of messages for {@code group}. Sent each time the replica starts. */
     public record Hosted(GroupId group, ActorRef<RaftInput> raft) implements Message {}
 
-    /** What groups of another node say. */
+    /** A batch of messages from the groups of another node. */
     public record Merged(List<PeerEnvelope> envelopes) implements Message {
         public Merged {
             envelopes = List.copyOf(envelopes);
@@ -60,10 +60,10 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
     }
 
     /**
-     * This node's part in {@code group} is quiescent from now on.
+     * The local replica of {@code group} has become quiescent.
      *
-     * @param followers where to say so, if this node leads the group; else empty
-     * @param raft is told to wake
+     * @param followers the followers to send keep-alives to, if this node is the leader; otherwise empty
+     * @param raft the actor to wake
      */
     public record Quiesces(GroupId group, Quiescent quiescent, List<Contact> followers, ActorRef<RaftInput> raft)
             implements Message {
@@ -72,7 +72,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
         }
     }
 
-    /** This node's part in {@code group} is quiescent no more. */
+    /** The local replica of {@code group} is no longer quiescent. */
     public record Wakes(GroupId group) implements Message {}
 
     /** Follows {@link Quiesces}: the group, which this node leads, has members at {@code absent} that do not reply. */
@@ -93,12 +93,12 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
     public record QuiescentGroup(GroupId group, Quiescent quiescent) {}
 
     /**
-     * Another node leads these groups still.
+     * A keep-alive with part of the list of quiescent groups that the sender leads.
      *
-     * @param from where that node is
-     * @param to where it believes this one to be; comes back
-     * @param version of the list of which these are a part
-     * @param total how many groups that list has
+     * @param from the sender's address
+     * @param to the recipient's address as the sender knows it; echoed in the reply
+     * @param version the version of the list
+     * @param total the number of groups in the whole list
      */
     public record QuiescentGroups(Contact from, Contact to, long version, int total, List<QuiescentGroup> part)
             implements Message {
@@ -107,15 +107,15 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
         }
     }
 
-    /** Another node leads the groups of its list of this version still. */
+    /** A keep-alive: the sender still leads the quiescent groups in this version of its list. */
     public record StillQuiescent(Contact from, Contact to, long version) implements Message {}
 
     /**
-     * The answer to {@link QuiescentGroups} and {@link StillQuiescent}.
+     * The reply to {@link QuiescentGroups} and {@link StillQuiescent}.
      *
-     * @param at where the node is that answers, as it was addressed
-     * @param known whether it has the list of this version
-     * @param unknown groups of that list of which it has no replica
+     * @param at the address of the replying node, echoed from the request
+     * @param known whether it has this version of the list
+     * @param unknown the groups in the list of which it has no replica
      */
     public record QuiescentGroupsHeard(Contact at, long version, boolean known, List<GroupId> unknown)
             implements Message {
@@ -140,10 +140,10 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
         INSTANCE
     }
 
-    /** The actor of a replica has ended. */
-    private record Gone(GroupId group, ActorRef<RaftInput> raft) implements Message {}
+    /** A replica's Raft actor has terminated. */
+    private record RaftTerminated(GroupId group, ActorRef<RaftInput> raft) implements Message {}
 
-    /** The process of {@code node} is gone. */
+    /** The process of {@code node} has crashed. */
     private record Crashed(NodeId node) implements Message {}
 
     private enum Flush implements Message {
@@ -154,7 +154,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
         INSTANCE
     }
 
-    /** Carries a message to the hub of the node at {@code to}, at most once. */
+    /** Delivers a message to the hub of the node at {@code to}, at most once. */
     @FunctionalInterface
     public interface Link {
         /** Sends {@code message}. Never blocks, never throws. */
@@ -162,16 +162,16 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
     }
 
     /**
-     * What a hub needs.
+     * The parameters of a hub.
      *
-     * @param own where this node is, for the others
-     * @param link the way to the others
-     * @param interval how often it speaks for the quiescent
-     * @param silence after how long without a word the other side of a quiescent group may be gone: long, since all the groups of
-     *     that node wake at once, and those of a busy one make it busier
+     * @param own this node's address
+     * @param link the transport to other hubs
+     * @param interval the keep-alive interval for quiescent groups
+     * @param silence the keep-alive timeout; long, because all groups of that node then wake at once, which adds to the
+     *     load of a node that is merely busy
      * @param clock monotonic nanoseconds
-     * @param random draws what tells this process from earlier ones
-     * @param noticesCrashes whether nodes that lead are watched
+     * @param random generates the first list version, which distinguishes this process from earlier ones
+     * @param noticesCrashes whether crash detection is enabled
      */
     public record HubSetup(
             Contact own,
@@ -182,24 +182,24 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
             RandomGenerator random,
             boolean noticesCrashes) {}
 
-    /** So short that no election timeout minds it, and long enough for the groups of a node to get their turn. */
-    private static final Duration GATHERING = Duration.ofMillis(5);
+    /** Negligible compared to an election timeout, but long enough to collect the heartbeats of a node's groups. */
+    private static final Duration BATCH_DELAY = Duration.ofMillis(5);
 
-    /** How much of the time between two ticks counts as time in which this node has listened. */
-    private static final int MAX_INTERVALS_LISTENED = 2;
+    /** The maximum time between two ticks, in intervals, that counts toward the keep-alive timeout. */
+    private static final int MAX_INTERVALS_PER_TICK = 2;
 
     private final TimerScheduler<Message> timers;
     private final HubSetup setup;
-    private final Map<Contact, List<PeerEnvelope>> gathered = new HashMap<>();
+    private final Map<Contact, List<PeerEnvelope>> batches = new HashMap<>();
     private final Map<GroupId, ActorRef<RaftInput>> hosted = new HashMap<>();
     private final Optional<WatchedLeaders> leaders;
-    private final Quiescence quiescence;
+    private final QuiescenceTracker quiescence;
     private final AbsentMembers absent;
-    private final MessageParts parts;
+    private final MessageSplitter splitter;
     private final ClockExchange clocks;
-    private boolean isFlushNext;
+    private boolean isFlushQueued;
     private long lastTickNanos;
-    private long listenedNanos;
+    private long activeNanos;
 
     private NodeHub(ActorContext<Message> context, TimerScheduler<Message> timers, HubSetup setup) {
         super(context);
@@ -209,21 +209,22 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
                 ? Optional.of(new WatchedLeaders(setup.interval().toNanos(), setup.clock(), this::watch))
                 : Optional.empty();
         this.quiescence =
-                new Quiescence(setup.silence().toNanos(), setup.random().nextLong());
+                new QuiescenceTracker(setup.silence().toNanos(), setup.random().nextLong());
         this.clocks = new ClockExchange(setup.own(), ClusterClock.get(context.getSystem()), setup.link());
         this.absent = new AbsentMembers(setup.silence().toNanos());
-        this.parts = new MessageParts(context.getSystem().settings().config());
+        this.splitter = new MessageSplitter(context.getSystem().settings().config());
         this.lastTickNanos = setup.clock().getAsLong();
     }
 
-    /** The hub of a node. */
+    /** Creates the hub of a node. */
     public static Behavior<Message> create(HubSetup setup) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> new NodeHub(context, timers, setup)));
     }
 
-    /** The way to the hubs of {@code members} and of whoever else is in the cluster. */
+    /** Returns a link to the hubs of {@code members} and of any other node in the cluster. */
     public static Link link(ActorSystem<?> system, Members members) {
-        // By selection: the other hub has the same name in each process, and may not be there yet, see ReplicaAddress.
+        // Uses a selection, because the other hub has the same name in every process and may not exist yet; see
+        // ReplicaAddress.
         return (to, message) -> Adapter.toClassic(system)
                 .actorSelection(members.hubPath(to))
                 .tell(message, org.apache.pekko.actor.ActorRef.noSender());
@@ -245,7 +246,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
                 .onMessageEquals(QuiescenceTick.INSTANCE, this::onQuiescenceTick)
                 .onMessage(ClockMessage.class, message -> onClocks(() -> clocks.onMessage(message)))
                 .onMessageEquals(ClockTick.INSTANCE, () -> onClocks(clocks::onTick))
-                .onMessage(Gone.class, this::onGone)
+                .onMessage(RaftTerminated.class, this::onRaftTerminated)
                 .onMessage(Crashed.class, this::onCrashed)
                 .onMessageEquals(Flush.INSTANCE, this::onFlush)
                 .build();
@@ -254,25 +255,28 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
     private Behavior<Message> onOutgoing(Outgoing outgoing) {
         PeerMessage message = outgoing.envelope().message();
         boolean isHeartbeat = message instanceof Heartbeat || message instanceof HeartbeatReply;
-        if (!isHeartbeat && !isFlushNext) {
-            isFlushNext = true;
-            getContext().getSelf().tell(Flush.INSTANCE); // Behind what lies in the mailbox, and that goes along.
-        } else if (gathered.isEmpty()) {
-            timers.startSingleTimer(Flush.INSTANCE, GATHERING);
+        if (!isHeartbeat && !isFlushQueued) {
+            isFlushQueued = true;
+            getContext()
+                    .getSelf()
+                    .tell(Flush.INSTANCE); // Queued after the messages already in the mailbox, so that they join
+            // the batch.
+        } else if (batches.isEmpty()) {
+            timers.startSingleTimer(Flush.INSTANCE, BATCH_DELAY);
         }
-        gathered.computeIfAbsent(outgoing.to(), added -> new ArrayList<>()).add(outgoing.envelope());
+        batches.computeIfAbsent(outgoing.to(), added -> new ArrayList<>()).add(outgoing.envelope());
         return this;
     }
 
     private Behavior<Message> onFlush() {
-        gathered.forEach((contact, envelopes) -> parts.each(
-                envelopes, MessageParts::bytesOf, part -> setup.link().send(contact, new Merged(part))));
-        gathered.clear();
-        isFlushNext = false;
+        batches.forEach((contact, envelopes) -> splitter.forEachPart(
+                envelopes, MessageSplitter::bytesOf, part -> setup.link().send(contact, new Merged(part))));
+        batches.clear();
+        isFlushQueued = false;
         return this;
     }
 
-    /** What is said to a group that is not hosted here, or not yet, is for nobody. */
+    /** Drops messages for groups that are not, or not yet, hosted here. */
     private Behavior<Message> onMerged(Merged merged) {
         boolean fromLeader = false;
         for (PeerEnvelope envelope : merged.envelopes()) {
@@ -282,11 +286,11 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
                 if (!fromLeader && envelope.message() instanceof Heartbeat) {
                     fromLeader = true;
                     leaders.ifPresent(
-                            watched -> watched.heard(envelope.message().from(), envelope.contact()));
+                            watched -> watched.onHeartbeat(envelope.message().from(), envelope.contact()));
                 }
             }
         }
-        return onClocks(() -> merged.envelopes().stream().findFirst().ifPresent(clocks::onHeard));
+        return onClocks(() -> merged.envelopes().stream().findFirst().ifPresent(clocks::onEnvelope));
     }
 
     private Behavior<Message> onClocks(Runnable step) {
@@ -300,12 +304,12 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
     private Behavior<Message> onQuiesces(Quiesces part) {
         QuiescentGroup group = new QuiescentGroup(part.group(), part.quiescent());
         if (quiescence.isEmpty()) {
-            awaitTick();
+            scheduleTick();
         }
         if (part.followers().isEmpty()) {
-            quiescence.follows(group, part.raft(), listenedNanos());
+            quiescence.addFollowed(group, part.raft(), activeNanos());
         } else {
-            quiescence.leads(group, part.followers(), part.raft(), listenedNanos());
+            quiescence.addLed(group, part.followers(), part.raft(), activeNanos());
         }
         return this;
     }
@@ -323,68 +327,75 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
     }
 
     private Behavior<Message> onWakes(Wakes part) {
-        wakes(part.group());
+        onGroupActive(part.group());
         return this;
     }
 
-    private void wakes(GroupId group) {
-        quiescence.wakes(group);
+    private void onGroupActive(GroupId group) {
+        quiescence.remove(group);
         absent.remove(group);
     }
 
-    private void awaitTick() {
-        listenedNanos = listenedNanos();
+    private void scheduleTick() {
+        activeNanos = activeNanos();
         lastTickNanos = setup.clock().getAsLong();
         timers.startSingleTimer(QuiescenceTick.INSTANCE, setup.interval());
     }
 
     private Behavior<Message> onQuiescenceTick() {
-        quiescence.wakeTheUnheard(listenedNanos());
-        quiescence.tell(new Quiescence.Teller() {
+        quiescence.wakeTimedOut(activeNanos());
+        quiescence.sendKeepAlives(new QuiescenceTracker.KeepAliveSender() {
             @Override
             public void list(Contact to, long version, List<QuiescentGroup> groups) {
-                parts.each(
+                splitter.forEachPart(
                         groups,
-                        MessageParts::bytesOf,
+                        MessageSplitter::bytesOf,
                         part -> setup.link()
                                 .send(to, new QuiescentGroups(setup.own(), to, version, groups.size(), part)));
             }
 
             @Override
-            public void still(Contact to, long version) {
+            public void sendVersion(Contact to, long version) {
                 setup.link().send(to, new StillQuiescent(setup.own(), to, version));
             }
         });
         absent.forEachAbsent(to -> setup.link().send(to, new StillQuiescent(setup.own(), to, AbsentMembers.PING)));
         if (!quiescence.isEmpty()) {
-            awaitTick();
+            scheduleTick();
         }
         return this;
     }
 
-    private Behavior<Message> onQuiescentGroups(QuiescentGroups told) {
-        boolean all = quiescence.heardPart(told.from(), told.version(), told.total(), told.part(), listenedNanos());
+    private Behavior<Message> onQuiescentGroups(QuiescentGroups keepAlive) {
+        boolean all = quiescence.onListPart(
+                keepAlive.from(), keepAlive.version(), keepAlive.total(), keepAlive.part(), activeNanos());
         if (all) {
-            answer(told.from(), told.to(), told.version());
+            acknowledge(keepAlive.from(), keepAlive.to(), keepAlive.version());
         }
         return this;
     }
 
-    private Behavior<Message> onStillQuiescent(StillQuiescent told) {
-        if (told.version() == AbsentMembers.PING) {
-            absent.onPing(told.from(), setup.clock().getAsLong());
-        } else if (quiescence.heardStill(told.from(), told.version(), listenedNanos())) {
-            answer(told.from(), told.to(), told.version());
+    private Behavior<Message> onStillQuiescent(StillQuiescent keepAlive) {
+        if (keepAlive.version() == AbsentMembers.PING) {
+            absent.onPing(keepAlive.from(), setup.clock().getAsLong());
+        } else if (quiescence.onVersion(keepAlive.from(), keepAlive.version(), activeNanos())) {
+            acknowledge(keepAlive.from(), keepAlive.to(), keepAlive.version());
         } else {
-            setup.link().send(told.from(), new QuiescentGroupsHeard(told.to(), told.version(), false, List.of()));
+            setup.link()
+                    .send(
+                            keepAlive.from(),
+                            new QuiescentGroupsHeard(keepAlive.to(), keepAlive.version(), false, List.of()));
         }
         return this;
     }
 
-    /** A replica that does not rest as its leader says is told so, and wakes the leader if it sees it otherwise. */
-    private void answer(Contact leader, Contact addressed, long version) {
+    /**
+     * Acknowledges a list. A replica that is not in the listed quiescent state is notified, and wakes the leader if it
+     * disagrees.
+     */
+    private void acknowledge(Contact leader, Contact addressed, long version) {
         List<GroupId> unknown = new ArrayList<>();
-        quiescence.withOthers(leader, group -> {
+        quiescence.forEachMismatch(leader, group -> {
             ActorRef<RaftInput> raft = hosted.get(group.group());
             if (raft == null) {
                 unknown.add(group.group());
@@ -392,32 +403,32 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
                 raft.tell(new LeaderQuiescent(group.quiescent()));
             }
         });
-        // Those that find no room are told once the others have been woken, which makes for another list.
+        // Groups that do not fit are reported later: waking the others produces a new list.
         setup.link()
                 .send(
                         leader,
                         new QuiescentGroupsHeard(
-                                addressed, version, true, parts.first(unknown, MessageParts::bytesOf)));
+                                addressed, version, true, splitter.firstPart(unknown, MessageSplitter::bytesOf)));
     }
 
-    private Behavior<Message> onQuiescentGroupsHeard(QuiescentGroupsHeard heard) {
-        quiescence.answered(heard.at(), heard.version(), heard.known(), heard.unknown(), listenedNanos());
+    private Behavior<Message> onQuiescentGroupsHeard(QuiescentGroupsHeard ack) {
+        quiescence.onAck(ack.at(), ack.version(), ack.known(), ack.unknown(), activeNanos());
         return this;
     }
 
     /**
-     * How long this node has listened in all. Time in which it stood still, or had more to do than it could, hardly counts: it may not
-     * have looked yet at what the others said.
+     * Returns the total time during which this node was able to receive. Pauses and overload hardly count, because
+     * keep-alives may still be waiting in the mailbox.
      */
-    private long listenedNanos() {
+    private long activeNanos() {
         long sinceTick = setup.clock().getAsLong() - lastTickNanos;
-        return listenedNanos
-                + Math.min(sinceTick, MAX_INTERVALS_LISTENED * setup.interval().toNanos());
+        return activeNanos
+                + Math.min(sinceTick, MAX_INTERVALS_PER_TICK * setup.interval().toNanos());
     }
 
     private void watch(NodeId node, Contact contact) {
         ActorRef<Message> self = getContext().getSelf();
-        getContext().spawnAnonymous(CrashWatch.create(contact, () -> self.tell(new Crashed(node))));
+        getContext().spawnAnonymous(CrashDetector.create(contact, () -> self.tell(new Crashed(node))));
     }
 
     private Behavior<Message> onCrashed(Crashed crashed) {
@@ -428,14 +439,14 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
 
     private Behavior<Message> onHosted(Hosted added) {
         hosted.put(added.group(), added.raft());
-        wakes(added.group());
-        getContext().watchWith(added.raft(), new Gone(added.group(), added.raft()));
+        onGroupActive(added.group());
+        getContext().watchWith(added.raft(), new RaftTerminated(added.group(), added.raft()));
         return this;
     }
 
-    private Behavior<Message> onGone(Gone gone) {
-        if (hosted.remove(gone.group(), gone.raft())) {
-            wakes(gone.group());
+    private Behavior<Message> onRaftTerminated(RaftTerminated terminated) {
+        if (hosted.remove(terminated.group(), terminated.raft())) {
+            onGroupActive(terminated.group());
         }
         return this;
     }

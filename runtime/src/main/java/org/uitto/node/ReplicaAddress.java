@@ -6,42 +6,46 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where one node's replica of a group is reached. Each start of a replica is an actor of a name that no other start has, in this
- * process or in another at the same contact. So nobody can send to it by name before it is there and has said so: Artery
- * remembers what it once found at a path, an actor that has ended since or none at all, and delivers there for ever.
+ * The address of one node's replica of a group. Each incarnation of a replica has an actor name that is unique across
+ * all processes at that address, so no sender can use the name before the actor exists and has announced it. This
+ * matters because Artery caches what it once resolved a path to, even a terminated or missing actor, and keeps
+ * delivering there.
  *
- * @param contact where the node is
- * @param start the number of the replica's start, from 1; 0 if that is not known
+ * @param contact the node's address
+ * @param start the replica's incarnation number, from 1; 0 if unknown
  */
 public record ReplicaAddress(Contact contact, int start) {
-    private static final Pattern FORM = Pattern.compile("([^~]+)~([0-9]{1,9})");
-    private static final int FIRST_STARTS = 900_000_000;
+    private static final Pattern FORMAT = Pattern.compile("([^~]+)~([0-9]{1,9})");
+    private static final int MAX_FIRST_INCARNATION = 900_000_000;
 
-    /** The address of the node's replica, of whichever start. */
+    /** Returns the address of the node's replica with an unknown incarnation. */
     public static ReplicaAddress at(Contact contact) {
         return new ReplicaAddress(contact, 0);
     }
 
-    /** A number for the first start in a process, such that another process hardly ever begins near it. */
+    /**
+     * Returns a random first incarnation number for a process, which is very unlikely to be close to that of another
+     * process.
+     */
     public static int drawnStart(RandomGenerator random) {
-        return 1 + random.nextInt(FIRST_STARTS);
+        return 1 + random.nextInt(MAX_FIRST_INCARNATION);
     }
 
-    /** The address that {@code text} names, {@code host:port} or {@code host:port~start}; empty if it names none. */
+    /** Parses {@code host:port} or {@code host:port~incarnation}; empty if {@code text} is invalid. */
     public static Optional<ReplicaAddress> parse(String text) {
-        Matcher matcher = FORM.matcher(text);
+        Matcher matcher = FORMAT.matcher(text);
         return matcher.matches()
                 ? Contact.parse(matcher.group(1))
                         .map(contact -> new ReplicaAddress(contact, Integer.parseInt(matcher.group(2))))
                 : Contact.parse(text).map(ReplicaAddress::at);
     }
 
-    /** Where the node is whose replica has {@code address}, whatever is behind the port. */
+    /** Returns {@code address} without the incarnation number. */
     public static String withoutStart(String address) {
         return address.replaceFirst("~.*", "");
     }
 
-    /** Whether it names one actor; else it is good for a selection only. */
+    /** Returns whether the incarnation is known. Otherwise the address can be used only for a selection. */
     public boolean isExact() {
         return start > 0;
     }

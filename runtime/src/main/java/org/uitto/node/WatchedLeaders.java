@@ -8,39 +8,40 @@ import java.util.function.LongSupplier;
 import org.uitto.log.NodeId;
 
 /**
- * Which nodes lead groups of this one and are therefore watched, each once. One that has crashed is watched anew when it has
- * started again, which shows in a silence before it leads; one that is heard of without a pause though it was taken for crashed
- * is not: something between refuses connections. Not thread-safe.
+ * Tracks the nodes that lead any of this node's groups, so that each has one crash detector. A crashed node is watched
+ * again after it has restarted, which shows as a gap in its heartbeats. If its heartbeats continue without a gap, the
+ * detection was a false positive, caused by something between the nodes that refuses connections, and it is not watched
+ * again. Not thread-safe.
  */
 final class WatchedLeaders {
-    /** No process starts again, and leads, within so short a time after it has led. */
-    private static final Duration SHORTEST_RESTART = Duration.ofMillis(300);
+    /** No process can restart and become leader again within this time. */
+    private static final Duration MIN_RESTART_TIME = Duration.ofMillis(300);
 
-    private static final int HEARTBEATS_OF_A_SILENCE = 3;
+    private static final int MIN_MISSED_HEARTBEATS = 3;
 
-    /** Heard of last at {@code heardAtNanos}; {@code crashed} if it was taken for that since it is watched. */
+    /** The time of a leader's last heartbeat, and whether its detector has reported a crash. */
     private record Leader(long heardAtNanos, boolean crashed) {}
 
-    private final long silenceNanos;
+    private final long restartGapNanos;
     private final LongSupplier clock;
     private final BiConsumer<NodeId, Contact> watch;
     private final Map<NodeId, Leader> leaders = new HashMap<>();
 
     /**
-     * Nobody yet.
+     * Creates a tracker without leaders.
      *
-     * @param heartbeatNanos how often a leader that lives is heard
+     * @param heartbeatNanos the heartbeat interval
      * @param clock monotonic nanoseconds
-     * @param watch begins to watch a node
+     * @param watch starts a crash detector for a node
      */
     WatchedLeaders(long heartbeatNanos, LongSupplier clock, BiConsumer<NodeId, Contact> watch) {
-        this.silenceNanos = Math.max(SHORTEST_RESTART.toNanos(), HEARTBEATS_OF_A_SILENCE * heartbeatNanos);
+        this.restartGapNanos = Math.max(MIN_RESTART_TIME.toNanos(), MIN_MISSED_HEARTBEATS * heartbeatNanos);
         this.clock = clock;
         this.watch = watch;
     }
 
-    /** {@code node}, which leads some group, was heard; it is reached at {@code contact}, as it says. */
-    void heard(NodeId node, String contact) {
+    /** Records a heartbeat from {@code node}, which reports {@code contact} as its address. */
+    void onHeartbeat(NodeId node, String contact) {
         long now = clock.getAsLong();
         Leader known = leaders.get(node);
         if (known != null && !hasRestarted(known, now)) {
@@ -54,10 +55,10 @@ final class WatchedLeaders {
     }
 
     private boolean hasRestarted(Leader known, long nowNanos) {
-        return known.crashed() && nowNanos - known.heardAtNanos() >= silenceNanos;
+        return known.crashed() && nowNanos - known.heardAtNanos() >= restartGapNanos;
     }
 
-    /** {@code node} was taken for crashed, and is not watched any more. */
+    /** Records that the detector of {@code node} has reported a crash and stopped. */
     void crashed(NodeId node) {
         leaders.computeIfPresent(node, (id, known) -> new Leader(known.heardAtNanos(), true));
     }

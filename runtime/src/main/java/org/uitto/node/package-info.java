@@ -1,4 +1,6 @@
-/** One node among its peers: where they are, and how messages get there over Pekko remoting. */
+/**
+ * Communication between nodes: addresses, the transport over Pekko remoting, heartbeat batching and crash detection.
+ */
 @NullMarked
 package org.uitto.node;
 

@@ -15,18 +15,24 @@ import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
 
-/** Gives a projection the committed events that follow those it has dealt with. Its offsets are texts, see {@link EventOffset}. */
+/**
+ * Creates source providers that feed committed events to Pekko Projections. The offsets are strings; see
+ * {@link EventOffset}.
+ */
 public final class EventProvider {
     private EventProvider() {}
 
-    /** The events of entities whose slice is from {@code minSlice} to {@code maxSlice}, both inclusive, of 0 to 1,023. */
+    /**
+     * Returns a provider for the events of the entities in slices {@code minSlice} to {@code maxSlice}, both inclusive
+     * and from 0 to 1,023.
+     */
     public static SourceProvider<String, EventEnvelope<EntityEvent>> eventsBySlices(
             ActorSystem<?> system, EntityTypeKey<?> typeKey, int minSlice, int maxSlice) {
         Events events = Events.of(system);
         return new Provider<>(after -> events.eventsBySlices(typeKey, minSlice, maxSlice, after));
     }
 
-    /** The events of the replicated actor {@code name}. */
+    /** Returns a provider for the events of the replicated actor {@code name}. */
     public static <Event> SourceProvider<String, EventEnvelope<Event>> events(
             ActorSystem<?> system, Class<Event> events, String name) {
         return new Provider<>(after -> Events.of(system).events(events, name, after));

@@ -1,6 +1,6 @@
 /**
- * Committed events as the source of a projection of Pekko Projections. Needs {@code pekko-projection-core} on the class path, which {@code
- * uitto-runtime} does not bring along; whoever writes a projection has it.
+ * Committed events as a source for Pekko Projections. Needs {@code pekko-projection-core} on the class path, which
+ * {@code uitto-runtime} does not bring in.
  */
 @NullMarked
 package org.uitto.projection;

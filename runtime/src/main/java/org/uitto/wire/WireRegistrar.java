@@ -29,7 +29,7 @@ import org.uitto.node.NodeHub.QuiescentGroupsHeard;
 import org.uitto.node.NodeHub.StillQuiescent;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
-/** The layouts of what peers say; named in {@code uitto.kryo.registrars}. */
+/** Registers the Kryo serializers for the messages between nodes. Named in {@code uitto.kryo.registrars}. */
 public final class WireRegistrar implements KryoRegistrar {
     private static final int PEER_ENVELOPE = 110;
     private static final int MERGED = 111;
@@ -39,8 +39,8 @@ public final class WireRegistrar implements KryoRegistrar {
     private static final int STILL_QUIESCENT = 115;
     private static final int QUIESCENT_GROUPS_HEARD = 116;
     private static final int CLOCK_MESSAGE = 119;
-    private static final int SMALLEST_ENVELOPE_BYTES = 19;
-    private static final int SMALLEST_QUIESCENT_GROUP_BYTES = 4;
+    private static final int MIN_ENVELOPE_BYTES = 19;
+    private static final int MIN_QUIESCENT_GROUP_BYTES = 4;
 
     /** Called when the actor system starts. */
     public WireRegistrar() {}
@@ -48,54 +48,54 @@ public final class WireRegistrar implements KryoRegistrar {
     @Override
     public void register(KryoRegistrations registrations) {
         KryoLimits limits = registrations.limits();
-        registrations.register(PeerEnvelope.class, PEER_ENVELOPE, new LoneEnvelopeLayout(limits));
-        registrations.register(Merged.class, MERGED, new MergedLayout(limits));
-        registrations.register(QuiescentGroups.class, QUIESCENT_GROUPS, new QuiescentGroupsLayout(limits));
-        registrations.register(StillQuiescent.class, STILL_QUIESCENT, new StillQuiescentLayout());
+        registrations.register(PeerEnvelope.class, PEER_ENVELOPE, new PeerEnvelopeSerializer(limits));
+        registrations.register(Merged.class, MERGED, new MergedSerializer(limits));
+        registrations.register(QuiescentGroups.class, QUIESCENT_GROUPS, new QuiescentGroupsSerializer(limits));
+        registrations.register(StillQuiescent.class, STILL_QUIESCENT, new StillQuiescentSerializer());
         registrations.register(
-                QuiescentGroupsHeard.class, QUIESCENT_GROUPS_HEARD, new QuiescentGroupsHeardLayout(limits));
+                QuiescentGroupsHeard.class, QUIESCENT_GROUPS_HEARD, new QuiescentGroupsHeardSerializer(limits));
         registrations.register(ClockMessage.class, CLOCK_MESSAGE, new ClockMessageSerializer(limits));
-        registrations.register(ListGroups.class, LIST_GROUPS, new ListGroupsLayout(registrations.actorRefs()));
-        registrations.register(Groups.class, GROUPS, new GroupsLayout(limits));
+        registrations.register(ListGroups.class, LIST_GROUPS, new ListGroupsSerializer(registrations.actorRefs()));
+        registrations.register(Groups.class, GROUPS, new GroupsSerializer(limits));
     }
 
-    private static final class LoneEnvelopeLayout extends ImmutableSerializer<PeerEnvelope> {
+    private static final class PeerEnvelopeSerializer extends ImmutableSerializer<PeerEnvelope> {
         private final KryoLimits limits;
 
-        LoneEnvelopeLayout(KryoLimits limits) {
+        PeerEnvelopeSerializer(KryoLimits limits) {
             this.limits = limits;
         }
 
         @Override
         public void write(Kryo kryo, Output output, PeerEnvelope envelope) {
-            EnvelopeLayout.write(output, limits, envelope);
+            EnvelopeCodec.write(output, limits, envelope);
         }
 
         @Override
         public PeerEnvelope read(Kryo kryo, Input input, Class<? extends PeerEnvelope> type) {
-            return EnvelopeLayout.read(input, limits);
+            return EnvelopeCodec.read(input, limits);
         }
     }
 
-    private static final class MergedLayout extends ImmutableSerializer<Merged> {
+    private static final class MergedSerializer extends ImmutableSerializer<Merged> {
         private final KryoLimits limits;
 
-        MergedLayout(KryoLimits limits) {
+        MergedSerializer(KryoLimits limits) {
             this.limits = limits;
         }
 
         @Override
         public void write(Kryo kryo, Output output, Merged merged) {
             limits.writeCount(output, merged.envelopes().size());
-            merged.envelopes().forEach(envelope -> EnvelopeLayout.write(output, limits, envelope));
+            merged.envelopes().forEach(envelope -> EnvelopeCodec.write(output, limits, envelope));
         }
 
         @Override
         public Merged read(Kryo kryo, Input input, Class<? extends Merged> type) {
-            int count = limits.readCount(input, SMALLEST_ENVELOPE_BYTES);
+            int count = limits.readCount(input, MIN_ENVELOPE_BYTES);
             List<PeerEnvelope> envelopes = new ArrayList<>(count);
             for (int i = 0; i < count; i++) {
-                envelopes.add(EnvelopeLayout.read(input, limits));
+                envelopes.add(EnvelopeCodec.read(input, limits));
             }
             return new Merged(envelopes);
         }
@@ -107,24 +107,24 @@ public final class WireRegistrar implements KryoRegistrar {
 
     private static Contact readContact(Input input) {
         String text = LogLayout.text(input);
-        return Contact.parse(text).orElseThrow(() -> new KryoException("No contact: " + text));
+        return Contact.parse(text).orElseThrow(() -> new KryoException("Invalid node address: " + text));
     }
 
-    private static final class QuiescentGroupsLayout extends ImmutableSerializer<QuiescentGroups> {
+    private static final class QuiescentGroupsSerializer extends ImmutableSerializer<QuiescentGroups> {
         private final KryoLimits limits;
 
-        QuiescentGroupsLayout(KryoLimits limits) {
+        QuiescentGroupsSerializer(KryoLimits limits) {
             this.limits = limits;
         }
 
         @Override
-        public void write(Kryo kryo, Output output, QuiescentGroups told) {
-            writeContact(output, told.from());
-            writeContact(output, told.to());
-            output.writeLong(told.version());
-            output.writeVarInt(told.total(), true);
-            limits.writeCount(output, told.part().size());
-            for (QuiescentGroup each : told.part()) {
+        public void write(Kryo kryo, Output output, QuiescentGroups keepAlive) {
+            writeContact(output, keepAlive.from());
+            writeContact(output, keepAlive.to());
+            output.writeLong(keepAlive.version());
+            output.writeVarInt(keepAlive.total(), true);
+            limits.writeCount(output, keepAlive.part().size());
+            for (QuiescentGroup each : keepAlive.part()) {
                 LogLayout.writeGroup(output, each.group());
                 LogLayout.writeNode(output, each.quiescent().leader());
                 output.writeVarLong(each.quiescent().term(), true);
@@ -138,7 +138,7 @@ public final class WireRegistrar implements KryoRegistrar {
             Contact to = readContact(input);
             long version = input.readLong();
             int total = input.readVarInt(true);
-            int count = limits.readCount(input, SMALLEST_QUIESCENT_GROUP_BYTES);
+            int count = limits.readCount(input, MIN_QUIESCENT_GROUP_BYTES);
             List<QuiescentGroup> part = new ArrayList<>(count);
             for (int i = 0; i < count; i++) {
                 GroupId group = LogLayout.readGroup(input);
@@ -150,12 +150,12 @@ public final class WireRegistrar implements KryoRegistrar {
         }
     }
 
-    private static final class StillQuiescentLayout extends ImmutableSerializer<StillQuiescent> {
+    private static final class StillQuiescentSerializer extends ImmutableSerializer<StillQuiescent> {
         @Override
-        public void write(Kryo kryo, Output output, StillQuiescent told) {
-            writeContact(output, told.from());
-            writeContact(output, told.to());
-            output.writeLong(told.version());
+        public void write(Kryo kryo, Output output, StillQuiescent keepAlive) {
+            writeContact(output, keepAlive.from());
+            writeContact(output, keepAlive.to());
+            output.writeLong(keepAlive.version());
         }
 
         @Override
@@ -164,19 +164,19 @@ public final class WireRegistrar implements KryoRegistrar {
         }
     }
 
-    private static final class QuiescentGroupsHeardLayout extends ImmutableSerializer<QuiescentGroupsHeard> {
+    private static final class QuiescentGroupsHeardSerializer extends ImmutableSerializer<QuiescentGroupsHeard> {
         private final KryoLimits limits;
 
-        QuiescentGroupsHeardLayout(KryoLimits limits) {
+        QuiescentGroupsHeardSerializer(KryoLimits limits) {
             this.limits = limits;
         }
 
         @Override
-        public void write(Kryo kryo, Output output, QuiescentGroupsHeard heard) {
-            writeContact(output, heard.at());
-            output.writeLong(heard.version());
-            output.writeBoolean(heard.known());
-            writeGroups(output, limits, heard.unknown());
+        public void write(Kryo kryo, Output output, QuiescentGroupsHeard ack) {
+            writeContact(output, ack.at());
+            output.writeLong(ack.version());
+            output.writeBoolean(ack.known());
+            writeGroups(output, limits, ack.unknown());
         }
 
         @Override
@@ -230,18 +230,18 @@ public final class WireRegistrar implements KryoRegistrar {
         return groups;
     }
 
-    private static final class ListGroupsLayout extends ImmutableSerializer<ListGroups> {
+    private static final class ListGroupsSerializer extends ImmutableSerializer<ListGroups> {
         private final ActorRefSerializer refs;
 
-        ListGroupsLayout(ActorRefSerializer refs) {
+        ListGroupsSerializer(ActorRefSerializer refs) {
             this.refs = refs;
         }
 
         @Override
-        public void write(Kryo kryo, Output output, ListGroups question) {
-            output.writeBoolean(question.after().isPresent());
-            question.after().ifPresent(after -> LogLayout.writeGroup(output, after));
-            refs.writeRef(output, question.replyTo());
+        public void write(Kryo kryo, Output output, ListGroups request) {
+            output.writeBoolean(request.after().isPresent());
+            request.after().ifPresent(after -> LogLayout.writeGroup(output, after));
+            refs.writeRef(output, request.replyTo());
         }
 
         @Override
@@ -251,17 +251,17 @@ public final class WireRegistrar implements KryoRegistrar {
         }
     }
 
-    private static final class GroupsLayout extends ImmutableSerializer<Groups> {
+    private static final class GroupsSerializer extends ImmutableSerializer<Groups> {
         private final KryoLimits limits;
 
-        GroupsLayout(KryoLimits limits) {
+        GroupsSerializer(KryoLimits limits) {
             this.limits = limits;
         }
 
         @Override
-        public void write(Kryo kryo, Output output, Groups answer) {
-            writeGroups(output, limits, answer.groups());
-            output.writeBoolean(answer.more());
+        public void write(Kryo kryo, Output output, Groups reply) {
+            writeGroups(output, limits, reply.groups());
+            output.writeBoolean(reply.more());
         }
 
         @Override

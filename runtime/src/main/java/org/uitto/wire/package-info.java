@@ -1,4 +1,4 @@
-/** What nodes say to each other as bytes: Kryo layouts under fixed registration ids. */
+/** The wire format of the messages between nodes: Kryo serializers with fixed registration ids. */
 @NullMarked
 package org.uitto.wire;
 

@@ -53,7 +53,7 @@ class LeaseKeeperTest {
                 "lease",
                 "x",
                 9,
-                new LeaseTimes(RENEW_EVERY, TIMEOUT, VALIDITY, OPERATION_PATIENCE),
+                new LeaseTimeouts(RENEW_EVERY, TIMEOUT, VALIDITY, OPERATION_PATIENCE),
                 registry.getRef(),
                 clockNanos::get,
                 tenure)));

@@ -57,14 +57,14 @@ class LeaseLayoutTest {
                 Arguments.of(new LeaseReply.Taken("y"), 186, "018279"),
                 Arguments.of(new LeaseEvent.Granted("l", CLAIM, TIMEOUT), 187, "03826cb501038278d804041a2800"),
                 Arguments.of(new LeaseEvent.Released("l"), 188, "01826c"),
-                Arguments.of(new LeaseRegistry.Tenancy(CLAIM, TIMEOUT), 189, "02b501038278d804041a2800"),
+                Arguments.of(new LeaseRegistry.Grant(CLAIM, TIMEOUT), 189, "02b501038278d804041a2800"),
                 Arguments.of(
                         state(), 190, "014500020a826cbe0102b501038278d804041a28000a826dbe0102b501038278d804041a2800"));
     }
 
     private static LeaseRegistry.State state() {
-        TreeMap<String, LeaseRegistry.Tenancy> tenancies = new TreeMap<>();
-        List.of("l", "m").forEach(lease -> tenancies.put(lease, new LeaseRegistry.Tenancy(CLAIM, TIMEOUT)));
+        TreeMap<String, LeaseRegistry.Grant> tenancies = new TreeMap<>();
+        List.of("l", "m").forEach(lease -> tenancies.put(lease, new LeaseRegistry.Grant(CLAIM, TIMEOUT)));
         return new LeaseRegistry.State(tenancies);
     }
 

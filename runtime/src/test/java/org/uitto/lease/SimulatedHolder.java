@@ -25,7 +25,7 @@ public final class SimulatedHolder {
 
     /** A keeper of the one lease there is. */
     public Behavior<Object> keeper(String owner, long session, Duration timeout, ActorRef<Object> registry) {
-        LeaseTimes times = new LeaseTimes(
+        LeaseTimeouts times = new LeaseTimeouts(
                 timeout.dividedBy(10), timeout, timeout.multipliedBy(9).dividedBy(10), timeout.dividedBy(4));
         return LeaseKeeper.create(new KeeperSetup("lease", owner, session, times, registry.narrow(), clock, tenure))
                 .unsafeCast();

@@ -55,7 +55,7 @@ class ClockExchangeTest {
         }
 
         void hears(Node peer, int version) {
-            exchange.onHeard(new PeerEnvelope(
+            exchange.onEnvelope(new PeerEnvelope(
                     new GroupId("g"),
                     new NodeIncarnation(new StorageId(1), 1, 0),
                     peer.contact + "~1",

@@ -26,7 +26,7 @@ class CrashWatchTest {
 
     private void watch(ServerSocket node) {
         Contact contact = new Contact("127.0.0.1", node.getLocalPort());
-        KIT.spawn(CrashWatch.create(contact, () -> told.getRef().tell("crashed")));
+        KIT.spawn(CrashDetector.create(contact, () -> told.getRef().tell("crashed")));
     }
 
     private static ServerSocket node() throws IOException {

@@ -52,7 +52,9 @@ class GroupContactsTest {
     }
 
     private List<String> placesOf(NodeId node) {
-        return contacts.placesOf(node).stream().map(ReplicaAddress::toString).toList();
+        return contacts.candidateAddresses(node).stream()
+                .map(ReplicaAddress::toString)
+                .toList();
     }
 
     @Test

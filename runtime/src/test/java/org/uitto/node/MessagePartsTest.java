@@ -35,7 +35,7 @@ class MessagePartsTest {
                     "pekko.remote.artery.advanced.maximum-frame-size = " + FRAME_BYTES)
             .withFallback(ConfigFactory.load());
 
-    private final MessageParts parts = new MessageParts(CONFIG);
+    private final MessageSplitter parts = new MessageSplitter(CONFIG);
 
     @AfterAll
     static void stop() {
@@ -71,11 +71,11 @@ class MessagePartsTest {
         List<PeerEnvelope> said = new ArrayList<>();
         List<QuiescentGroup> told = new ArrayList<>();
 
-        parts.each(envelopes, MessageParts::bytesOf, part -> {
+        parts.forEachPart(envelopes, MessageSplitter::bytesOf, part -> {
             assertFits(new Merged(part));
             said.addAll(part);
         });
-        parts.each(quiescent, MessageParts::bytesOf, part -> {
+        parts.forEachPart(quiescent, MessageSplitter::bytesOf, part -> {
             assertFits(new QuiescentGroups(CONTACT, CONTACT, -1, Integer.MAX_VALUE, part));
             told.addAll(part);
         });
@@ -89,10 +89,10 @@ class MessagePartsTest {
         List<GroupId> all =
                 IntStream.range(0, 3000).mapToObj(MessagePartsTest::group).toList();
 
-        List<GroupId> first = parts.first(all, MessageParts::bytesOf);
+        List<GroupId> first = parts.firstPart(all, MessageSplitter::bytesOf);
 
         assertFits(new Groups(first, true));
         assertTrue(first.size() > 100, first.size() + " names");
-        assertEquals(List.of(), parts.first(List.<GroupId>of(), MessageParts::bytesOf));
+        assertEquals(List.of(), parts.firstPart(List.<GroupId>of(), MessageSplitter::bytesOf));
     }
 }

@@ -23,7 +23,7 @@ class QuiescenceTest {
     private static final long SILENCE = 100;
 
     private final TestInbox<RaftInput> raft = TestInbox.create();
-    private final Quiescence quiescence = new Quiescence(SILENCE, 1000);
+    private final QuiescenceTracker quiescence = new QuiescenceTracker(SILENCE, 1000);
 
     private static QuiescentGroup group(String name, long term) {
         return new QuiescentGroup(new GroupId(name), new Quiescent(new NodeId("a"), term, 7));
@@ -36,7 +36,7 @@ class QuiescenceTest {
     /** What is told, one line for each message. */
     private List<String> told() {
         List<String> told = new ArrayList<>();
-        quiescence.tell(new Quiescence.Teller() {
+        quiescence.sendKeepAlives(new QuiescenceTracker.KeepAliveSender() {
             @Override
             public void list(Contact to, long version, List<QuiescentGroup> groups) {
                 told.add(to + " " + version + " "
@@ -44,7 +44,7 @@ class QuiescenceTest {
             }
 
             @Override
-            public void still(Contact to, long version) {
+            public void sendVersion(Contact to, long version) {
                 told.add(to + " " + version);
             }
         });
@@ -53,118 +53,118 @@ class QuiescenceTest {
 
     private List<QuiescentGroup> others() {
         List<QuiescentGroup> others = new ArrayList<>();
-        quiescence.withOthers(B, others::add);
+        quiescence.forEachMismatch(B, others::add);
         return others;
     }
 
     @Test
     void tellsEachFollowerOfTheGroupsThatItFollows() {
-        quiescence.leads(group("one", 1), List.of(B, C), raft.getRef(), 0);
-        quiescence.leads(group("two", 4), List.of(C), raft.getRef(), 0);
+        quiescence.addLed(group("one", 1), List.of(B, C), raft.getRef(), 0);
+        quiescence.addLed(group("two", 4), List.of(C), raft.getRef(), 0);
         assertEquals(List.of("b:1 1001 [one]", "c:1 1003 [one, two]"), told());
 
-        quiescence.wakes(new GroupId("one"));
+        quiescence.remove(new GroupId("one"));
         assertEquals(List.of("c:1 1005 [two]"), told());
-        quiescence.wakes(new GroupId("two"));
+        quiescence.remove(new GroupId("two"));
         assertEquals(List.of(), told());
         assertTrue(quiescence.isEmpty());
     }
 
     @Test
     void tellsAListUntilItIsKnownAndThenItsVersion() {
-        quiescence.leads(group("one", 1), List.of(B), raft.getRef(), 0);
+        quiescence.addLed(group("one", 1), List.of(B), raft.getRef(), 0);
         assertEquals(List.of("b:1 1001 [one]"), told());
-        quiescence.answered(B, 1001, true, List.of(), 1);
+        quiescence.onAck(B, 1001, true, List.of(), 1);
         assertEquals(List.of("b:1 1001"), told());
 
-        quiescence.answered(B, 1001, false, List.of(), 2);
+        quiescence.onAck(B, 1001, false, List.of(), 2);
         assertEquals(List.of("b:1 1001 [one]"), told(), "it has started anew");
-        quiescence.leads(group("two", 1), List.of(B), raft.getRef(), 3);
-        quiescence.answered(B, 1001, true, List.of(), 4);
+        quiescence.addLed(group("two", 1), List.of(B), raft.getRef(), 3);
+        quiescence.onAck(B, 1001, true, List.of(), 4);
         assertEquals(List.of("b:1 1002 [one, two]"), told(), "the list of old is known, this is not");
     }
 
     @Test
     void wakesALeaderOfWhoseFollowersOneDoesNotAnswer() {
-        quiescence.leads(group("one", 1), List.of(B, C), raft.getRef(), 1000);
-        quiescence.answered(B, 1001, true, List.of(), 1000 + SILENCE);
-        quiescence.answered(C, 1002, true, List.of(), 1001);
+        quiescence.addLed(group("one", 1), List.of(B, C), raft.getRef(), 1000);
+        quiescence.onAck(B, 1001, true, List.of(), 1000 + SILENCE);
+        quiescence.onAck(C, 1002, true, List.of(), 1001);
 
-        quiescence.wakeTheUnheard(1000 + SILENCE);
+        quiescence.wakeTimedOut(1000 + SILENCE);
         assertWoken(0);
-        quiescence.wakeTheUnheard(1001 + SILENCE);
+        quiescence.wakeTimedOut(1001 + SILENCE);
         assertWoken(1);
     }
 
     @Test
     void anAnswerFromBeforeCountsForNothingAndItsLackEither() {
-        quiescence.answered(B, 1, true, List.of(), 10);
-        quiescence.leads(group("one", 1), List.of(B), raft.getRef(), 1000);
+        quiescence.onAck(B, 1, true, List.of(), 10);
+        quiescence.addLed(group("one", 1), List.of(B), raft.getRef(), 1000);
 
-        quiescence.wakeTheUnheard(1000 + SILENCE - 1);
+        quiescence.wakeTimedOut(1000 + SILENCE - 1);
         assertWoken(0);
-        quiescence.wakeTheUnheard(1000 + SILENCE);
+        quiescence.wakeTimedOut(1000 + SILENCE);
         assertWoken(1);
     }
 
     @Test
     void wakesALeaderWhoseGroupAFollowerDoesNotHave() {
-        quiescence.leads(group("one", 1), List.of(B), raft.getRef(), 0);
+        quiescence.addLed(group("one", 1), List.of(B), raft.getRef(), 0);
 
-        quiescence.answered(C, 1001, true, List.of(new GroupId("one")), 1);
-        quiescence.answered(B, 1000, true, List.of(new GroupId("one")), 2);
+        quiescence.onAck(C, 1001, true, List.of(new GroupId("one")), 1);
+        quiescence.onAck(B, 1000, true, List.of(new GroupId("one")), 2);
         assertWoken(0);
-        quiescence.answered(B, 1001, true, List.of(new GroupId("one")), 3);
+        quiescence.onAck(B, 1001, true, List.of(new GroupId("one")), 3);
         assertWoken(1);
     }
 
     @Test
     void wakesAFollowerThatIsToldNothing() {
-        assertTrue(quiescence.heardPart(B, 5, 1, List.of(group("one", 1)), 0));
-        quiescence.follows(group("one", 1), raft.getRef(), 0);
+        assertTrue(quiescence.onListPart(B, 5, 1, List.of(group("one", 1)), 0));
+        quiescence.addFollowed(group("one", 1), raft.getRef(), 0);
 
-        assertTrue(quiescence.heardStill(B, 5, SILENCE - 1));
+        assertTrue(quiescence.onVersion(B, 5, SILENCE - 1));
         assertEquals(List.of(), others());
-        quiescence.wakeTheUnheard(SILENCE + SILENCE - 2);
+        quiescence.wakeTimedOut(SILENCE + SILENCE - 2);
         assertWoken(0);
-        quiescence.wakeTheUnheard(SILENCE + SILENCE - 1);
+        quiescence.wakeTimedOut(SILENCE + SILENCE - 1);
         assertWoken(1);
         assertTrue(quiescence.isEmpty());
-        assertFalse(quiescence.heardStill(B, 5, SILENCE * 2), "who was silent for so long tells all anew");
+        assertFalse(quiescence.onVersion(B, 5, SILENCE * 2), "who was silent for so long tells all anew");
     }
 
     @Test
     void wakesAFollowerThatIsNotOnTheListAnyMore() {
-        quiescence.heardPart(B, 5, 2, List.of(group("one", 1), group("two", 1)), 0);
-        quiescence.follows(group("one", 1), raft.getRef(), 0);
+        quiescence.onListPart(B, 5, 2, List.of(group("one", 1), group("two", 1)), 0);
+        quiescence.addFollowed(group("one", 1), raft.getRef(), 0);
 
-        quiescence.heardPart(B, 6, 1, List.of(group("two", 1)), 50);
-        assertTrue(quiescence.heardStill(B, 6, SILENCE - 1));
+        quiescence.onListPart(B, 6, 1, List.of(group("two", 1)), 50);
+        assertTrue(quiescence.onVersion(B, 6, SILENCE - 1));
 
-        quiescence.wakeTheUnheard(SILENCE - 1);
+        quiescence.wakeTimedOut(SILENCE - 1);
         assertWoken(0);
-        quiescence.wakeTheUnheard(SILENCE);
+        quiescence.wakeTimedOut(SILENCE);
         assertWoken(1);
     }
 
     @Test
     void knowsAListOnceAllItsPartsAreHere() {
-        assertFalse(quiescence.heardPart(B, 5, 3, List.of(group("one", 1), group("two", 1)), 0));
-        assertFalse(quiescence.heardStill(B, 5, 1));
-        assertFalse(quiescence.heardPart(B, 5, 3, List.of(group("two", 1)), 2), "one comes twice");
-        assertTrue(quiescence.heardPart(B, 5, 3, List.of(group("three", 1)), 3));
-        assertTrue(quiescence.heardStill(B, 5, 4));
-        assertFalse(quiescence.heardStill(C, 5, 5), "it is another node's list");
+        assertFalse(quiescence.onListPart(B, 5, 3, List.of(group("one", 1), group("two", 1)), 0));
+        assertFalse(quiescence.onVersion(B, 5, 1));
+        assertFalse(quiescence.onListPart(B, 5, 3, List.of(group("two", 1)), 2), "one comes twice");
+        assertTrue(quiescence.onListPart(B, 5, 3, List.of(group("three", 1)), 3));
+        assertTrue(quiescence.onVersion(B, 5, 4));
+        assertFalse(quiescence.onVersion(C, 5, 5), "it is another node's list");
     }
 
     @Test
     void handsOnWhatDoesNotRestSoHere() {
-        quiescence.follows(group("one", 1), raft.getRef(), 0);
+        quiescence.addFollowed(group("one", 1), raft.getRef(), 0);
 
-        quiescence.heardPart(B, 5, 2, List.of(group("one", 2), group("two", 1)), 50);
+        quiescence.onListPart(B, 5, 2, List.of(group("one", 2), group("two", 1)), 50);
 
         assertEquals(List.of(group("one", 2), group("two", 1)), others());
-        quiescence.wakeTheUnheard(SILENCE);
+        quiescence.wakeTimedOut(SILENCE);
         assertWoken(1); // The leader of another term is not the one that it waits for.
     }
 }

@@ -26,19 +26,19 @@ class SnapshotWaysTest {
 
     @Test
     void whatHadToBeSentTwiceTakesTheWayOfAllOtherMessages() {
-        assertFalse(ways.isOrdinary(B, new FetchChunk(A, FIRST, 0)));
-        assertFalse(ways.isOrdinary(B, new FetchChunk(A, FIRST, 100)));
+        assertFalse(ways.usesOrdinaryChannel(B, new FetchChunk(A, FIRST, 0)));
+        assertFalse(ways.usesOrdinaryChannel(B, new FetchChunk(A, FIRST, 100)));
 
-        assertTrue(ways.isOrdinary(B, new FetchChunk(A, FIRST, 100)));
+        assertTrue(ways.usesOrdinaryChannel(B, new FetchChunk(A, FIRST, 100)));
 
-        assertTrue(ways.isOrdinary(B, new FetchChunk(A, FIRST, 200)));
-        assertFalse(ways.isOrdinary(A, new FetchChunk(B, FIRST, 200)));
-        assertFalse(ways.isOrdinary(B, new FetchChunk(A, NEXT, 0)));
+        assertTrue(ways.usesOrdinaryChannel(B, new FetchChunk(A, FIRST, 200)));
+        assertFalse(ways.usesOrdinaryChannel(A, new FetchChunk(B, FIRST, 200)));
+        assertFalse(ways.usesOrdinaryChannel(B, new FetchChunk(A, NEXT, 0)));
     }
 
     @Test
     void anAnswerThatIsAskedForAgainWasLost() {
-        assertFalse(ways.isOrdinary(B, new Chunk(A, FIRST, 0, ByteString.fromString("x"))));
-        assertTrue(ways.isOrdinary(B, new Chunk(A, FIRST, 0, ByteString.fromString("x"))));
+        assertFalse(ways.usesOrdinaryChannel(B, new Chunk(A, FIRST, 0, ByteString.fromString("x"))));
+        assertTrue(ways.usesOrdinaryChannel(B, new Chunk(A, FIRST, 0, ByteString.fromString("x"))));
     }
 }

@@ -23,7 +23,7 @@ class WatchedLeadersTest {
     }
 
     private void heardFrom(String contact) {
-        leaders.heard(B, contact);
+        leaders.onHeartbeat(B, contact);
     }
 
     @Test

@@ -16,31 +16,31 @@ import org.uitto.role.internal.RaftInput.PeerEnvelope;
 import org.uitto.role.internal.SenderInfo;
 
 /**
- * Group, start, contact, message.
+ * Serializes a peer envelope: group, incarnation, address, message.
  *
- * <p>Version 0.1 writes no {@link SenderInfo}, and can read none. That the sender knows more shows in a way that version 0.1 passes over:
- * the number of the start takes one byte more than it needs. Only to those who write it so themselves it takes two more, and behind the
- * start follow the identity of the sender's group (8 bytes, 0 if it is not known) and the version that the sender speaks.
+ * <p>0.1 neither writes nor reads a {@link SenderInfo}. A newer sender signals its support in a way that 0.1 ignores:
+ * it pads the incarnation varint with one extra byte. For peers that do the same, it pads with two bytes and follows
+ * the incarnation with its group identity (8 bytes, 0 if unknown) and its protocol version.
  */
-final class EnvelopeLayout {
-    /** What is told by how many bytes the number of the start takes beyond what it needs, from 0. */
+final class EnvelopeCodec {
+    /** The kind of sender info, indexed by the number of padding bytes in the incarnation varint. */
     private static final List<SenderInfo.Kind> KINDS =
             List.of(SenderInfo.Kind.UNAWARE, SenderInfo.Kind.SILENT, SenderInfo.Kind.TOLD);
 
-    private EnvelopeLayout() {}
+    private EnvelopeCodec() {}
 
     static void write(Output output, KryoLimits limits, PeerEnvelope envelope) {
-        SenderInfo allegiance = envelope.allegiance();
+        SenderInfo senderInfo = envelope.allegiance();
         LogLayout.writeGroup(output, envelope.group());
         LogLayout.writeStorage(output, envelope.start().storage());
-        new NotedNumber(envelope.start().incarnation(), KINDS.indexOf(allegiance.kind())).write(output);
+        new NotedNumber(envelope.start().incarnation(), KINDS.indexOf(senderInfo.kind())).write(output);
         output.writeInt(envelope.start().nonce());
-        if (allegiance.kind() == SenderInfo.Kind.TOLD) {
-            output.writeLong(allegiance.group().map(GroupIdentity::value).orElse(0L));
-            output.writeVarInt(allegiance.version(), true);
+        if (senderInfo.kind() == SenderInfo.Kind.TOLD) {
+            output.writeLong(senderInfo.group().map(GroupIdentity::value).orElse(0L));
+            output.writeVarInt(senderInfo.version(), true);
         }
         output.writeString(envelope.contact());
-        PeerMessageLayout.write(output, limits, envelope.message());
+        PeerMessageCodec.write(output, limits, envelope.message());
     }
 
     static PeerEnvelope read(Input input, KryoLimits limits) {
@@ -50,7 +50,7 @@ final class EnvelopeLayout {
         SenderInfo.Kind kind = kindOf(incarnation.note());
         NodeIncarnation start =
                 LogLayout.valid(() -> new NodeIncarnation(storage, incarnation.value(), input.readInt()));
-        SenderInfo allegiance = switch (kind) {
+        SenderInfo senderInfo = switch (kind) {
             case UNAWARE -> SenderInfo.UNAWARE;
             case SILENT -> SenderInfo.SILENT;
             case TOLD ->
@@ -60,15 +60,14 @@ final class EnvelopeLayout {
                         .withVersion(input.readVarInt(true));
         };
         String contact = LogLayout.text(input);
-        return new PeerEnvelope(group, start, contact, PeerMessageLayout.read(input, limits), allegiance);
+        return new PeerEnvelope(group, start, contact, PeerMessageCodec.read(input, limits), senderInfo);
     }
 
-    private static SenderInfo.Kind kindOf(int moreBytes) {
-        if (moreBytes >= KINDS.size()) {
-            throw new KryoException(
-                    "A start whose number takes " + moreBytes
-                            + " bytes more than it needs is not known. A node with a newer version of Uitto has sent it: update this node.");
+    private static SenderInfo.Kind kindOf(int paddingBytes) {
+        if (paddingBytes >= KINDS.size()) {
+            throw new KryoException("Unknown envelope format: the incarnation number has " + paddingBytes
+                    + " padding bytes. A node with a newer version of Uitto sent it: update this node.");
         }
-        return KINDS.get(moreBytes);
+        return KINDS.get(paddingBytes);
     }
 }

@@ -26,8 +26,8 @@ import org.uitto.log.NodeId;
 import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.store.LogLayout;
 
-/** Which message (1 byte), term, sender, then its parts in the order of the record. */
-final class PeerMessageLayout {
+/** Serializes a peer message: type (1 byte), term, sender, and then the remaining record components in order. */
+final class PeerMessageCodec {
     private static final int REQUEST_PRE_VOTE = 1;
     private static final int REQUEST_PRE_VOTE_REPLY = 2;
     private static final int REQUEST_VOTE = 3;
@@ -43,7 +43,7 @@ final class PeerMessageLayout {
     private static final int HELLO_REPLY = 13;
     private static final int TIMEOUT_NOW = 14;
 
-    private PeerMessageLayout() {}
+    private PeerMessageCodec() {}
 
     static void write(Output output, KryoLimits limits, PeerMessage message) {
         message.accept(new Writer(output, limits));
@@ -71,8 +71,8 @@ final class PeerMessageLayout {
             case HELLO -> new Hello(term, from, LogLayout.readStart(input));
             case HELLO_REPLY -> readHelloReply(term, from, input);
             default ->
-                throw new KryoException("A message of kind " + kind
-                        + " is not known. A node with a newer version of Uitto has sent it: update this node.");
+                throw new KryoException("Unknown peer message type " + kind
+                        + ". A node with a newer version of Uitto sent it: update this node.");
         };
     }
 
@@ -93,7 +93,7 @@ final class PeerMessageLayout {
     }
 
     private record Writer(Output output, KryoLimits limits) implements PeerMessage.Handler<Void> {
-        private void head(int kind, PeerMessage message) {
+        private void writeHeader(int kind, PeerMessage message) {
             output.writeByte(kind);
             output.writeVarLong(message.term(), true);
             LogLayout.writeNode(output, message.from());
@@ -101,14 +101,14 @@ final class PeerMessageLayout {
 
         @Override
         public Void onRequestPreVote(RequestPreVote request) {
-            head(REQUEST_PRE_VOTE, request);
+            writeHeader(REQUEST_PRE_VOTE, request);
             LogLayout.writePosition(output, request.lastLog());
             return done();
         }
 
         @Override
         public Void onRequestPreVoteReply(RequestPreVoteReply reply) {
-            head(REQUEST_PRE_VOTE_REPLY, reply);
+            writeHeader(REQUEST_PRE_VOTE_REPLY, reply);
             output.writeVarLong(reply.askedInTerm(), true);
             output.writeBoolean(reply.granted());
             return done();
@@ -116,7 +116,7 @@ final class PeerMessageLayout {
 
         @Override
         public Void onRequestVote(RequestVote request) {
-            head(REQUEST_VOTE, request);
+            writeHeader(REQUEST_VOTE, request);
             LogLayout.writePosition(output, request.lastLog());
             output.writeBoolean(request.handedOver());
             return done();
@@ -124,14 +124,14 @@ final class PeerMessageLayout {
 
         @Override
         public Void onRequestVoteReply(RequestVoteReply reply) {
-            head(REQUEST_VOTE_REPLY, reply);
+            writeHeader(REQUEST_VOTE_REPLY, reply);
             output.writeBoolean(reply.granted());
             return done();
         }
 
         @Override
         public Void onAppendEntries(AppendEntries request) {
-            head(APPEND_ENTRIES, request);
+            writeHeader(APPEND_ENTRIES, request);
             LogLayout.writePosition(output, request.prev());
             output.writeVarLong(request.commitIndex(), true);
             LogLayout.writeBatches(output, limits, request.batches());
@@ -142,13 +142,13 @@ final class PeerMessageLayout {
         public Void onAppendEntriesReply(AppendEntriesReply reply) {
             AppendOutcome outcome = reply.outcome();
             if (outcome instanceof Matched matched) {
-                head(APPEND_ENTRIES_MATCHED, reply);
+                writeHeader(APPEND_ENTRIES_MATCHED, reply);
                 output.writeVarLong(matched.matchIndex(), true);
             } else if (outcome instanceof Stored stored) {
-                head(APPEND_ENTRIES_STORED, reply);
+                writeHeader(APPEND_ENTRIES_STORED, reply);
                 output.writeVarLong(stored.lastIndex(), true);
             } else if (outcome instanceof Conflict conflict) {
-                head(APPEND_ENTRIES_CONFLICT, reply);
+                writeHeader(APPEND_ENTRIES_CONFLICT, reply);
                 output.writeVarLong(conflict.prevIndex(), true);
                 LogLayout.writePosition(output, conflict.hint());
             }
@@ -157,14 +157,14 @@ final class PeerMessageLayout {
 
         @Override
         public Void onInstallSnapshot(InstallSnapshot offer) {
-            head(INSTALL_SNAPSHOT, offer);
+            writeHeader(INSTALL_SNAPSHOT, offer);
             LogLayout.writeSnapshotInfo(output, offer.snapshot());
             return done();
         }
 
         @Override
         public Void onHeartbeat(Heartbeat heartbeat) {
-            head(HEARTBEAT, heartbeat);
+            writeHeader(HEARTBEAT, heartbeat);
             output.writeVarLong(heartbeat.commitIndex(), true);
             output.writeVarLong(heartbeat.round(), true);
             output.writeBoolean(heartbeat.awaited());
@@ -173,28 +173,28 @@ final class PeerMessageLayout {
 
         @Override
         public Void onHeartbeatReply(HeartbeatReply reply) {
-            head(HEARTBEAT_REPLY, reply);
+            writeHeader(HEARTBEAT_REPLY, reply);
             output.writeVarLong(reply.round(), true);
             output.writeBoolean(reply.awaited());
             return done();
         }
 
         @Override
-        public Void onTimeoutNow(TimeoutNow order) {
-            head(TIMEOUT_NOW, order);
+        public Void onTimeoutNow(TimeoutNow request) {
+            writeHeader(TIMEOUT_NOW, request);
             return done();
         }
 
         @Override
         public Void onHello(Hello hello) {
-            head(HELLO, hello);
+            writeHeader(HELLO, hello);
             LogLayout.writeStart(output, hello.start());
             return done();
         }
 
         @Override
         public Void onHelloReply(HelloReply reply) {
-            head(HELLO_REPLY, reply);
+            writeHeader(HELLO_REPLY, reply);
             LogLayout.writeStart(output, reply.start());
             LogLayout.writeStorage(output, reply.known());
             output.writeBoolean(reply.forgotten());

@@ -9,25 +9,25 @@ import org.uitto.log.GroupId;
 import org.uitto.node.NodeHub.QuiescentGroup;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
-/** Divides what one node tells another of many groups into parts that fit into a message. */
-final class MessageParts {
-    private static final int MOST_ELEMENTS = 1000;
-    private static final int MOST_BYTES = 1 << 20;
+/** Splits a list of per-group items into parts that each fit into one message. */
+final class MessageSplitter {
+    private static final int MAX_ELEMENTS = 1000;
+    private static final int MAX_BYTES = 1 << 20;
 
-    /** What each has beside names, at most: numbers, and the lengths of the names. */
+    /** The maximum size of an item without its names: its numbers and the lengths of the names. */
     private static final int NUMBER_BYTES = 96;
 
     private final int maxBytes;
 
-    MessageParts(Config config) {
-        this.maxBytes = MessageRoom.atMost(MOST_BYTES, config);
+    MessageSplitter(Config config) {
+        this.maxBytes = MessageRoom.atMost(MAX_BYTES, config);
     }
 
-    /** As many from the beginning of {@code all} as fit into one message; one at least, if there is any. */
-    <T> List<T> first(List<T> all, ToIntFunction<? super T> bytesOf) {
+    /** Returns the longest prefix of {@code all} that fits into one message, but at least one item if there is any. */
+    <T> List<T> firstPart(List<T> all, ToIntFunction<? super T> bytesOf) {
         int count = 0;
         long bytes = 0;
-        while (count < Math.min(all.size(), MOST_ELEMENTS)) {
+        while (count < Math.min(all.size(), MAX_ELEMENTS)) {
             bytes += bytesOf.applyAsInt(all.get(count));
             if (bytes > maxBytes && count > 0) {
                 break;
@@ -37,12 +37,12 @@ final class MessageParts {
         return all.subList(0, count);
     }
 
-    /** Has {@code teller} tell all, part by part. */
-    <T> void each(List<T> all, ToIntFunction<? super T> bytesOf, Consumer<List<T>> teller) {
-        for (int told = 0; told < all.size(); ) {
-            List<T> part = first(all.subList(told, all.size()), bytesOf);
-            teller.accept(part);
-            told += part.size();
+    /** Passes all items to {@code sender}, one part at a time. */
+    <T> void forEachPart(List<T> all, ToIntFunction<? super T> bytesOf, Consumer<List<T>> sender) {
+        for (int sent = 0; sent < all.size(); ) {
+            List<T> part = firstPart(all.subList(sent, all.size()), bytesOf);
+            sender.accept(part);
+            sent += part.size();
         }
     }
 

@@ -11,6 +11,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.serialization.Serialization;
+import org.uitto.kryo.internal.builtin.InlineLayout;
 
 /**
  * An actor reference as its path with address and uid, a string; see {@link AskHome} for a shorter one. Thread-safe.

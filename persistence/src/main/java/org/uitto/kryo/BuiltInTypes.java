@@ -38,6 +38,13 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
 import org.uitto.kryo.internal.LibraryType;
+import org.uitto.kryo.internal.builtin.ArrayLayout;
+import org.uitto.kryo.internal.builtin.BuiltInTimes;
+import org.uitto.kryo.internal.builtin.CollectionLayout;
+import org.uitto.kryo.internal.builtin.EnumCollectionLayout;
+import org.uitto.kryo.internal.builtin.InlineLayout;
+import org.uitto.kryo.internal.builtin.LibrarySerializer;
+import org.uitto.kryo.internal.builtin.MapLayout;
 
 /**
  * The values of the JDK and of Pekko that every message may hold, under ids 1 to 99. Each layout is released and pinned by a

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.io.GuardedInput;
+import org.uitto.kryo.internal.schema.ClassShape;
 
 /**
  * The shapes of the classes by which some bytes were written: what their records, fields and constants were called, of which kind

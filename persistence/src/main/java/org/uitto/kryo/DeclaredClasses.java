@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.kryo.internal.schema.RegisteredType;
 
 /**
  * The classes without an id among those that values of some types are made of, as far as declarations tell: what an open interface

@@ -14,6 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.schema.ClassShape;
+import org.uitto.kryo.internal.schema.RecordField;
+import org.uitto.kryo.internal.schema.RegistrationTable;
+import org.uitto.kryo.internal.schema.ShapePart;
 
 /**
  * An ordinary class: its fields in the order of their names, as Kryo writes them. If the shape by which an object was written is

@@ -9,6 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.schema.RegisteredType;
+import org.uitto.kryo.internal.schema.RegistrationTable;
 
 /**
  * Writes a class as its id plus 1, and null as 0, in a variable-length int. Knows no names: a name in the bytes cannot make

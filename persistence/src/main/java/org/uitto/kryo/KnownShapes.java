@@ -5,6 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.schema.ClassShape;
+import org.uitto.kryo.internal.schema.RegisteredType;
+import org.uitto.kryo.internal.schema.RegistrationTable;
+import org.uitto.kryo.internal.schema.ShapePart;
 
 /** The shapes of this node's classes, and those of other versions that were met, each of them once. Thread-safe. */
 final class KnownShapes {

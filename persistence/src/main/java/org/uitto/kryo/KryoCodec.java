@@ -18,6 +18,9 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.UserFailures;
+import org.uitto.kryo.internal.builtin.LibrarySerializer;
+import org.uitto.kryo.internal.schema.RegisteredType;
+import org.uitto.kryo.internal.schema.RegistrationTable;
 
 /**
  * Turns registered objects into bytes and back: what {@link KryoSerializer} does, for callers that keep the id themselves and

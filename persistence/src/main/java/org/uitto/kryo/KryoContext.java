@@ -5,6 +5,8 @@ import com.esotericsoftware.kryo.io.Output;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.io.GuardedInput;
+import org.uitto.kryo.internal.schema.RegisteredType;
 
 /** What one message needs while it is written or read. Used by one thread at a time, and kept for the next one. */
 final class KryoContext {

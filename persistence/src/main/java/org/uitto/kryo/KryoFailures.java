@@ -3,6 +3,7 @@ package org.uitto.kryo;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.schema.RegisteredType;
 
 /** Says what went wrong with a message, where in it, and what to do. */
 record KryoFailures(KryoLimits limits, RegistrationHints advice) {

@@ -7,6 +7,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.ConfigurationException;
+import org.uitto.kryo.internal.io.CountLimit;
+import org.uitto.kryo.internal.io.GuardedInput;
 
 /**
  * What a message may hold: {@code uitto.kryo.limits}. Thread-safe.

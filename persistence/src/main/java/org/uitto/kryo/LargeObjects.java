@@ -7,6 +7,9 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.util.ByteString;
 import org.uitto.failure.internal.UserFailures;
+import org.uitto.kryo.internal.io.PiecewiseInput;
+import org.uitto.kryo.internal.io.PiecewiseOutput;
+import org.uitto.kryo.internal.schema.RegisteredType;
 
 /** Writes and reads objects of any size piece by piece: their bytes are never all in memory. Thread-safe. */
 public final class LargeObjects {

@@ -1,5 +1,7 @@
 package org.uitto.kryo;
 
+import org.uitto.kryo.internal.schema.ClassShape;
+
 /**
  * Something in the bytes that this node's classes have no place for, as those of a newer version of the application may have.
  *

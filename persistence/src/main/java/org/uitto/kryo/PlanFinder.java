@@ -1,6 +1,8 @@
 package org.uitto.kryo;
 
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.schema.ClassShape;
+import org.uitto.kryo.internal.schema.RegistrationTable;
 
 /** Finds the plan by which a layout reads, most often the one of the object before. One per layout and Kryo instance. */
 @SuppressWarnings(

@@ -5,6 +5,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.schema.ClassShape;
+import org.uitto.kryo.internal.schema.RegistrationTable;
+import org.uitto.kryo.internal.schema.ShapePart;
 
 /**
  * How objects of a class are read that another version of it has written: which part goes where.

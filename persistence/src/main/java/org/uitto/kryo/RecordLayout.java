@@ -14,6 +14,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.pekko.ConfigurationException;
 import org.uitto.failure.internal.UserFailures;
+import org.uitto.kryo.internal.schema.ClassShape;
+import org.uitto.kryo.internal.schema.RecordField;
+import org.uitto.kryo.internal.schema.RegistrationTable;
+import org.uitto.kryo.internal.schema.ShapePart;
 
 /**
  * A record: the count of its components, then each of them in the order of their declaration. A component of a primitive

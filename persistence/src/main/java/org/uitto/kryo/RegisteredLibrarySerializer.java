@@ -14,6 +14,7 @@ import org.uitto.kryo.internal.ClassFields;
 import org.uitto.kryo.internal.Contents;
 import org.uitto.kryo.internal.HashCodes;
 import org.uitto.kryo.internal.LibraryType;
+import org.uitto.kryo.internal.builtin.LibrarySerializer;
 import scala.collection.mutable.ListBuffer;
 
 /**

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.uitto.kryo.internal.schema.RegistrationTable;
 
 /** Says what to do about a class without an id. A line for the configuration is proposed only if it is accepted there. */
 final class RegistrationHints {

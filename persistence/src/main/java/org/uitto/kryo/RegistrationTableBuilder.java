@@ -15,6 +15,10 @@ import java.util.stream.IntStream;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.uitto.kryo.internal.LibraryType;
+import org.uitto.kryo.internal.builtin.CollectionLayout;
+import org.uitto.kryo.internal.builtin.MapLayout;
+import org.uitto.kryo.internal.schema.RegisteredType;
+import org.uitto.kryo.internal.schema.RegistrationTable;
 
 /** Gathers registrations while an actor system starts, and refuses those that contradict each other. */
 final class RegistrationTableBuilder implements KryoRegistrations {

@@ -7,6 +7,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.io.GuardedInput;
 
 /**
  * A value as bytes, for an object that holds very many values of which few are in use at a time. In the bytes of that object it

@@ -3,6 +3,7 @@ package org.uitto.kryo;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.schema.ClassShape;
 
 /**
  * Notes whose shapes are needed to read the object that is being written. Costs a comparison for each object of a class that may

@@ -5,6 +5,7 @@ import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
+import org.uitto.kryo.internal.schema.ClassShape;
 
 /** A layout without parts of its own, such as an enum's or a collection's, that notes its shape whenever it writes. */
 final class SchemaRecordingSerializer<T> extends Serializer<T> {

@@ -9,6 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.failure.internal.UserFailures;
+import org.uitto.kryo.internal.io.GuardedInput;
+import org.uitto.kryo.internal.schema.RegisteredType;
 
 /**
  * A serialized value, with its class id and the schemas of the classes that wrote it. Unlike a {@link RestingValue}, it may have been written by

@@ -10,6 +10,13 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.builtin.ArrayLayout;
+import org.uitto.kryo.internal.builtin.CanonicalOrder;
+import org.uitto.kryo.internal.builtin.CollectionLayout;
+import org.uitto.kryo.internal.builtin.JdkLayouts;
+import org.uitto.kryo.internal.builtin.MapLayout;
+import org.uitto.kryo.internal.builtin.NoArgConstructor;
+import org.uitto.kryo.internal.schema.ClassShape;
 
 /** Kryo with fixed ids, our own layouts in place of Kryo's for all that holds a count, and no references. */
 @SuppressWarnings({"rawtypes", "unchecked"})

@@ -5,6 +5,10 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.Registration;
 import com.esotericsoftware.kryo.io.Input;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.builtin.LibrarySerializer;
+import org.uitto.kryo.internal.schema.ClassShape;
+import org.uitto.kryo.internal.schema.RecordField;
+import org.uitto.kryo.internal.schema.ShapePart;
 
 /**
  * Passes over values that this node's classes have no place for. No object is made of them, so their own classes may be unknown here

@@ -8,9 +8,9 @@ import org.junit.jupiter.api.TestInstance;
 
 /** A codec that knows {@link Messages}, in an actor system without remoting, for the tests of a class. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class CodecTest {
+public abstract class CodecTest {
     final ActorSystem<Object> system = startSystem("");
-    final KryoCodec codec = KryoCodec.get(system);
+    public final KryoCodec codec = KryoCodec.get(system);
 
     @AfterAll
     void stop() {
@@ -18,7 +18,7 @@ abstract class CodecTest {
     }
 
     /** Writes an object and reads it again. */
-    Object roundTrip(Object object) throws KryoSerializationException {
+    public Object roundTrip(Object object) throws KryoSerializationException {
         byte[] bytes = codec.toBytes(object);
         return codec.fromBytes(codec.idOf(object), bytes, 0, bytes.length);
     }

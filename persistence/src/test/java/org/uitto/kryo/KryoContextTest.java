@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.uitto.kryo.internal.schema.RegistrationTable;
 
 final class KryoContextTest {
     private static final int MAX_MESSAGE_BYTES = 100_000_000;

@@ -8,7 +8,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /** What the tests of this package send. */
-final class Messages {
+public final class Messages {
     private Messages() {}
 
     /** Registers them all but {@link Unregistered}. */
@@ -45,7 +45,7 @@ final class Messages {
             double h,
             @Nullable String i) {}
 
-    record Holder(@Nullable Object value) implements KryoSerializable {}
+    public record Holder(@Nullable Object value) implements KryoSerializable {}
 
     record Order(String id, List<Line> lines, Map<String, Integer> counts, Optional<Duration> due, Suit suit)
             implements KryoSerializable {}
@@ -80,12 +80,12 @@ final class Messages {
 
     sealed interface Event {}
 
-    record Incremented(int by) implements Event {}
+    public record Incremented(int by) implements Event {}
 
-    record Reset() implements Event {}
+    public record Reset() implements Event {}
 
     /** Constants with bodies have classes of their own. */
-    enum Suit {
+    public enum Suit {
         CLUBS,
         HEARTS {
             @Override

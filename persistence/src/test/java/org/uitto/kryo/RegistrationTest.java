@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.uitto.kryo.internal.builtin.InlineLayout;
 
 /** What stops an actor system from starting, and what does not. */
 final class RegistrationTest {

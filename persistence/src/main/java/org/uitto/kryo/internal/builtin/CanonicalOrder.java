@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.builtin;
 
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.io.Output;
@@ -20,7 +20,7 @@ import java.util.function.Function;
  * Writes what has no order of its own, such as the elements of a HashSet, in one that depends on nothing but what they are: so equal
  * collections have equal bytes, whichever JVM and history they come from. Nobody who reads needs to know.
  */
-final class CanonicalOrder {
+public final class CanonicalOrder {
     /** Their natural order is total, agrees with equals, and is the same in every JVM. Sorting these costs no bytes. */
     private static final Set<Class<?>> NATURAL = Set.of(
             String.class,
@@ -43,7 +43,7 @@ final class CanonicalOrder {
     private record Written(Object item, long head, int from, int to) {}
 
     /** Implemented by the Kryo instance that writes. */
-    interface Context {
+    public interface Context {
         /** Returns an empty output for the caller's exclusive use. */
         Output takeScratch();
 

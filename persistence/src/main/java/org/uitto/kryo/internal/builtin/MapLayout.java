@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.builtin;
 
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.KryoException;
@@ -12,12 +12,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.uitto.kryo.internal.io.CountLimit;
 
 /**
  * A map: the count of its entries, then key and value of each, both with their class: in the order of its iterator if that means
  * anything, else in {@link CanonicalOrder}.
  */
-class MapLayout extends Serializer<Map<Object, Object>> {
+public class MapLayout extends Serializer<Map<Object, Object>> {
     private final Supplier<? extends Map<Object, Object>> maker;
     private final UnaryOperator<Map<Object, Object>> finisher;
     private final CountLimit limits;
@@ -26,7 +27,7 @@ class MapLayout extends Serializer<Map<Object, Object>> {
      * @param maker makes an empty map
      * @param finisher turns the map that was filled into the one that was asked for
      */
-    MapLayout(
+    public MapLayout(
             CountLimit limits,
             Supplier<? extends Map<Object, Object>> maker,
             UnaryOperator<Map<Object, Object>> finisher) {
@@ -36,7 +37,7 @@ class MapLayout extends Serializer<Map<Object, Object>> {
     }
 
     /** The layout of a map class that a user registered. */
-    static MapLayout ofClass(Class<? extends Map<Object, Object>> type, CountLimit limits) {
+    public static MapLayout ofClass(Class<? extends Map<Object, Object>> type, CountLimit limits) {
         Supplier<? extends Map<Object, Object>> constructor = NoArgConstructor.of(type);
         return new MapLayout(limits, constructor, map -> map) {
             @Override
@@ -89,10 +90,10 @@ class MapLayout extends Serializer<Map<Object, Object>> {
     }
 
     /** A TreeMap: its comparator with its class, null for the natural order, then its entries. */
-    static final class Sorted extends Serializer<SortedMap<Object, Object>> {
+    public static final class Sorted extends Serializer<SortedMap<Object, Object>> {
         private final CountLimit limits;
 
-        Sorted(CountLimit limits) {
+        public Sorted(CountLimit limits) {
             this.limits = limits;
         }
 

@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.builtin;
 
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.KryoException;
@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
  * The layouts of values of the JDK that an application may register, whose fields are not accessible and which have no layout of
  * Kryo's.
  */
-final class JdkLayouts {
+public final class JdkLayouts {
     private static final Class<?> IMMUTABLE_ENTRY = Map.entry(1, 1).getClass();
 
     private JdkLayouts() {}
 
     /** The layout of objects of {@code type}, or null if there is none here. */
-    static @Nullable Serializer<?> of(Class<?> type) {
+    public static @Nullable Serializer<?> of(Class<?> type) {
         if (type == URI.class) {
             return text(URI::toString, URI::create);
         } else if (type == File.class) {

@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.builtin;
 
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.io.Input;
@@ -8,17 +8,17 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** The layout of a value that holds no other registered value. */
-final class InlineLayout<T> extends ImmutableSerializer<T> {
+public final class InlineLayout<T> extends ImmutableSerializer<T> {
     private final BiConsumer<Output, T> writer;
     private final Function<Input, ? extends T> reader;
 
-    InlineLayout(BiConsumer<Output, T> writer, Function<Input, ? extends T> reader) {
+    public InlineLayout(BiConsumer<Output, T> writer, Function<Input, ? extends T> reader) {
         this.writer = writer;
         this.reader = reader;
     }
 
     /** The layout of a value of which there is only one: no bytes at all beside its id. */
-    static <T> InlineLayout<T> constant(T value) {
+    public static <T> InlineLayout<T> constant(T value) {
         return new InlineLayout<>((output, same) -> {}, input -> value);
     }
 

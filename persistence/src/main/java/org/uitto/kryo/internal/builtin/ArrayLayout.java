@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.builtin;
 
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.Serializer;
@@ -7,13 +7,14 @@ import com.esotericsoftware.kryo.io.Output;
 import java.lang.reflect.Array;
 import java.util.Arrays;
 import java.util.List;
+import org.uitto.kryo.internal.io.CountLimit;
 
 /** An array of objects, as a row of them. */
-final class ArrayLayout extends Serializer<Object[]> {
+public final class ArrayLayout extends Serializer<Object[]> {
     private final Class<?> componentType;
     private final ElementSequence elements;
 
-    ArrayLayout(Class<?> arrayType, CountLimit limits) {
+    public ArrayLayout(Class<?> arrayType, CountLimit limits) {
         this.componentType = arrayType.getComponentType();
         this.elements = new ElementSequence(limits);
     }

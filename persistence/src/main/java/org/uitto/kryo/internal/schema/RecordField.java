@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.schema;
 
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.io.Input;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param getter takes the record as an Object and returns exactly the kind's carrier type
  * @param absent what stands for it if an older version wrote a record without it
  */
-record RecordField(
+public record RecordField(
         String name,
         Kind kind,
         MethodHandle getter,
@@ -36,7 +36,7 @@ record RecordField(
             OptionalDouble.class, OptionalDouble.empty());
 
     /** A component's form in the bytes. The order is part of the format of {@link ShapePart}. */
-    enum Kind {
+    public enum Kind {
         BOOLEAN(boolean.class),
         BYTE(byte.class),
         CHAR(char.class),
@@ -70,7 +70,7 @@ record RecordField(
         }
     }
 
-    static RecordField of(RecordComponent component, MethodHandles.Lookup lookup) {
+    public static RecordField of(RecordComponent component, MethodHandles.Lookup lookup) {
         Kind kind = Kind.of(component.getType());
         Method accessor = component.getAccessor();
         accessor.setAccessible(true);
@@ -82,12 +82,12 @@ record RecordField(
         }
     }
 
-    static @Nullable Object absent(Class<?> type) {
+    public static @Nullable Object absent(Class<?> type) {
         Object empty = EMPTY.get(type);
         return empty == null ? Array.get(Array.newInstance(type, 1), 0) : empty;
     }
 
-    void write(Kryo kryo, Output output, Object from) throws Throwable {
+    public void write(Kryo kryo, Output output, Object from) throws Throwable {
         switch (kind) {
             case BOOLEAN -> output.writeBoolean((boolean) getter.invokeExact(from));
             case BYTE -> output.writeByte((byte) getter.invokeExact(from));
@@ -102,8 +102,7 @@ record RecordField(
         }
     }
 
-    @Nullable
-    Object read(Kryo kryo, Input input) {
+    public @Nullable Object read(Kryo kryo, Input input) {
         return switch (kind) {
             case BOOLEAN -> input.readBoolean();
             case BYTE -> input.readByte();

@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.io;
 
 import com.esotericsoftware.kryo.KryoException;
 import java.io.ByteArrayOutputStream;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A hand-written layout may expect what it has everywhere else: all bytes in one array, with positions in it. One that asks for the array,
  * a position or the limit gets that, of all that is left.
  */
-final class PiecewiseInput extends GuardedInput {
+public final class PiecewiseInput extends GuardedInput {
     private static final int PIECE_BYTES = 256 << 10;
     private static final int SMALLEST_BYTES = 16;
 
@@ -30,7 +30,7 @@ final class PiecewiseInput extends GuardedInput {
     private @Nullable ByteArrayOutputStream spilled;
 
     /** @param lengthBytes how many of the next bytes of {@code source} are the object's */
-    PiecewiseInput(InputStream source, long lengthBytes) {
+    public PiecewiseInput(InputStream source, long lengthBytes) {
         this(source, lengthBytes, PIECE_BYTES);
     }
 
@@ -41,12 +41,12 @@ final class PiecewiseInput extends GuardedInput {
     }
 
     /** Why the stream gave out, if it did: then nothing is known to be wrong with the bytes. */
-    Optional<IOException> failure() {
+    public Optional<IOException> failure() {
         return Optional.ofNullable(failure);
     }
 
     @Override
-    long remaining() {
+    public long remaining() {
         return unfetched + (limit - position);
     }
 
@@ -119,7 +119,7 @@ final class PiecewiseInput extends GuardedInput {
     }
 
     @Override
-    void rewindCapture() {
+    public void rewindCapture() {
         if (failure != null) {
             throw new KryoException(failure);
         } else if (spilled != null) {
@@ -135,7 +135,7 @@ final class PiecewiseInput extends GuardedInput {
     }
 
     @Override
-    byte[] captured() {
+    public byte[] captured() {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         all.writeBytes(spilled == null ? new byte[0] : spilled.toByteArray());
         all.writeBytes(super.captured());
@@ -143,7 +143,7 @@ final class PiecewiseInput extends GuardedInput {
     }
 
     @Override
-    void stopCapture() {
+    public void stopCapture() {
         spilled = null;
         super.stopCapture();
     }

@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.schema;
 
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.Serializer;
@@ -13,15 +13,15 @@ import java.util.function.Function;
  * @param layout makes the Kryo serializer for one Kryo instance
  * @param origin where the registration was written, for errors
  */
-record RegisteredType(
+public record RegisteredType(
         Class<?> type, int id, String manifest, Function<Kryo, ? extends Serializer<?>> layout, String origin) {
     /** The first id that is free for users. */
-    static final int FIRST_USER_ID = 1000;
+    public static final int FIRST_USER_ID = 1000;
 
     /** The first id for Uitto's own messages and events; those below are the built-in types'. */
-    static final int FIRST_UITTO_ID = 100;
+    public static final int FIRST_UITTO_ID = 100;
 
-    RegisteredType(Class<?> type, int id, Function<Kryo, ? extends Serializer<?>> layout, String origin) {
+    public RegisteredType(Class<?> type, int id, Function<Kryo, ? extends Serializer<?>> layout, String origin) {
         this(type, id, Integer.toString(id), layout, origin);
     }
 }

@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.schema;
 
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.uitto.kryo.internal.builtin.LibrarySerializer;
 
 /**
  * What a declaration says of the class of its values, in ids: enough to tell a list of ints from one of longs, which no element

@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.builtin;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -17,6 +17,9 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.uitto.kryo.CodecTest;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.Messages;
 
 /** Equal collections have equal bytes, whatever their history. */
 final class CanonicalOrderTest extends CodecTest {

@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.io;
 
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
@@ -9,15 +9,15 @@ import com.esotericsoftware.kryo.io.Output;
  *
  * @param maxCollectionSize the value of {@code uitto.kryo.limits.max-collection-size}
  */
-record CountLimit(int maxCollectionSize) {
-    void writeCount(Output output, int count) {
+public record CountLimit(int maxCollectionSize) {
+    public void writeCount(Output output, int count) {
         if (count > maxCollectionSize) {
             throw new KryoException("A collection of " + count + " elements is larger than " + describe() + ".");
         }
         output.writeVarInt(count, true);
     }
 
-    int readCount(Input input, int bytesEach) {
+    public int readCount(Input input, int bytesEach) {
         int count = readWithin(input, bytesEach);
         if (count > maxCollectionSize) {
             throw new KryoException("A collection of " + count + " elements is larger than " + describe() + ".");
@@ -25,11 +25,11 @@ record CountLimit(int maxCollectionSize) {
         return count;
     }
 
-    static long bytesLeft(Input input) {
+    public static long bytesLeft(Input input) {
         return input instanceof GuardedInput guarded ? guarded.remaining() : input.limit() - input.position();
     }
 
-    static int readWithin(Input input, int bytesEach) {
+    public static int readWithin(Input input, int bytesEach) {
         int count = input.readVarInt(true);
         long remaining = bytesLeft(input);
         if (count < 0 || (long) count * bytesEach > remaining) {

@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.builtin;
 
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.KryoException;
@@ -13,20 +13,21 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.uitto.kryo.internal.Contents;
 import org.uitto.kryo.internal.LibraryType;
+import org.uitto.kryo.internal.io.CountLimit;
 
 /**
  * Serializes every {@link LibraryType} under one built-in id: its tag, whether it is a map, its comparator with its class (null
  * for none), and then its items as {@link CollectionLayout} or {@link MapLayout} writes them.
  */
-final class LibrarySerializer extends Serializer<Object> {
-    static final int ID = 84;
+public final class LibrarySerializer extends Serializer<Object> {
+    public static final int ID = 84;
 
     private static final Map<Integer, LibraryType> BY_TAG =
             LibraryType.all().stream().collect(Collectors.toUnmodifiableMap(LibraryType::tag, type -> type));
 
     private final ElementSequence elements;
 
-    LibrarySerializer(CountLimit limits) {
+    public LibrarySerializer(CountLimit limits) {
         this.elements = new ElementSequence(limits);
     }
 

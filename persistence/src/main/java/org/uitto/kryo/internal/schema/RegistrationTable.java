@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.schema;
 
 import java.util.Collection;
 import java.util.Collections;
@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.LibraryType;
 
 /** Which class has which id. Complete when it is made, and immutable from then on, so any thread may read it. */
-final class RegistrationTable {
+public final class RegistrationTable {
     private final Map<Class<?>, RegisteredType> byClass;
     private final Map<Integer, RegisteredType> byId = new HashMap<>();
     private final Map<String, RegisteredType> byManifest = new HashMap<>();
 
     /** @param byClass the registered classes, and further classes that are written as if they were one of them */
-    RegistrationTable(Map<Class<?>, RegisteredType> byClass) {
+    public RegistrationTable(Map<Class<?>, RegisteredType> byClass) {
         this.byClass = new HashMap<>(byClass);
         for (RegisteredType registered : byClass.values()) {
             byId.put(registered.id(), registered);
@@ -24,29 +24,26 @@ final class RegistrationTable {
         }
     }
 
-    Collection<RegisteredType> all() {
+    public Collection<RegisteredType> all() {
         return Collections.unmodifiableCollection(byId.values());
     }
 
-    @Nullable
-    RegisteredType byId(int id) {
+    public @Nullable RegisteredType byId(int id) {
         return byId.get(id);
     }
 
-    @Nullable
-    RegisteredType byManifest(String manifest) {
+    public @Nullable RegisteredType byManifest(String manifest) {
         return byManifest.get(manifest);
     }
 
     /** The registration under which objects of this very class are written, or null if there is none. */
-    @Nullable
-    RegisteredType of(Class<?> type) {
+    public @Nullable RegisteredType of(Class<?> type) {
         RegisteredType registered = byClass.get(type);
         return registered != null ? registered : byClass.get(family(type));
     }
 
     /** An id for a further class: one more than the largest. */
-    int freeId() {
+    public int freeId() {
         int largest = RegisteredType.FIRST_USER_ID - 1;
         for (RegisteredType registered : byId.values()) {
             largest = Math.max(largest, registered.id());

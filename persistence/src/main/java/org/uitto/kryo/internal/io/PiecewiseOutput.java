@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.io;
 
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
@@ -10,7 +10,7 @@ import org.apache.pekko.util.ByteString;
  * Writes to one array after the other, so that an object of any size is written without being copied, and without an array of its
  * size. Not thread-safe.
  */
-final class PiecewiseOutput extends Output {
+public final class PiecewiseOutput extends Output {
     private static final byte[] NOTHING = {};
     private static final int FIRST_PIECE_BYTES = 1 << 10;
 
@@ -24,14 +24,14 @@ final class PiecewiseOutput extends Output {
      * @param maxBytes the most bytes that can be written; more fail with a {@link KryoBufferOverflowException}
      * @param pieces is given each piece once it is full
      */
-    PiecewiseOutput(long maxBytes, Consumer<ByteString> pieces) {
+    public PiecewiseOutput(long maxBytes, Consumer<ByteString> pieces) {
         super((int) Math.min(FIRST_PIECE_BYTES, maxBytes), LARGEST_PIECE_BYTES);
         this.maxBytes = maxBytes;
         this.pieces = pieces;
     }
 
     /** Hands the last piece on. Nothing can be written any more. */
-    void finish() {
+    public void finish() {
         finishPiece();
     }
 

@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.schema;
 
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
@@ -11,14 +11,15 @@ import java.util.Locale;
 /**
  * A component of a record or a field of a class, as whoever reads it must know it.
  *
- * @param formerNames those that it had before, see {@link Formerly}
+ * @param formerNames those that it had before, see {@code Formerly}
  * @param type of the values, for a part of kind {@code OBJECT}
  */
-record ShapePart(String name, List<String> formerNames, RecordField.Kind kind, TypeSignature type) {
+public record ShapePart(String name, List<String> formerNames, RecordField.Kind kind, TypeSignature type) {
     private static final RecordField.Kind[] KINDS = RecordField.Kind.values();
     private static final int HAS_FORMER_NAMES = 0x10;
 
-    static ShapePart of(String name, List<String> formerNames, Class<?> type, Type generic, RegistrationTable table) {
+    public static ShapePart of(
+            String name, List<String> formerNames, Class<?> type, Type generic, RegistrationTable table) {
         RecordField.Kind kind = RecordField.Kind.of(type);
         return new ShapePart(
                 name,
@@ -27,12 +28,12 @@ record ShapePart(String name, List<String> formerNames, RecordField.Kind kind, T
                 TypeSignature.of(kind == RecordField.Kind.OBJECT ? generic : Object.class, table));
     }
 
-    boolean isOfSameKind(ShapePart written, RegistrationTable table) {
+    public boolean isOfSameKind(ShapePart written, RegistrationTable table) {
         return kind == written.kind && type.accepts(written.type, table);
     }
 
     /** Whether both are the same part, by the name that either has or once had. */
-    boolean isSamePart(ShapePart other) {
+    public boolean isSamePart(ShapePart other) {
         return name.equals(other.name) || formerNames.contains(other.name) || other.formerNames.contains(name);
     }
 
@@ -86,7 +87,7 @@ record ShapePart(String name, List<String> formerNames, RecordField.Kind kind, T
     }
 
     /** Its type as in a declaration, for errors. */
-    String describe(RegistrationTable table) {
+    public String describe(RegistrationTable table) {
         return switch (kind) {
             case STRING -> "String";
             case OBJECT -> type.describe(table);

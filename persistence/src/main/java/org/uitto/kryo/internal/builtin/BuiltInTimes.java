@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.builtin;
 
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
@@ -17,15 +17,15 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** The values of {@code java.time} that every message may hold, under ids 25 to 34. */
-final class BuiltInTimes {
+public final class BuiltInTimes {
     private BuiltInTimes() {}
 
     /** Takes one type. */
-    interface Sink {
+    public interface Sink {
         <T> void inline(int id, Class<T> type, BiConsumer<Output, T> writer, Function<Input, ? extends T> reader);
     }
 
-    static void register(Sink sink) {
+    public static void register(Sink sink) {
         registerPoints(sink);
         registerLocal(sink);
         registerZoned(sink);

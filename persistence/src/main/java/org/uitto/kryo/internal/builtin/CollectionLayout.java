@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.builtin;
 
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.Serializer;
@@ -11,20 +11,22 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.uitto.kryo.internal.io.CountLimit;
 
 /** A collection, as a row of its elements: in the order of its iterator if that means anything, else in {@link CanonicalOrder}. */
-class CollectionLayout<C extends Collection<?>> extends Serializer<C> {
+public class CollectionLayout<C extends Collection<?>> extends Serializer<C> {
     private final Function<List<Object>, ? extends C> maker;
     private final ElementSequence elements;
 
     /** @param maker makes the collection of its elements, which come in the order in which they were written */
-    CollectionLayout(CountLimit limits, Function<List<Object>, ? extends C> maker) {
+    public CollectionLayout(CountLimit limits, Function<List<Object>, ? extends C> maker) {
         this.elements = new ElementSequence(limits);
         this.maker = maker;
     }
 
     /** The layout of a collection class that a user registered. */
-    static CollectionLayout<Collection<Object>> ofClass(Class<? extends Collection<Object>> type, CountLimit limits) {
+    public static CollectionLayout<Collection<Object>> ofClass(
+            Class<? extends Collection<Object>> type, CountLimit limits) {
         Supplier<Collection<Object>> constructor = NoArgConstructor.of(type);
         return new CollectionLayout<>(limits, read -> {
             Collection<Object> collection = constructor.get();
@@ -55,10 +57,10 @@ class CollectionLayout<C extends Collection<?>> extends Serializer<C> {
     }
 
     /** A TreeSet: its comparator with its class, null for the natural order, then the row of its elements. */
-    static final class Sorted extends Serializer<SortedSet<Object>> {
+    public static final class Sorted extends Serializer<SortedSet<Object>> {
         private final ElementSequence elements;
 
-        Sorted(CountLimit limits) {
+        public Sorted(CountLimit limits) {
             this.elements = new ElementSequence(limits);
         }
 

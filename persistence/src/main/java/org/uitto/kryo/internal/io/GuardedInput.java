@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.io;
 
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Reads from a slice of an array and believes no length before the bytes that are left can hold it. Kryo's own {@link Input}
  * allocates first, and leaves characters of an earlier string where one is not valid.
  */
-sealed class GuardedInput extends Input permits PiecewiseInput {
-    static final int LARGEST_ARRAY = Integer.MAX_VALUE - 8;
+public sealed class GuardedInput extends Input permits PiecewiseInput {
+    public static final int LARGEST_ARRAY = Integer.MAX_VALUE - 8;
 
     private static final byte[] NOTHING = {};
     private static final int INITIAL_CHARS = 32;
@@ -21,25 +21,25 @@ sealed class GuardedInput extends Input permits PiecewiseInput {
     int captureStart = -1;
 
     /** Remembers the bytes that are read from now on, until {@link #stopCapture}. */
-    final void startCapture() {
+    public final void startCapture() {
         captureStart = position;
     }
 
     /** Returns to the first captured byte; capturing continues. */
-    void rewindCapture() {
+    public void rewindCapture() {
         position = captureStart;
     }
 
-    byte[] captured() {
+    public byte[] captured() {
         return Arrays.copyOfRange(buffer, captureStart, position);
     }
 
-    void stopCapture() {
+    public void stopCapture() {
         captureStart = -1;
     }
 
     /** Forgets the slice, and the characters if they take more than {@code retainedBytes}. */
-    void release(int retainedBytes) {
+    public void release(int retainedBytes) {
         setBuffer(NOTHING, 0, 0);
         if (chars.length > retainedBytes / Character.BYTES) {
             chars = new char[INITIAL_CHARS];
@@ -47,12 +47,12 @@ sealed class GuardedInput extends Input permits PiecewiseInput {
     }
 
     /** The bytes of memory that the characters take. */
-    int heldBytes() {
+    public int heldBytes() {
         return chars.length * Character.BYTES;
     }
 
     /** The bytes of the slice that have not been read. */
-    long remaining() {
+    public long remaining() {
         return (long) limit - position;
     }
 

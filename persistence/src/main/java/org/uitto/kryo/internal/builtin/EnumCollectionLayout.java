@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.builtin;
 
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.KryoException;
@@ -12,17 +12,18 @@ import java.io.OutputStream;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.io.CountLimit;
 
 /** The layouts of EnumSet and EnumMap: the id of the enum's class, then the elements or entries as in other collections. */
 @SuppressWarnings({"rawtypes", "unchecked"})
-final class EnumCollectionLayout {
+public final class EnumCollectionLayout {
     private EnumCollectionLayout() {}
 
     /** An EnumSet. */
-    static final class Elements extends Serializer<EnumSet> {
+    public static final class Elements extends Serializer<EnumSet> {
         private final ElementSequence elements;
 
-        Elements(CountLimit limits) {
+        public Elements(CountLimit limits) {
             this.elements = new ElementSequence(limits);
         }
 
@@ -45,10 +46,10 @@ final class EnumCollectionLayout {
     }
 
     /** An EnumMap. */
-    static final class Entries extends Serializer<EnumMap> {
+    public static final class Entries extends Serializer<EnumMap> {
         private final CountLimit limits;
 
-        Entries(CountLimit limits) {
+        public Entries(CountLimit limits) {
             this.limits = limits;
         }
 

@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.builtin;
 
 import com.esotericsoftware.kryo.KryoException;
 import java.lang.reflect.Constructor;
@@ -8,14 +8,14 @@ import org.objenesis.instantiator.ObjectInstantiator;
 import org.objenesis.strategy.StdInstantiatorStrategy;
 
 /** Creates the empty objects, collections and maps that deserialization fills. */
-final class NoArgConstructor {
+public final class NoArgConstructor {
     private NoArgConstructor() {}
 
     /**
      * Calls the constructor without parameters, whatever its visibility, or no constructor if there is none. Kryo's own strategy
      * generates a class that cannot access a non-public class of another class loader.
      */
-    static <T> ObjectInstantiator<T> instantiator(Class<T> type) {
+    public static <T> ObjectInstantiator<T> instantiator(Class<T> type) {
         try {
             return NoArgConstructor.<T>of(type)::get;
         } catch (ConfigurationException e) {

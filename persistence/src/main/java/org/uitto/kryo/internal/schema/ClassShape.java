@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.schema;
 
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
@@ -11,14 +11,14 @@ import java.util.List;
  *
  * @param id of the class
  * @param parts in the order in which they are written; none but of {@link Form#RECORD} and {@link Form#FIELDS}
- * @param removed the names of parts that the class once had, see {@link Removed}
+ * @param removed the names of parts that the class once had, see {@code Removed}
  */
-record ClassShape(int id, Form form, List<ShapePart> parts, List<String> removed) {
+public record ClassShape(int id, Form form, List<ShapePart> parts, List<String> removed) {
     private static final Form[] FORMS = Form.values();
     private static final int HAS_REMOVED = 0x10;
 
     /** What is in the bytes. The order is part of the format. */
-    enum Form {
+    public enum Form {
         /** The count of the parts, then each. */
         RECORD,
         /** Each part. */
@@ -35,7 +35,8 @@ record ClassShape(int id, Form form, List<ShapePart> parts, List<String> removed
         this(id, form, List.of(), List.of());
     }
 
-    @SuppressWarnings("EnumOrdinal") // The order is part of the format.
+    @SuppressWarnings("EnumOrdinal")
+    public // The order is part of the format.
     void write(Output output) {
         output.writeVarInt(id, true);
         output.writeByte(form.ordinal() | (removed.isEmpty() ? 0 : HAS_REMOVED));
@@ -48,7 +49,7 @@ record ClassShape(int id, Form form, List<ShapePart> parts, List<String> removed
         }
     }
 
-    static ClassShape read(Input input) {
+    public static ClassShape read(Input input) {
         int id = input.readVarInt(true);
         int first = input.readByte();
         int ordinal = first & (HAS_REMOVED - 1);

@@ -251,4 +251,22 @@ public final class Entities implements KryoSerializable {
     public String toString() {
         return count() + " entities";
     }
+
+    /**
+     * Returns the record of an entity, or null if it does not exist.
+     *
+     * @throws IllegalArgumentException if the entity's slice belongs to another group
+     */
+    @Nullable
+    EntityRecord findOwned(EntityTypeKey<?> key, String id) {
+        int slice = key.slotOf(id);
+        SliceRange owned = range();
+        if (owned != null && !owned.contains(slice)) {
+            throw new IllegalArgumentException("Entity \"" + id + "\" of " + key.name() + " is in "
+                    + SliceRange.of(slice, owned.groups()).groupOf(key) + ", one of the " + owned.groups()
+                    + " groups of this type, and " + owned.groupOf(key) + " has " + owned
+                    + ". ClusterSharding.entityRefFor finds the right one.");
+        }
+        return find(slice, id);
+    }
 }

@@ -1,4 +1,4 @@
-/** TODO */
+/** The table of registered classes, and the schemas of their fields. */
 @NullMarked
 package org.uitto.kryo.internal.schema;
 

@@ -1,0 +1,135 @@
+package org.uitto.entity;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.ActiveEntityCache.ActiveEntity;
+import org.uitto.entity.EntityEvent.Deleted;
+import org.uitto.entity.EntityEvent.Divided;
+import org.uitto.entity.EntityEvent.Happened;
+import org.uitto.entity.EntityEvent.Imported;
+import org.uitto.entity.EntityEvent.TimersSet;
+import org.uitto.failure.internal.UserFailures;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.StoredValue;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.internal.behavior.HostedTimers;
+
+/** Applies events to the entities of one group. A committed event that fails affects its own entity only. */
+final class EntityEventHandler<Command> implements EventHandler<Entities, EntityEvent> {
+    /** A state change that a command handler has already computed. */
+    record Transition(EntityInstance<?> instance, EntityEvent event, Object before, Object after) {}
+
+    private final EntityTypeKey<Command> key;
+    private final ActiveEntityCache<Command> active;
+    private final EntityFailures<Command> failures;
+
+    /** The transitions of the latest command, in order. They are kept so that its events need not be applied twice. */
+    private final Queue<Transition> proposed = new ArrayDeque<>();
+
+    EntityEventHandler(EntityTypeKey<Command> key, KryoCodec codec, ActiveEntityCache<Command> active) {
+        this.key = key;
+        this.active = active;
+        this.failures = new EntityFailures<>(
+                key,
+                codec,
+                active,
+                (entities, record, event) ->
+                        applyToEntity(entities, key.slotOf(event.entityId()), record, event, null));
+    }
+
+    EntityFailures<Command> failures() {
+        return failures;
+    }
+
+    /** Discards the transitions of the previous command. */
+    void startCommand() {
+        proposed.clear();
+    }
+
+    void propose(Transition transition) {
+        proposed.add(transition);
+    }
+
+    @Override
+    public Entities apply(Entities entities, EntityEvent event) {
+        if (event instanceof Divided divided) {
+            return entities.withRange(new SliceRange(0, divided.groups()));
+        }
+        String id = event.entityId();
+        int slice = key.slotOf(id);
+        EntityRecord record = entities.findOwned(key, id);
+        if (event instanceof Imported imported) { // The preceding events were imported, not the entity's own.
+            return entities.withImport(slice, id, imported.offset());
+        } else if (event instanceof Deleted) {
+            return without(entities, slice, id, record).withOwnEvent(slice, id);
+        }
+        Transition head = proposed.peek();
+        Entities next = isolated(
+                entities, slice, record, event, head != null && head.event() == event ? proposed.poll() : null);
+        return event instanceof Happened ? next.withOwnEvent(slice, id) : next;
+    }
+
+    /** @param known null if the event is committed; otherwise a failure rejects the command instead of failing the entity */
+    private Entities isolated(
+            Entities entities,
+            int slice,
+            @Nullable EntityRecord record,
+            EntityEvent event,
+            @Nullable Transition known) {
+        if (record instanceof FailedEntityRecord failed) {
+            return failures.append(entities, failed, event, known != null);
+        } else if (known != null) {
+            return applyToEntity(entities, slice, record, event, known);
+        } else if (event instanceof Happened happened && happened.event() instanceof StoredValue) {
+            return failures.unreadable(entities, record, happened);
+        }
+        try {
+            return applyToEntity(entities, slice, record, event, null);
+        } catch (Throwable e) {
+            return failures.failed(entities, record, event, UserFailures.contain(e));
+        }
+    }
+
+    private Entities applyToEntity(
+            Entities entities,
+            int slice,
+            @Nullable EntityRecord record,
+            EntityEvent event,
+            @Nullable Transition known) {
+        String id = event.entityId();
+        if (event instanceof Happened happened) {
+            ActiveEntity<Command> before = active.activate(record, id);
+            Object after = stateAfter(before, happened.event(), known);
+            return before.instance().isDeleted(after)
+                    ? without(entities, slice, id, record)
+                    : entities.with(slice, id, record, active.next(id, before, after, timesOf(record)));
+        } else if (event instanceof TimersSet set && record != null) {
+            long[] times = set.times().stream().mapToLong(Long::longValue).toArray();
+            return entities.with(slice, id, record, active.withTimes(id, record, times));
+        }
+        return entities;
+    }
+
+    private Entities without(Entities entities, int slice, String id, @Nullable EntityRecord record) {
+        active.evict(id);
+        return entities.without(slice, id, record);
+    }
+
+    private Object stateAfter(ActiveEntity<Command> before, Object event, @Nullable Transition known) {
+        Object after = known != null && known.instance() == before.instance() && known.before() == before.state()
+                ? known.after()
+                : before.instance().apply(before.state(), event);
+        if (after == null) { // A null state could be written, but not read back.
+            throw new IllegalStateException("The event handler of " + key.name() + " returned null for "
+                    + event.getClass().getName()
+                    + ". An entity always has a state; to delete it, let its behavior implement Deletable.");
+        }
+        return after;
+    }
+
+    /** Returns the timer deadlines of an entity. */
+    static long[] timesOf(@Nullable EntityRecord record) {
+        return record == null ? HostedTimers.NONE : record.times();
+    }
+}

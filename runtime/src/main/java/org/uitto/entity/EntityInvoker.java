@@ -1,0 +1,146 @@
+package org.uitto.entity;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.entity.ActiveEntityCache.ActiveEntity;
+import org.uitto.entity.EntityEvent.Happened;
+import org.uitto.entity.EntityEvent.TimersSet;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.internal.behavior.HostedBehavior;
+import org.uitto.replicated.internal.behavior.HostedTimers;
+import org.uitto.replicated.internal.codec.TransitionCheck;
+
+/** Runs the command handler of one entity, and turns its events and timers into events of the group. */
+final class EntityInvoker<Command> {
+    private static final Logger LOG = LoggerFactory.getLogger(EntityHost.class);
+
+    private final EntityTypeKey<Command> key;
+    private final EntityEventHandler<Command> events;
+    private final GroupCount groupCount;
+    private final TransitionCheck roundTrips;
+    private final LongSupplier clock;
+
+    /** The term in which this node leads; 0 if it is not the leader. */
+    private long term;
+
+    private boolean hasLoggedStop;
+
+    EntityInvoker(
+            ActorSystem<?> system,
+            EntityTypeKey<Command> key,
+            EntityEventHandler<Command> events,
+            GroupCount groupCount,
+            LongSupplier clock) {
+        this.key = key;
+        this.events = events;
+        this.groupCount = groupCount;
+        this.clock = clock;
+        this.roundTrips = new TransitionCheck(system, true, clock);
+    }
+
+    void onLeadership(long newTerm) {
+        term = newTerm;
+    }
+
+    /** Activates an entity for one command. */
+    Invocation start(Entities entities, String id, @Nullable EntityRecord record) {
+        return new Invocation(id, events.failures().activate(entities, id, record), groupCount.isPending(entities));
+    }
+
+    /** Activates an entity for the command of one of its timers, which need not wait for the group count. */
+    Invocation startForTimer(Entities entities, String id, EntityRecord record) {
+        return new Invocation(id, events.failures().activate(entities, id, record), false);
+    }
+
+    /** The handling of one command by one entity. */
+    final class Invocation implements HostedBehavior.Whole<Object, Object, EntityEvent> {
+        private final String id;
+        private final ActiveEntity<Command> entity;
+        private final EntityInstance<Command> instance;
+        private final boolean awaitsGroupCount;
+        private long[] timesBefore;
+
+        /** The timer deadlines that apply if the command changes nothing. */
+        private long[] times;
+
+        private boolean isChanged;
+
+        private Invocation(String id, ActiveEntity<Command> entity, boolean awaitsGroupCount) {
+            this.id = id;
+            this.entity = entity;
+            this.instance = entity.instance();
+            this.awaitsGroupCount = awaitsGroupCount;
+            this.timesBefore = EntityEventHandler.timesOf(entity.record());
+            this.times = timesBefore;
+            events.startCommand();
+        }
+
+        ActiveEntity<Command> entity() {
+            return entity;
+        }
+
+        /** Has the timers recomputed even if the command persists no event. */
+        void recomputeTimers() {
+            isChanged = true;
+        }
+
+        void reschedule(long[] newTimes) {
+            times = newTimes;
+        }
+
+        Effect<EntityEvent, Entities> handle(Command command) {
+            return instance.behavior()
+                    .handle(entity.state(), command, this, instance.initialSignals(entity.state(), term));
+        }
+
+        @Override
+        public boolean isOver(Object after) {
+            boolean isDeleted = instance.isDeleted(after);
+            if (isDeleted) { // An entity that is created again starts without timers.
+                timesBefore = HostedTimers.NONE;
+                times = HostedTimers.NONE;
+            }
+            return isDeleted;
+        }
+
+        @Override
+        public EntityEvent inWhole(Object event, Object before, Object after) {
+            if (awaitsGroupCount) {
+                throw new IllegalStateException("The entities of " + key.name() + " are about to be spread over "
+                        + groupCount.configured() + " groups. Retry the command through ClusterSharding.entityRefFor.");
+            }
+            roundTrips.require(List.of(event), after);
+            isChanged = true;
+            Happened happened = new Happened(id, event);
+            events.propose(new EntityEventHandler.Transition(instance, happened, before, after));
+            return happened;
+        }
+
+        @Override
+        public Optional<EntityEvent> inAddition(@Nullable Object after) {
+            HostedTimers<Command, Object> timers = instance.timers();
+            boolean isUnchanged = !isChanged && times == timesBefore;
+            if (timers == null || isUnchanged || after == null || instance.isDeleted(after)) {
+                return Optional.empty();
+            }
+            long[] next = timers.after(entity.state(), times, after, clock.getAsLong());
+            return Arrays.equals(next, timesBefore) ? Optional.empty() : Optional.of(TimersSet.of(id, next));
+        }
+
+        @Override
+        public void stop() {
+            if (!hasLoggedStop) {
+                hasLoggedStop = true;
+                LOG.info(
+                        "Ignoring the stop() effect of an entity of {}: idle entities are passivated automatically",
+                        key.group());
+            }
+        }
+    }
+}

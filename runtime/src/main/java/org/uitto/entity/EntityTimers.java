@@ -1,0 +1,149 @@
+package org.uitto.entity;
+
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.entity.ActiveEntityCache.ActiveEntity;
+import org.uitto.entity.EntityCommand.Ring;
+import org.uitto.entity.EntityEvent.TimersSet;
+import org.uitto.failure.internal.UserFailures;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.EffectFactory;
+import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.behavior.HostedTimers;
+import org.uitto.replicated.internal.behavior.HostedTimers.Due;
+
+/** Fires the timers of entities on the leader, in the order of their deadlines. */
+final class EntityTimers<Command> {
+    private static final Logger LOG = LoggerFactory.getLogger(EntityHost.class);
+
+    /** The maximum number of timers that may fire before the first of them is committed. */
+    private static final int MAX_IN_FLIGHT = 32;
+
+    /** The retry delay of a timer whose entity cannot be activated. */
+    private static final long RETRY_MILLIS = 60_000;
+
+    private final EntityTypeKey<Command> key;
+    private final ActiveEntityCache<Command> active;
+    private final EntityInvoker<Command> invoker;
+    private final EffectFactory<EntityEvent, Entities> effects;
+    private final LongSupplier clock;
+
+    /**
+     * The timers that fired in this term and are not committed, with their retry delays. If one of them fires again, its
+     * command was rejected. It is then postponed without calling its entity, because it would block all later timers.
+     */
+    private final Map<NextTimer, Long> inFlight = new HashMap<>();
+
+    private long leaderSinceMillis;
+
+    EntityTimers(
+            EntityTypeKey<Command> key,
+            ActiveEntityCache<Command> active,
+            EntityInvoker<Command> invoker,
+            EffectFactory<EntityEvent, Entities> effects,
+            LongSupplier clock) {
+        this.key = key;
+        this.active = active;
+        this.invoker = invoker;
+        this.effects = effects;
+        this.clock = clock;
+    }
+
+    void onLeadershipChanged() {
+        leaderSinceMillis = clock.getAsLong();
+        inFlight.clear();
+    }
+
+    /** Adds the earliest timers to {@code timers}. Later ones follow when these have fired. */
+    Timers<EntityCommand<Command>> addNext(Timers<EntityCommand<Command>> timers, Entities entities) {
+        Timers<EntityCommand<Command>> all = timers;
+        for (NextTimer timer : entities.nextTimers(MAX_IN_FLIGHT)) {
+            all = all.at(timer, Instant.ofEpochMilli(timer.atMillis()), new Ring<>(timer.entityId(), timer.atMillis()));
+        }
+        return all;
+    }
+
+    /** Returns the commands that reschedule all timers after the time of the group was set back. */
+    Iterator<?> corrections(Entities entities) {
+        leaderSinceMillis = Math.min(leaderSinceMillis, clock.getAsLong());
+        return entities.timers()
+                .map(timer -> new Ring<>(timer.entityId(), timer.atMillis()))
+                .iterator();
+    }
+
+    Effect<EntityEvent, Entities> onTimer(Entities entities, Ring<Command> fired) {
+        String id = fired.entityId();
+        EntityRecord record = entities.find(key.slotOf(id), id);
+        long now = clock.getAsLong();
+        if (!(record instanceof TimedEntityRecord)) {
+            return effects.none();
+        }
+        NextTimer timer = NextTimer.of(record.times(), id);
+        if (timer.atMillis() != fired.atMillis()) {
+            return effects.none(); // The timer was rescheduled in the meantime.
+        } else if (timer.atMillis() > now) {
+            return correctTimers(record, id, now);
+        }
+        Long retryMillis = inFlight.putIfAbsent(timer, RETRY_MILLIS);
+        Effect<EntityEvent, Entities> effect = retryMillis == null
+                ? fire(entities, record, timer, now)
+                : set(id, postponed(record, timer, now + retryMillis));
+        return effect.thenRun(() -> inFlight.remove(timer));
+    }
+
+    private Effect<EntityEvent, Entities> fire(Entities entities, EntityRecord record, NextTimer timer, long now) {
+        String id = timer.entityId();
+        long[] times = postponed(record, timer, now + RETRY_MILLIS);
+        try {
+            EntityInvoker<Command>.Invocation invocation = invoker.startForTimer(entities, id, record);
+            Object state = invocation.entity().state();
+            HostedTimers<Command, Object> timers =
+                    invocation.entity().instance().timers();
+            if (timers == null) { // The timers were set by another version of the application.
+                return set(id, HostedTimers.NONE);
+            }
+            Optional<Due<Command>> due = timers.due(state, record.times(), timer.index(), now, leaderSinceMillis);
+            if (due.isEmpty()) { // As above.
+                return set(id, timers.after(state, record.times(), state, now));
+            }
+            times = postponed(record, timer, due.get().againAtMillis());
+            inFlight.put(timer, due.get().againAtMillis() - now);
+            invocation.reschedule(times);
+            return invocation.handle(due.get().command());
+        } catch (Throwable e) {
+            LOG.warn(
+                    "A timer of an entity of {} failed and will be retried: {}",
+                    key.name(),
+                    id,
+                    UserFailures.contain(e));
+            return set(id, times);
+        }
+    }
+
+    /** Brings forward the deadlines that were set by a clock that was ahead. */
+    private Effect<EntityEvent, Entities> correctTimers(EntityRecord record, String id, long now) {
+        ActiveEntity<Command> entity = active.activate(record, id);
+        HostedTimers<Command, Object> timers = entity.instance().timers();
+        long[] times =
+                timers == null ? record.times() : timers.after(entity.state(), record.times(), entity.state(), now);
+        return Arrays.equals(times, record.times()) ? effects.none() : set(id, times);
+    }
+
+    /** Returns the deadlines of an entity with {@code timer} moved to {@code atMillis}. */
+    private static long[] postponed(EntityRecord record, NextTimer timer, long atMillis) {
+        long[] times = record.times().clone();
+        times[timer.index() + 1] = atMillis;
+        return times;
+    }
+
+    private Effect<EntityEvent, Entities> set(String id, long[] times) {
+        return effects.persist(TimersSet.of(id, times));
+    }
+}

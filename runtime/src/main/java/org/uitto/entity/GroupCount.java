@@ -1,0 +1,66 @@
+package org.uitto.entity;
+
+import java.time.Instant;
+import org.uitto.entity.EntityCommand.GetGroups;
+import org.uitto.entity.EntityCommand.Ring;
+import org.uitto.entity.EntityEvent.Divided;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.EffectFactory;
+import org.uitto.replicated.Timers;
+
+/**
+ * Fixes the number of groups of an entity type. The first group of the type has that number in its log: its leader
+ * persists the configured value when it is first asked, or at once if the value is more than one. No caller is given a
+ * number that is not in the log.
+ */
+final class GroupCount {
+    /** The key and entity id of the timer that persists the count. No entity has this id. */
+    static final String TIMER_ID = "";
+
+    private final HostSetup setup;
+    private final EffectFactory<EntityEvent, Entities> effects;
+    private boolean isReported;
+
+    GroupCount(HostSetup setup, EffectFactory<EntityEvent, Entities> effects) {
+        this.setup = setup;
+        this.effects = effects;
+    }
+
+    int configured() {
+        return setup.groups();
+    }
+
+    /** Returns whether several groups are configured and the count is not in the log yet. */
+    boolean isPending(Entities entities) {
+        return entities.groups() == 0 && setup.groups() > 1;
+    }
+
+    /** Returns the timer that persists a pending count. */
+    <Command> Timers<EntityCommand<Command>> timers(Entities entities) {
+        Timers<EntityCommand<Command>> none = Timers.none();
+        return isPending(entities) ? none.at(TIMER_ID, Instant.EPOCH, new Ring<>(TIMER_ID, 0)) : none;
+    }
+
+    Effect<EntityEvent, Entities> onTimer(Entities entities) {
+        return isPending(entities) ? persist() : effects.none();
+    }
+
+    Effect<EntityEvent, Entities> onQuery(Entities entities, GetGroups<?> query) {
+        return entities.groups() == 0 && query.settles()
+                ? persist().thenReply(query.replyTo(), Entities::groups)
+                : effects.reply(query.replyTo(), entities.groups());
+    }
+
+    /** Reports the slices of this group to the node, once, as soon as they are committed. */
+    void onCommitted(Entities entities) {
+        SliceRange range = entities.range();
+        if (range != null && !isReported) {
+            isReported = true;
+            setup.whenKnown().accept(range);
+        }
+    }
+
+    private Effect<EntityEvent, Entities> persist() {
+        return effects.persist(new Divided(setup.groups()));
+    }
+}

@@ -37,7 +37,7 @@ class AddressesTest {
 
     private static void add(LocalCluster cluster, int sum) {
         CommandRun run = counter(cluster.clientConfig(), "add", "5", "--timeout", "120");
-        assertEquals(0, run.exitCode(), () -> run.err() + cluster.lastWords());
+        assertEquals(0, run.exitCode(), () -> run.err() + cluster.lastOutput());
         assertEquals(sum + "\n", run.out());
     }
 

@@ -102,7 +102,7 @@ class BackupProcessesTest {
         while (!standing(client, cluster, node)
                 .filter(status -> isSettled(status, voters, index))
                 .isPresent()) {
-            assertTrue(System.nanoTime() < untilNanos, () -> node + " does not settle" + cluster.lastWords());
+            assertTrue(System.nanoTime() < untilNanos, () -> node + " does not settle" + cluster.lastOutput());
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         }
     }

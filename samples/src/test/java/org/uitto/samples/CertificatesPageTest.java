@@ -92,7 +92,7 @@ class CertificatesPageTest {
                                 Stream.of("counter"),
                                 Stream.concat(Stream.of(command), Stream.of("--timeout", PATIENCE_SECONDS)))
                         .toArray(String[]::new));
-        assertEquals(0, run.exitCode(), run.err() + cluster.lastWords());
+        assertEquals(0, run.exitCode(), run.err() + cluster.lastOutput());
         assertEquals(expected, run.out().strip());
     }
 
@@ -121,7 +121,7 @@ class CertificatesPageTest {
         long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
         while (!Files.readString(cluster.outputOf(node)).contains(text)) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                fail("Node " + node + " never said \"" + text + "\"\n" + cluster.lastWords());
+                fail("Node " + node + " never said \"" + text + "\"\n" + cluster.lastOutput());
             }
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         }
@@ -133,7 +133,7 @@ class CertificatesPageTest {
         String said = "";
         while (!expected.test(said)) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                fail("status said at last:\n" + said + cluster.lastWords());
+                fail("status said at last:\n" + said + cluster.lastOutput());
             }
             said = as("client", "status").out();
         }

@@ -99,7 +99,7 @@ public final class CountingClient implements AutoCloseable {
     private void assertInTime(long deadlineNanos) {
         assertTrue(
                 System.nanoTime() - deadlineNanos < 0,
-                "no leader answers; the last failure: " + lastFailure + "\n" + cluster.lastWords());
+                "no leader answers; the last failure: " + lastFailure + "\n" + cluster.lastOutput());
     }
 
     @Override

@@ -41,7 +41,7 @@ class MembersProcessesTest {
         command.addAll(List.of(arguments));
         command.addAll(List.of("--wait", "120"));
         CommandRun run = run(cluster, command.toArray(String[]::new));
-        assertEquals(0, run.exitCode(), run.err() + cluster.lastWords());
+        assertEquals(0, run.exitCode(), run.err() + cluster.lastOutput());
     }
 
     private static String leader(LocalCluster cluster) {
@@ -58,7 +58,7 @@ class MembersProcessesTest {
                 return leader.get();
             }
         }
-        return fail("Nobody leads.\n" + cluster.lastWords());
+        return fail("Nobody leads.\n" + cluster.lastOutput());
     }
 
     private static JsonNode json(String line) {
@@ -171,7 +171,7 @@ class MembersProcessesTest {
         CommandRun run = run(cluster, arguments);
         while (run.exitCode() != 0) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                fail(run + "\n" + cluster.lastWords());
+                fail(run + "\n" + cluster.lastOutput());
             }
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
             run = run(cluster, arguments);

@@ -71,7 +71,7 @@ class OperationsTest {
         CommandRun run = run(arguments);
         while (!expected.test(run)) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                fail(List.of(arguments) + " said at last: " + run + "\n" + cluster.lastWords());
+                fail(List.of(arguments) + " said at last: " + run + "\n" + cluster.lastOutput());
             }
             run = run(arguments);
         }
@@ -90,7 +90,7 @@ class OperationsTest {
         long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                fail("It did not come to pass.\n" + cluster.lastWords());
+                fail("It did not come to pass.\n" + cluster.lastOutput());
             }
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         }

@@ -20,7 +20,7 @@ final class ReadyPage {
     static void await(LocalCluster cluster, String node) {
         long untilNanos = System.nanoTime() + PATIENCE.toNanos();
         while (!saysYes(cluster.pages(node) + "/ready")) {
-            assertTrue(System.nanoTime() < untilNanos, () -> node + " is not ready\n" + cluster.lastWords());
+            assertTrue(System.nanoTime() < untilNanos, () -> node + " is not ready\n" + cluster.lastOutput());
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         }
     }

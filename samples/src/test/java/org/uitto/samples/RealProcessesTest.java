@@ -93,7 +93,7 @@ class RealProcessesTest {
             for (int attempt = 1; attempt <= 3 && !handedOver; attempt++) {
                 handedOver = handsOver(cluster);
             }
-            assertTrue(handedOver, cluster::lastWords);
+            assertTrue(handedOver, cluster::lastOutput);
 
             assertEquals("6", counter(cluster, "add", "1"));
         }
@@ -385,7 +385,7 @@ class RealProcessesTest {
     /** What a command prints that asks the cluster, however long it takes the nodes to get ready. */
     private static String run(LocalCluster cluster, String... arguments) throws IOException {
         CommandRun run = ask(cluster, arguments);
-        assertEquals(0, run.exitCode(), run.err() + cluster.lastWords());
+        assertEquals(0, run.exitCode(), run.err() + cluster.lastOutput());
         return run.out().strip();
     }
 
@@ -396,7 +396,7 @@ class RealProcessesTest {
         boolean runs = cluster.isRunning(node);
         while (!expected.matcher(Files.readString(cluster.outputOf(node))).find()) {
             if (System.nanoTime() - deadlineNanos > 0 || !runs) {
-                fail("Node " + node + " did not say: " + pattern + "\n" + cluster.lastWords());
+                fail("Node " + node + " did not say: " + pattern + "\n" + cluster.lastOutput());
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
             runs = cluster.isRunning(node); // What it said before it ended is there then.

@@ -82,7 +82,7 @@ class RecoverProcessesTest {
             writers.forEach(Thread::start);
             awaitTrue(() -> acknowledged.size() > 200, cluster);
             // Not paused: it would find all that was sent meanwhile in its sockets, and miss nothing.
-            List.of("b", "c").forEach(node -> cluster.tell(node, InducedFaults.cut(cluster.contact("a"))));
+            List.of("b", "c").forEach(node -> cluster.sendLine(node, InducedFaults.cut(cluster.contact("a"))));
             awaitTrue(() -> lagOf("a", client, cluster) > 200, cluster);
             int before = acknowledged.size();
             awaitTrue(() -> acknowledged.size() > before + 200, cluster);
@@ -172,7 +172,7 @@ class RecoverProcessesTest {
     private static void awaitTrue(BooleanSupplier condition, LocalCluster cluster) throws InterruptedException {
         long untilNanos = System.nanoTime() + PATIENCE.toNanos();
         while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < untilNanos, cluster::lastWords);
+            assertTrue(System.nanoTime() < untilNanos, cluster::lastOutput);
             TimeUnit.MILLISECONDS.sleep(20);
         }
     }

@@ -95,7 +95,7 @@ class ReleasedDataTest {
     private static void await(LocalCluster cluster, BooleanSupplier condition) {
         long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
         while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadlineNanos < 0, cluster::lastWords);
+            assertTrue(System.nanoTime() - deadlineNanos < 0, cluster::lastOutput);
         }
     }
 
@@ -149,7 +149,7 @@ class ReleasedDataTest {
 
     private static String out(LocalCluster cluster, int exitCode, String... command) {
         CommandRun run = run(cluster, command);
-        assertEquals(exitCode, run.exitCode(), () -> run.err() + cluster.lastWords());
+        assertEquals(exitCode, run.exitCode(), () -> run.err() + cluster.lastOutput());
         return run.out();
     }
 

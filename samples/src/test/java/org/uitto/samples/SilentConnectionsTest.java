@@ -46,7 +46,7 @@ class SilentConnectionsTest {
     private static String add(LocalCluster cluster) {
         CommandRun run = CommandRun.of(
                 "counter", "add", "5", "--config", cluster.clientConfig().toString(), "--timeout", "120");
-        assertEquals(0, run.exitCode(), run.err() + cluster.lastWords());
+        assertEquals(0, run.exitCode(), run.err() + cluster.lastOutput());
         return run.out().strip();
     }
 

@@ -83,7 +83,8 @@ final class SteadyLoad implements AutoCloseable, ClosedLoop.Listener<Counter.Val
         while (acknowledged() < target) {
             assertTrue(
                     System.nanoTime() - deadlineNanos < 0,
-                    () -> "the client does not go on; its last failure: " + lastFailure() + "\n" + cluster.lastWords());
+                    () -> "the client does not go on; its last failure: " + lastFailure() + "\n"
+                            + cluster.lastOutput());
             LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
         }
     }
@@ -106,7 +107,7 @@ final class SteadyLoad implements AutoCloseable, ClosedLoop.Listener<Counter.Val
             } catch (CompletionException e) {
                 assertTrue(
                         e.getCause() instanceof ReplicationException && System.nanoTime() - deadlineNanos < 0,
-                        () -> e.getCause() + "\n" + cluster.lastWords());
+                        () -> e.getCause() + "\n" + cluster.lastOutput());
             }
         }
     }

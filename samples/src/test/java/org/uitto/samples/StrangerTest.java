@@ -78,7 +78,7 @@ class StrangerTest {
                 .flatMap(List::stream)
                 .toArray(String[]::new);
         CommandRun run = CommandRun.of(command);
-        assertEquals(0, run.exitCode(), run.err() + cluster.lastWords());
+        assertEquals(0, run.exitCode(), run.err() + cluster.lastOutput());
         return run.out().strip();
     }
 
@@ -86,7 +86,7 @@ class StrangerTest {
         long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
         while (!Files.readString(cluster.outputOf(node)).matches("(?s).*" + pattern + ".*")) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                fail("Node " + node + " did not say " + pattern + "\n" + cluster.lastWords());
+                fail("Node " + node + " did not say " + pattern + "\n" + cluster.lastOutput());
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
@@ -97,7 +97,7 @@ class StrangerTest {
         long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
         while (cluster.isRunning(node)) {
             stranger.tell(cluster.contact(node), path, PoisonPill.getInstance());
-            assertTrue(System.nanoTime() - deadlineNanos < 0, "It runs on.\n" + cluster.lastWords());
+            assertTrue(System.nanoTime() - deadlineNanos < 0, "It runs on.\n" + cluster.lastOutput());
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
     }

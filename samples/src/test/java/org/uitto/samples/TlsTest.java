@@ -77,7 +77,7 @@ class TlsTest {
 
     private static void assertCounts(String expected, LocalCluster cluster, Path config, String... arguments) {
         CommandRun run = counter(config, PATIENCE_SECONDS, arguments);
-        assertEquals(0, run.exitCode(), run.err() + cluster.lastWords());
+        assertEquals(0, run.exitCode(), run.err() + cluster.lastOutput());
         assertEquals(expected, run.out().strip());
     }
 
@@ -101,7 +101,7 @@ class TlsTest {
     private static void awaitSaid(LocalCluster cluster, String reason) throws IOException {
         long untilNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
         while (!isSaid(cluster, reason)) {
-            assertTrue(System.nanoTime() - untilNanos < 0, () -> reason + cluster.lastWords());
+            assertTrue(System.nanoTime() - untilNanos < 0, () -> reason + cluster.lastOutput());
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
         }
     }

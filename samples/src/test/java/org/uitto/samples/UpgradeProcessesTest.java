@@ -40,7 +40,7 @@ class UpgradeProcessesTest {
         CommandRun run = run(cluster, command);
         while (!expected.test(run)) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                fail(List.of(command) + " said at last: " + run + "\n" + cluster.lastWords());
+                fail(List.of(command) + " said at last: " + run + "\n" + cluster.lastOutput());
             }
             LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
             run = run(cluster, command);
@@ -72,7 +72,7 @@ class UpgradeProcessesTest {
         long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
         while (cluster.isRunning(node)) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                fail("Node " + node + " has not ended.\n" + cluster.lastWords());
+                fail("Node " + node + " has not ended.\n" + cluster.lastOutput());
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
@@ -114,7 +114,7 @@ class UpgradeProcessesTest {
 
             runFrom(cluster, "c", released);
             awaitEndOf(cluster, "c");
-            assertTrue(cluster.lastWords().contains("update this node"), cluster.lastWords());
+            assertTrue(cluster.lastOutput().contains("update this node"), cluster.lastOutput());
             runUntil(cluster, run -> run.out().strip().equals("15"), "counter", "add", "5");
 
             cluster.runFrom("c", LocalCluster.OWN_CLASS_PATH);

@@ -81,7 +81,7 @@ class UsersTextTest {
         try (LocalCluster cluster = LocalCluster.create(SampleActor.KV)) {
             cluster.startAll();
             CommandRun put = kv(cluster, "put", KEY, VALUE);
-            assertEquals(0, put.exitCode(), put.err() + cluster.lastWords());
+            assertEquals(0, put.exitCode(), put.err() + cluster.lastOutput());
 
             assertEquals(VALUE + "\n", kv(cluster, "get", KEY).out(), "as it is, for another program");
             assertEquals(KEY + "\n", kv(cluster, "list").out());

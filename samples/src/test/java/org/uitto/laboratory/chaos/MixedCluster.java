@@ -22,13 +22,13 @@ final class MixedCluster implements AutoCloseable {
     private final long startNanos = System.nanoTime();
     final LocalCluster nodes;
     final Load load;
-    final Observer observer;
+    final ClusterObserver observer;
 
     /** The first look at {@code nodes}, which have been started. */
     MixedCluster(LocalCluster nodes) {
         this.nodes = nodes;
         this.load = new Load(nodes.clientConfig(), startNanos);
-        this.observer = new Observer(nodes, load.system(), startNanos);
+        this.observer = new ClusterObserver(nodes, load.system(), startNanos);
     }
 
     /** Stops {@code node} in good order and starts it again with the program in {@code classPath}. */
@@ -50,7 +50,7 @@ final class MixedCluster implements AutoCloseable {
     }
 
     void handOverTo(String leader) throws InterruptedException {
-        for (SampleActor actor : Observer.ACTORS) {
+        for (SampleActor actor : ClusterObserver.ACTORS) {
             await(() -> leads(actor, leader) || isAskedToTakeOver(actor, leader), leader + " leads " + actor.id());
         }
     }
@@ -82,8 +82,8 @@ final class MixedCluster implements AutoCloseable {
     }
 
     void awaitHealth(String when) throws InterruptedException {
-        long seenFor = observer.lookCount() + 2;
-        await(() -> observer.lookCount() >= seenFor && observer.isHealthy(), when);
+        long seenFor = observer.pollCount() + 2;
+        await(() -> observer.pollCount() >= seenFor && observer.isHealthy(), when);
     }
 
     void await(BooleanSupplier condition, String what) throws InterruptedException {
@@ -95,7 +95,7 @@ final class MixedCluster implements AutoCloseable {
                 fail("Not so within " + PATIENCE.toSeconds() + " s: " + what
                         + halted.map(node -> "; " + node + " takes no part any more")
                                 .orElse("")
-                        + "\n" + observer.words() + "\n" + nodes.lastWords());
+                        + "\n" + observer.describe() + "\n" + nodes.lastOutput());
             }
             TimeUnit.MILLISECONDS.sleep(50);
         }
@@ -109,13 +109,13 @@ final class MixedCluster implements AutoCloseable {
         OptionalLong counter = load.readCounter();
         for (Check check : List.of(
                 Checks.linearizable(load.storeOperations()),
-                Checks.acknowledgedWritesAreThere(load.storeOperations()),
+                Checks.noAcknowledgedWriteIsLost(load.storeOperations()),
                 Checks.counterIsExact(load.counterOperations(), counter))) {
-            assertTrue(check.isOk(), () -> check + "\n" + nodes.lastWords());
+            assertTrue(check.isOk(), () -> check + "\n" + nodes.lastOutput());
             System.out.println("Two versions: " + check);
         }
         await(observer::haveAppliedTheSame, "all have applied the last reads");
-        assertTrue(observer.haveTheSameState(), observer::words);
+        assertTrue(observer.haveTheSameState(), observer::describe);
         return counter.orElseThrow();
     }
 

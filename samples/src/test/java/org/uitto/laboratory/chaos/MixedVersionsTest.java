@@ -81,7 +81,7 @@ class MixedVersionsTest {
     private void run(String jar, Scenario scenario) throws Exception {
         LocalCluster.Options options =
                 new LocalCluster.Options(SETTINGS, List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-        try (LocalCluster nodes = LocalCluster.create(Observer.ACTORS, options)) {
+        try (LocalCluster nodes = LocalCluster.create(ClusterObserver.ACTORS, options)) {
             nodes.nodes().forEach(node -> nodes.runFrom(node, jar));
             nodes.startAll();
             try (MixedCluster cluster = new MixedCluster(nodes)) {
@@ -188,7 +188,7 @@ class MixedVersionsTest {
         }
 
         private boolean logBeginsBehindSnapshot(String node) {
-            return Observer.ACTORS.stream()
+            return ClusterObserver.ACTORS.stream()
                     .allMatch(actor -> cluster.status(actor, node)
                             .filter(status -> status.group().log().firstIndex() > 1)
                             .isPresent());

@@ -73,7 +73,7 @@ class BalanceViewTest {
     private static void await(BooleanSupplier condition, LocalCluster cluster) {
         long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
         while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadlineNanos < 0, cluster::lastWords);
+            assertTrue(System.nanoTime() - deadlineNanos < 0, cluster::lastOutput);
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
     }

@@ -87,7 +87,7 @@ final class Bench implements AutoCloseable {
                 throw e;
             }
         } catch (ExecutionException | TimeoutException | RuntimeException | InterruptedException e) {
-            System.err.println(cluster.lastWords());
+            System.err.println(cluster.lastOutput());
             cluster.close();
             throw e;
         }
@@ -121,7 +121,8 @@ final class Bench implements AutoCloseable {
         load.start(inFlight);
         TimeUnit.NANOSECONDS.sleep(duration.toNanos());
         while (!latencies
-                .hasBegun()) { // On a busy machine the first reply may come late, and a measurement needs at least one.
+                .hasResult()) { // On a busy machine the first reply may come late, and a measurement needs at least
+                                // one.
             TimeUnit.MILLISECONDS.sleep(1);
         }
         latencies.closed = true;

@@ -35,27 +35,30 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.tools.commandline.ActorSystems;
 
 /**
- * What many entities do, beside one replicated actor on the same nodes: writes to any of them and to few, memory, the start of a node and the
- * loss of a leader.
+ * Benchmarks many entities against one replicated actor on the same nodes: writes to random and to active entities,
+ * memory use, restart time and failover time.
  */
 final class EntitiesBench implements AutoCloseable {
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(60);
-    private static final Duration READY_WITHIN = Duration.ofMinutes(2);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final int IN_FLIGHT = 256;
-    private static final int FILLING = 2048;
+    private static final int FILL_IN_FLIGHT = 2048;
     private static final int FEW_IN_FLIGHT = 16;
     private static final int WARM = 1_000;
-    private static final int TURNS = 5;
+    private static final int ROUNDS = 5;
     private static final int KILLS = 3;
     private static final int PAYLOAD_BYTES = 100;
     private static final Pattern AFTER_GC = Pattern.compile("Pause Full .*->([0-9]+)M\\(");
 
-    /** Of each node. Of {@code config/small-machine.options} the large pages only: the rest is for a quick start and short pauses. */
+    /**
+     * The JVM options of each node. Of {@code config/small-machine.options} only huge pages are used; the rest targets
+     * fast startup and short pauses.
+     */
     static final List<String> JAVA_OPTIONS =
             List.of("-Xmx2g", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages", GcPauses.OPTION);
 
-    /** Leaders are to be where they belong before anything is measured. */
+    /** Balances the leaders quickly, before the measurement starts. */
     private static final String SETTINGS = """
             uitto.entities.groups = %s
             uitto.leaders { check-interval = 1 s, settle-after = 1 s }
@@ -67,13 +70,13 @@ final class EntitiesBench implements AutoCloseable {
     private final ActorSystem<Void> client;
     private final NodeStatuses statuses;
 
-    /** What is to be ready before anything is measured. */
+    /** The groups that must be ready before the measurement starts. */
     private final List<String> groups = new ArrayList<>(List.of(AppendLog.NAME, TextEntity.KEY.group()));
 
     /**
-     * Starts nothing but the client yet.
+     * Starts only the client.
      *
-     * @param groupCount over how many groups they are spread
+     * @param groupCount the number of groups over which the entities are spread
      */
     EntitiesBench(int count, int groupCount) {
         this.count = count;
@@ -85,38 +88,38 @@ final class EntitiesBench implements AutoCloseable {
         ThreadLocalRandom.current().nextBytes(payload);
     }
 
-    /** All figures, by name. */
-    Map<String, Object> measure(Duration warming, Duration measuring)
+    /** Runs the benchmark and returns its figures by name. */
+    Map<String, Object> measure(Duration warmup, Duration measuring)
             throws InterruptedException, ExecutionException, TimeoutException, IOException {
         cluster.startAll();
         awaitReady(cluster.nodes().get(0));
-        ClusterSharding.get(client).groups(TextEntity.KEY, ANSWER_WITHIN).toCompletableFuture().get().stream()
+        ClusterSharding.get(client).groups(TextEntity.KEY, REPLY_TIMEOUT).toCompletableFuture().get().stream()
                 .skip(1)
                 .forEach(group -> groups.add(group.name()));
         for (String node : cluster.nodes()) {
             awaitReady(node);
         }
         AtomicInteger next = new AtomicInteger();
-        Supplier<CompletionStage<Long>> anyLeaf =
+        Supplier<CompletionStage<Long>> anyEntity =
                 () -> write(ThreadLocalRandom.current().nextInt(count));
-        Supplier<CompletionStage<Long>> warmLeaf =
+        Supplier<CompletionStage<Long>> activeEntity =
                 () -> write(ThreadLocalRandom.current().nextInt(Math.min(count, WARM)));
         Latencies<Long> filling = new Latencies<>();
         ClosedLoop<TextEntity.Write, Long> fill =
                 new ClosedLoop<>(client, () -> write(next.getAndIncrement() % count), filling);
-        fill.start(Math.min(FILLING, count), count);
+        fill.start(Math.min(FILL_IN_FLIGHT, count), count);
         fill.drained().get(10, TimeUnit.MINUTES);
         requireNoFailure(filling);
 
-        inTurns(this::append, anyLeaf, IN_FLIGHT, warming);
-        Beside busy = inTurns(this::append, anyLeaf, IN_FLIGHT, measuring);
-        Beside calm = inTurns(warmLeaf, anyLeaf, FEW_IN_FLIGHT, measuring.dividedBy(3));
+        interleave(this::append, anyEntity, IN_FLIGHT, warmup);
+        LatencyPair busy = interleave(this::append, anyEntity, IN_FLIGHT, measuring);
+        LatencyPair calm = interleave(activeEntity, anyEntity, FEW_IN_FLIGHT, measuring.dividedBy(3));
 
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put(
                 "entities",
                 ClusterSharding.get(client)
-                        .count(TextEntity.KEY, ANSWER_WITHIN)
+                        .count(TextEntity.KEY, REPLY_TIMEOUT)
                         .toCompletableFuture()
                         .get());
         figures.put("entity_groups", groups.size() - 1);
@@ -128,73 +131,76 @@ final class EntitiesBench implements AutoCloseable {
         figures.put("warm_p99_us", calm.one().getValueAtPercentile(99) / 1000);
         figures.put("at_rest_p99_us", calm.other().getValueAtPercentile(99) / 1000);
         figures.put("restart_s", restartSeconds(cluster.nodes().get(0)));
-        figures.put("failover_ms", failoverMillis(anyLeaf));
+        figures.put("failover_ms", failoverMillis(anyEntity));
         return figures;
     }
 
-    private CompletionStage<Long> write(int leaf) {
+    private CompletionStage<Long> write(int entity) {
         return ClusterSharding.get(client)
-                .entityRefFor(TextEntity.KEY, "leaf-" + leaf)
-                .ask(replyTo -> new TextEntity.Write(payload, replyTo), ANSWER_WITHIN);
+                .entityRefFor(TextEntity.KEY, "leaf-" + entity)
+                .ask(replyTo -> new TextEntity.Write(payload, replyTo), REPLY_TIMEOUT);
     }
 
     private CompletionStage<AppendLog.Total> append() {
         ActorRef<AppendLog.Command> ledger = Raft.get(client).ref(AppendLog.Command.class, AppendLog.NAME);
         return AskPattern.ask(
-                ledger, replyTo -> new AppendLog.Append(payload, replyTo), ANSWER_WITHIN, client.scheduler());
+                ledger, replyTo -> new AppendLog.Append(payload, replyTo), REPLY_TIMEOUT, client.scheduler());
     }
 
-    private static long perSecond(Histogram answers, Duration lasted) {
-        return Math.round(answers.getTotalCount() / (lasted.toNanos() / 1e9));
+    private static long perSecond(Histogram latencies, Duration elapsed) {
+        return Math.round(latencies.getTotalCount() / (elapsed.toNanos() / 1e9));
     }
 
-    /** How long the answers to two kinds of questions took. */
-    private record Beside(Histogram one, Histogram other) {}
+    /** The latencies of two workloads. */
+    private record LatencyPair(Histogram one, Histogram other) {}
 
-    /** Asks each for {@code duration} in all, in turns: so what else the machine does, and what the compilers learn, comes to both alike. */
-    private <One, Other> Beside inTurns(
+    /**
+     * Runs each workload for a total of {@code duration}, interleaved, so that background load and JIT compilation
+     * affect both equally.
+     */
+    private <One, Other> LatencyPair interleave(
             Supplier<CompletionStage<One>> one, Supplier<CompletionStage<Other>> other, int inFlight, Duration duration)
             throws InterruptedException, ExecutionException, TimeoutException {
-        Beside both = new Beside(new Histogram(3), new Histogram(3));
-        for (int turn = 0; turn < TURNS; turn++) {
-            both.one().add(run(one, inFlight, duration.dividedBy(TURNS)));
-            both.other().add(run(other, inFlight, duration.dividedBy(TURNS)));
+        LatencyPair both = new LatencyPair(new Histogram(3), new Histogram(3));
+        for (int round = 0; round < ROUNDS; round++) {
+            both.one().add(run(one, inFlight, duration.dividedBy(ROUNDS)));
+            both.other().add(run(other, inFlight, duration.dividedBy(ROUNDS)));
         }
         return both;
     }
 
-    /** How long each answer took, in nanoseconds. */
-    private <Reply> Histogram run(Supplier<CompletionStage<Reply>> question, int inFlight, Duration duration)
+    /** Runs a workload and returns its latencies in nanoseconds. */
+    private <Reply> Histogram run(Supplier<CompletionStage<Reply>> request, int inFlight, Duration duration)
             throws InterruptedException, ExecutionException, TimeoutException {
-        return run(question, inFlight, () -> TimeUnit.NANOSECONDS.sleep(duration.toNanos()));
+        return run(request, inFlight, () -> TimeUnit.NANOSECONDS.sleep(duration.toNanos()));
     }
 
-    /** What happens while commands are under way. */
-    private interface Meanwhile {
+    /** An action that runs under load. */
+    private interface UnderLoad {
         void run() throws InterruptedException;
     }
 
-    private <Reply> Histogram run(Supplier<CompletionStage<Reply>> question, int inFlight, Meanwhile meanwhile)
+    private <Reply> Histogram run(Supplier<CompletionStage<Reply>> request, int inFlight, UnderLoad action)
             throws InterruptedException, ExecutionException, TimeoutException {
-        Latencies<Reply> answers = new Latencies<>();
-        ClosedLoop<Object, Reply> loop = new ClosedLoop<>(client, question, answers);
+        Latencies<Reply> latencies = new Latencies<>();
+        ClosedLoop<Object, Reply> loop = new ClosedLoop<>(client, request, latencies);
         loop.start(inFlight);
-        meanwhile.run();
-        answers.closed = true;
-        loop.stop().get(ANSWER_WITHIN.toSeconds() * 2, TimeUnit.SECONDS);
-        requireNoFailure(answers);
-        return answers.nanos.getIntervalHistogram();
+        action.run();
+        latencies.closed = true;
+        loop.stop().get(REPLY_TIMEOUT.toSeconds() * 2, TimeUnit.SECONDS);
+        requireNoFailure(latencies);
+        return latencies.nanos.getIntervalHistogram();
     }
 
-    private static void requireNoFailure(Latencies<?> answers) {
-        if (answers.errors.sum() > 0) {
-            throw new IllegalStateException(answers.errors.sum() + " writes failed");
+    private static void requireNoFailure(Latencies<?> latencies) {
+        if (latencies.errors.sum() > 0) {
+            throw new IllegalStateException(latencies.errors.sum() + " writes failed");
         }
     }
 
-    /** The most that any node has left on its heap when all is collected. */
+    /** Returns the largest heap use of any node after a full GC. */
     private int heapMebibytes() throws IOException, InterruptedException {
-        int most = 0;
+        int max = 0;
         for (String node : cluster.nodes()) {
             Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
             new ProcessBuilder(jcmd.toString(), Long.toString(cluster.pid(node)), "GC.run")
@@ -204,13 +210,13 @@ final class EntitiesBench implements AutoCloseable {
                     .waitFor();
             for (String line : Files.readAllLines(cluster.outputOf(node))) {
                 Matcher after = AFTER_GC.matcher(line);
-                most = after.find() ? Math.max(most, Integer.parseInt(after.group(1))) : most;
+                max = after.find() ? Math.max(max, Integer.parseInt(after.group(1))) : max;
             }
         }
-        return most;
+        return max;
     }
 
-    /** How long it takes until a node that was killed has all entities again. */
+    /** Kills a node and measures the time until it has recovered all entities. */
     private double restartSeconds(String node) throws InterruptedException, TimeoutException {
         cluster.kill(node);
         long startNanos = System.nanoTime();
@@ -219,18 +225,18 @@ final class EntitiesBench implements AutoCloseable {
         return Math.round((System.nanoTime() - startNanos) / 1e8) / 10.0;
     }
 
-    /** The longest that a command took while the node that led, or led the first of the groups, was killed under load. */
-    private long failoverMillis(Supplier<CompletionStage<Long>> question)
+    /** Returns the maximum command latency while the leader of the first entity group is killed under load. */
+    private long failoverMillis(Supplier<CompletionStage<Long>> request)
             throws InterruptedException, ExecutionException, TimeoutException {
         long longestNanos = 0;
         for (int i = 0; i < KILLS; i++) {
             String leader = leader();
-            Histogram answers = run(question, IN_FLIGHT, () -> {
+            Histogram latencies = run(request, IN_FLIGHT, () -> {
                 TimeUnit.SECONDS.sleep(1);
                 cluster.kill(leader);
                 TimeUnit.SECONDS.sleep(4);
             });
-            longestNanos = Math.max(longestNanos, answers.getMaxValue());
+            longestNanos = Math.max(longestNanos, latencies.getMaxValue());
             cluster.start(leader);
             awaitReady(leader);
         }
@@ -239,7 +245,7 @@ final class EntitiesBench implements AutoCloseable {
 
     private String leader() throws InterruptedException, TimeoutException {
         List<String> leaders = new ArrayList<>();
-        statuses.await(cluster.nodes().get(0), LOOK_EVERY, READY_WITHIN, node -> {
+        statuses.await(cluster.nodes().get(0), POLL_INTERVAL, READY_TIMEOUT, node -> {
             replicaOf(TextEntity.KEY.group(), node)
                     .flatMap(replica -> replica.group().leader())
                     .ifPresent(leader -> leaders.add(leader.value()));
@@ -251,15 +257,15 @@ final class EntitiesBench implements AutoCloseable {
     private void awaitReady(String node) throws InterruptedException, TimeoutException {
         statuses.await(
                 node,
-                LOOK_EVERY,
-                READY_WITHIN,
+                POLL_INTERVAL,
+                READY_TIMEOUT,
                 status -> groups.stream()
                         .allMatch(group -> replicaOf(group, status)
                                 .filter(EntitiesBench::isReady)
                                 .isPresent()));
     }
 
-    /** Asked for by itself, a replica would make a checksum of all entities each time. */
+    /** Uses the node's status, because a single-group query would compute a checksum of all entities each time. */
     private static Optional<ReplicaStatus> replicaOf(String group, NodeStatus node) {
         return node.groups().stream()
                 .filter(replica -> replica.group().group().value().equals(group))

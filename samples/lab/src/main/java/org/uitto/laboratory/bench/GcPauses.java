@@ -11,16 +11,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.uitto.laboratory.cluster.LocalCluster;
 
-/** How long the garbage collectors of the nodes have stopped them, by what the nodes say when started with {@link #OPTION}. */
+/** Sums the GC pauses of the nodes, from the logs that {@link #OPTION} enables. */
 final class GcPauses {
-    /** For each node's Java. */
+    /** The JVM option for each node. */
     static final String OPTION = "-Xlog:gc";
 
     private static final Pattern PAUSE = Pattern.compile("\\[gc\\s*].* Pause .* ([0-9.]+)ms$");
 
     private GcPauses() {}
 
-    /** All pauses of all nodes so far, together. */
+    /** Returns the total pause time of all nodes so far. */
     static Duration of(LocalCluster cluster) {
         return LocalCluster.NODES.stream()
                 .map(node -> in(cluster.outputOf(node)))
@@ -31,11 +31,11 @@ final class GcPauses {
         try (Stream<String> lines = Files.lines(output)) {
             return among(lines.toList());
         } catch (IOException e) {
-            throw new UncheckedIOException("What a node says can't be read", e);
+            throw new UncheckedIOException("Cannot read the output of a node", e);
         }
     }
 
-    /** The pauses that these lines tell of. */
+    /** Returns the total pause time reported in {@code lines}. */
     static Duration among(List<String> lines) {
         double millis = 0;
         for (String line : lines) {

@@ -28,17 +28,17 @@ import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** What many groups on the same three nodes cost: while nothing is asked of them, when a node starts again, and at work. */
+/** Measures the cost of many groups on three nodes: when idle, when a node restarts, and under load. */
 final class GroupsBench implements AutoCloseable {
-    private static final Duration READY_WITHIN = Duration.ofMinutes(5);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(500);
-    /** What starting has left to do, compiling above all: for each group, and for a hundred or more. */
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    /** The settling time per group after startup, mainly for JIT compilation; it is capped at 100 groups. */
     private static final Duration SETTLING = Duration.ofMillis(750);
 
-    private static final int SETTLING_AT_MOST = 100;
+    private static final int MAX_SETTLING_GROUPS = 100;
 
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(30);
-    /** No page: it would ask for the status of each group all the time. */
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
+    /** Disables the cluster page, which would poll the status of every group. */
     private static final String SETTINGS = """
             uitto-web.addresses = null
             uitto-web.addresses {}
@@ -54,7 +54,7 @@ final class GroupsBench implements AutoCloseable {
     private final ActorSystem<Void> client;
     private final NodeStatuses statuses;
 
-    /** Starts nothing but the client yet. */
+    /** Starts only the client. */
     GroupsBench(int count) {
         this.count = count;
         this.cluster = LocalCluster.create(SampleActor.LEDGERS, new LocalCluster.Options(SETTINGS + count, List.of()));
@@ -62,7 +62,7 @@ final class GroupsBench implements AutoCloseable {
         this.statuses = new NodeStatuses(client, cluster);
     }
 
-    /** All figures, by name. */
+    /** Runs the benchmark and returns its figures by name. */
     Map<String, Object> measure(Duration duration) throws InterruptedException, ExecutionException, TimeoutException {
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("groups", count);
@@ -76,7 +76,7 @@ final class GroupsBench implements AutoCloseable {
             awaitAll(node, replica -> replica.group().quiescent());
         }
         figures.put("all_are_quiescent_after_s", secondsSince(startNanos));
-        TimeUnit.NANOSECONDS.sleep(SETTLING.toNanos() * Math.min(count, SETTLING_AT_MOST));
+        TimeUnit.NANOSECONDS.sleep(SETTLING.toNanos() * Math.min(count, MAX_SETTLING_GROUPS));
         figures.put("idle_cpu_percent_of_a_core_per_node", idlePercent(duration));
         String node = cluster.nodes().get(cluster.nodes().size() - 1);
         cluster.stopAndWait(node);
@@ -101,19 +101,20 @@ final class GroupsBench implements AutoCloseable {
     }
 
     /**
-     * Waits until all of {@code node}'s groups are as they should be. Asks for the last of them alone at first: to answer for a thousand is
-     * work for a node that has just begun.
+     * Waits until all groups of {@code node} satisfy {@code condition}. Polls only the last group at first, because
+     * reporting on 1,000 groups slows down a starting node.
      */
-    private void awaitAll(String node, Predicate<ReplicaStatus> isWell) throws InterruptedException, TimeoutException {
-        statuses.await(node, AppendLog.NAME + "-" + (count - 1), LOOK_EVERY, READY_WITHIN, isWell);
-        statuses.await(node, LOOK_EVERY, READY_WITHIN, status -> areAll(status, isWell));
+    private void awaitAll(String node, Predicate<ReplicaStatus> condition)
+            throws InterruptedException, TimeoutException {
+        statuses.await(node, AppendLog.NAME + "-" + (count - 1), POLL_INTERVAL, READY_TIMEOUT, condition);
+        statuses.await(node, POLL_INTERVAL, READY_TIMEOUT, status -> areAll(status, condition));
     }
 
-    private boolean areAll(NodeStatus status, Predicate<ReplicaStatus> isWell) {
-        return status.groups().size() == count && status.groups().stream().allMatch(isWell);
+    private boolean areAll(NodeStatus status, Predicate<ReplicaStatus> condition) {
+        return status.groups().size() == count && status.groups().stream().allMatch(condition);
     }
 
-    /** Whether it knows a leader, and has applied what is committed. */
+    /** Returns whether the replica knows a leader and has applied all committed entries. */
     private static boolean hasLeader(ReplicaStatus replica) {
         return replica.group().leader().isPresent()
                 && replica.appliedIndex() == replica.group().log().commitIndex();
@@ -127,30 +128,33 @@ final class GroupsBench implements AutoCloseable {
         return Math.round(perNode / duration.toNanos() * 1000) / 10.0;
     }
 
-    /** How many writes a second {@code active} groups get done together, by turns, with {@code inFlight} under way in all. */
+    /**
+     * Returns the total write throughput of {@code active} groups, used round-robin, with {@code inFlight} writes in
+     * flight overall.
+     */
     private long perSecond(int active, int inFlight, Duration duration)
             throws InterruptedException, ExecutionException, TimeoutException {
         byte[] payload = new byte[PAYLOAD_BYTES];
         List<ActorRef<AppendLog.Command>> ledgers = IntStream.range(0, active)
                 .mapToObj(i -> Raft.get(client).ref(AppendLog.Command.class, AppendLog.NAME + "-" + i))
                 .toList();
-        AtomicInteger turn = new AtomicInteger();
-        Supplier<CompletionStage<AppendLog.Total>> question = () -> AskPattern.ask(
-                ledgers.get(Math.floorMod(turn.getAndIncrement(), active)),
+        AtomicInteger next = new AtomicInteger();
+        Supplier<CompletionStage<AppendLog.Total>> request = () -> AskPattern.ask(
+                ledgers.get(Math.floorMod(next.getAndIncrement(), active)),
                 replyTo -> new AppendLog.Append(payload, replyTo),
-                ANSWER_WITHIN,
+                REPLY_TIMEOUT,
                 client.scheduler());
-        Answers answers = new Answers();
-        ClosedLoop<AppendLog.Command, AppendLog.Total> loop = new ClosedLoop<>(client, question, answers);
+        ReplyCounter counter = new ReplyCounter();
+        ClosedLoop<AppendLog.Command, AppendLog.Total> loop = new ClosedLoop<>(client, request, counter);
         long startNanos = System.nanoTime();
         loop.start(inFlight);
         TimeUnit.NANOSECONDS.sleep(duration.toNanos());
-        long perSecond = Math.round(answers.replies.sum() / ((System.nanoTime() - startNanos) / 1e9));
-        loop.stop().get(ANSWER_WITHIN.toSeconds() * 2, TimeUnit.SECONDS);
-        if (answers.failures.sum() > 0) {
+        long perSecond = Math.round(counter.replies.sum() / ((System.nanoTime() - startNanos) / 1e9));
+        loop.stop().get(REPLY_TIMEOUT.toSeconds() * 2, TimeUnit.SECONDS);
+        if (counter.failures.sum() > 0) {
             throw new IllegalStateException(
-                    answers.failures.sum() + " writes failed: " + answers.firstFailure.get(),
-                    answers.firstFailure.get());
+                    counter.failures.sum() + " writes failed: " + counter.firstFailure.get(),
+                    counter.firstFailure.get());
         }
         return perSecond;
     }
@@ -161,8 +165,8 @@ final class GroupsBench implements AutoCloseable {
         cluster.close();
     }
 
-    /** How many there were. */
-    private static final class Answers implements ClosedLoop.Listener<AppendLog.Total> {
+    /** Counts replies and failures. */
+    private static final class ReplyCounter implements ClosedLoop.Listener<AppendLog.Total> {
         private final LongAdder replies = new LongAdder();
         private final LongAdder failures = new LongAdder();
         private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();

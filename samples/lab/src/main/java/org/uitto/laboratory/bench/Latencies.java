@@ -4,16 +4,16 @@ import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Recorder;
 import org.uitto.laboratory.cluster.ClosedLoop;
 
-/** How long each answer took until it is closed, and how many failures there were in all. */
+/** Records reply latencies until it is closed, and counts all failures. */
 final class Latencies<Reply> implements ClosedLoop.Listener<Reply> {
     final Recorder nanos = new Recorder(3);
     final LongAdder errors = new LongAdder();
     volatile boolean closed;
-    private volatile boolean begun;
+    private volatile boolean hasResult;
 
-    /** Whether any command has ended. */
-    boolean hasBegun() {
-        return begun;
+    /** Returns whether any command has completed. */
+    boolean hasResult() {
+        return hasResult;
     }
 
     @Override
@@ -21,12 +21,12 @@ final class Latencies<Reply> implements ClosedLoop.Listener<Reply> {
         if (!closed) {
             nanos.recordValue(System.nanoTime() - sentNanos);
         }
-        begun = true;
+        hasResult = true;
     }
 
     @Override
     public void onFailure(long sentNanos, Throwable failure) {
         errors.increment();
-        begun = true;
+        hasResult = true;
     }
 }

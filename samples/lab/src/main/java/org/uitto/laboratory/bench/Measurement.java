@@ -8,15 +8,15 @@ import java.util.Optional;
 import org.HdrHistogram.Histogram;
 
 /**
- * What one configuration did.
+ * The result of one configuration.
  *
- * @param lasted from the first command to the moment when no more were sent
- * @param latencyNanos of each command that was answered within that time
- * @param serverCpu the processor time of all nodes together
- * @param clientCpu the processor time of the client, what it takes to measure included
- * @param gcPauses how long garbage collection has stopped the nodes, all together
- * @param fsyncs for how many the nodes' logs have waited, all together
- * @param errors how many commands failed
+ * @param lasted the time from the first command until sending stopped
+ * @param latencyNanos of each command that got its reply within that time
+ * @param serverCpu the CPU time of all nodes together
+ * @param clientCpu the CPU time of the client, including measurement overhead
+ * @param gcPauses the total GC pause time of all nodes
+ * @param fsyncs the total number of log fsyncs of all nodes
+ * @param errors the number of failed commands
  */
 record Measurement(
         Bench.Kind kind,
@@ -31,7 +31,7 @@ record Measurement(
         long errors) {
     private static final String ROW = "%-6s %9s %13s %14s %10s %10s %10s %18s %7s";
 
-    /** Above {@link #row}. */
+    /** The header for {@link #row}. */
     static final String HEADER = String.format(
             Locale.ROOT,
             ROW,
@@ -57,7 +57,7 @@ record Measurement(
         return cpu.toNanos() / 1e9 / latencyNanos.getTotalCount() * 1000;
     }
 
-    /** One line of a table. */
+    /** Formats one table row. */
     String row() {
         return String.format(
                 Locale.ROOT,
@@ -73,7 +73,7 @@ record Measurement(
                 errors);
     }
 
-    /** By name, in their order. */
+    /** Returns the figures by name, in output order. */
     Map<String, Object> fields() {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("operation", kind.name().toLowerCase(Locale.ROOT));
@@ -91,7 +91,7 @@ record Measurement(
         return fields;
     }
 
-    /** This as a point of a curve. */
+    /** Converts this to a chart point. */
     BenchReport.Point point() {
         return new BenchReport.Point(
                 "Uitto",

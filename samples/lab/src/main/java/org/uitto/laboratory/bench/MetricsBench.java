@@ -36,8 +36,8 @@ import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.server.LoopbackPorts;
 
 /**
- * What meters cost: one node in this process, a majority by itself, does writes with them and without by turns, while somebody scrapes. Used by one
- * thread.
+ * Measures the overhead of metrics: a single in-process node handles writes alternately with and without meters, which
+ * are scraped periodically. Used by one thread.
  */
 final class MetricsBench implements AutoCloseable {
     private static final int ROUNDS = 8;
@@ -45,8 +45,8 @@ final class MetricsBench implements AutoCloseable {
     private static final int ACTIVE = 100;
     private static final int PAYLOAD_BYTES = 100;
     private static final Duration SETTLING = Duration.ofSeconds(3);
-    private static final Duration SCRAPE_EVERY = Duration.ofSeconds(4);
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(30);
+    private static final Duration SCRAPE_INTERVAL = Duration.ofSeconds(4);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
 
     private final int count;
     private final Path folder;
@@ -55,7 +55,7 @@ final class MetricsBench implements AutoCloseable {
     private final List<Double> scrapeMillis = new ArrayList<>();
     private final LongAdder replies = new LongAdder();
 
-    /** Starts the node with so many groups. */
+    /** Starts the node, for {@code count} groups. */
     MetricsBench(int count) throws IOException {
         this.count = count;
         this.folder = Files.createTempDirectory("uitto-metrics-");
@@ -74,8 +74,8 @@ final class MetricsBench implements AutoCloseable {
                 Behaviors.<Void>empty());
     }
 
-    /** All figures, by name. */
-    Map<String, Object> measure(Duration warming, Duration measuring)
+    /** Runs the benchmark and returns its figures by name. */
+    Map<String, Object> measure(Duration warmup, Duration measuring)
             throws InterruptedException, ExecutionException, TimeoutException, IOException {
         Raft raft = Raft.get(node);
         List<ActorRef<AppendLog.Command>> ledgers = IntStream.range(0, count)
@@ -83,24 +83,24 @@ final class MetricsBench implements AutoCloseable {
                 .toList();
         awaitLeaders(raft);
         byte[] payload = new byte[PAYLOAD_BYTES];
-        AtomicInteger turn = new AtomicInteger();
+        AtomicInteger next = new AtomicInteger();
         ClosedLoop<AppendLog.Command, AppendLog.Total> loop = new ClosedLoop<>(
                 node,
-                () -> append(ledgers.get(Math.floorMod(turn.getAndIncrement(), Math.min(ACTIVE, count))), payload),
-                new Answers());
+                () -> append(ledgers.get(Math.floorMod(next.getAndIncrement(), Math.min(ACTIVE, count))), payload),
+                new ReplyCounter());
         loop.start(IN_FLIGHT);
-        TimeUnit.NANOSECONDS.sleep(warming.toNanos());
-        perSecond(measuring, true); // To warm up what scrapes.
+        TimeUnit.NANOSECONDS.sleep(warmup.toNanos());
+        perSecond(measuring, true); // Warm up the scraping code.
         List<Double> losses = new ArrayList<>();
         double without = 0;
         for (int round = 0; round < ROUNDS; round++) {
-            boolean isFirstWith = round % 2 == 0; // So that neither gains by what changes with time.
+            boolean isFirstWith = round % 2 == 0; // Alternate the order, to cancel out drift.
             double one = perSecond(measuring, isFirstWith);
             double other = perSecond(measuring, !isFirstWith);
             without += (isFirstWith ? other : one) / ROUNDS;
             losses.add(100 * (1 - (isFirstWith ? one / other : other / one)));
         }
-        loop.stop().get(ANSWER_WITHIN.toSeconds() * 2, TimeUnit.SECONDS);
+        loop.stop().get(REPLY_TIMEOUT.toSeconds() * 2, TimeUnit.SECONDS);
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("groups", count);
         figures.put("writes_per_second_without_meters", Math.round(without));
@@ -114,7 +114,7 @@ final class MetricsBench implements AutoCloseable {
         return figures;
     }
 
-    /** What other processes take from the machine for a moment makes single rounds useless. */
+    /** The median is used because background load distorts single rounds. */
     private static double median(List<Double> values) {
         List<Double> sorted = values.stream().sorted().toList();
         int middle = sorted.size() / 2;
@@ -126,7 +126,7 @@ final class MetricsBench implements AutoCloseable {
     }
 
     private static void awaitLeaders(Raft raft) throws InterruptedException, ExecutionException {
-        while (!raft.operations().statuses(ANSWER_WITHIN).toCompletableFuture().get().groups().stream()
+        while (!raft.operations().statuses(REPLY_TIMEOUT).toCompletableFuture().get().groups().stream()
                 .allMatch(replica -> replica.group().role() == Role.LEADER)) {
             TimeUnit.MILLISECONDS.sleep(500);
         }
@@ -134,22 +134,22 @@ final class MetricsBench implements AutoCloseable {
 
     private CompletionStage<AppendLog.Total> append(ActorRef<AppendLog.Command> ledger, byte[] payload) {
         return AskPattern.ask(
-                ledger, replyTo -> new AppendLog.Append(payload, replyTo), ANSWER_WITHIN, node.scheduler());
+                ledger, replyTo -> new AppendLog.Append(payload, replyTo), REPLY_TIMEOUT, node.scheduler());
     }
 
     private double perSecond(Duration measuring, boolean withMeters) throws InterruptedException, IOException {
         UittoMetrics metrics = withMeters ? UittoMetrics.bind(node, registry) : null;
         TimeUnit.NANOSECONDS.sleep(SETTLING.toNanos());
         long before = replies.sum();
-        long beganNanos = System.nanoTime();
-        long endNanos = beganNanos + measuring.toNanos();
+        long startNanos = System.nanoTime();
+        long endNanos = startNanos + measuring.toNanos();
         for (long left = measuring.toNanos(); left > 0; left = endNanos - System.nanoTime()) {
-            TimeUnit.NANOSECONDS.sleep(Math.min(left, SCRAPE_EVERY.toNanos()));
+            TimeUnit.NANOSECONDS.sleep(Math.min(left, SCRAPE_INTERVAL.toNanos()));
             if (withMeters) {
                 scrape();
             }
         }
-        double perSecond = (replies.sum() - before) / ((System.nanoTime() - beganNanos) / 1e9);
+        double perSecond = (replies.sum() - before) / ((System.nanoTime() - startNanos) / 1e9);
         if (metrics != null) {
             metrics.close();
             while (!registry.getMeters().isEmpty()) {
@@ -160,9 +160,9 @@ final class MetricsBench implements AutoCloseable {
     }
 
     private void scrape() throws IOException {
-        long beganNanos = System.nanoTime();
+        long startNanos = System.nanoTime();
         registry.scrape(OutputStream.nullOutputStream());
-        scrapeMillis.add((System.nanoTime() - beganNanos) / 1e6);
+        scrapeMillis.add((System.nanoTime() - startNanos) / 1e6);
     }
 
     @Override
@@ -176,7 +176,7 @@ final class MetricsBench implements AutoCloseable {
         }
     }
 
-    private final class Answers implements ClosedLoop.Listener<AppendLog.Total> {
+    private final class ReplyCounter implements ClosedLoop.Listener<AppendLog.Total> {
         @Override
         public void onReply(long sentNanos, AppendLog.Total reply) {
             replies.increment();

@@ -10,8 +10,8 @@ import org.HdrHistogram.Histogram;
 import org.uitto.laboratory.journalbench.FsyncBaseline;
 
 /**
- * What one command takes while nothing else is under way, beside what it can't do without: a round trip from the client to the leader, one
- * from the leader to a follower, and an fsync. Each of these is measured by itself, in turns with the commands.
+ * Compares the latency of a single command in flight with its lower bound: a round trip from client to leader, one from
+ * leader to follower, and an fsync. Each part is measured separately, interleaved with the commands.
  */
 final class SingleCommandBench {
     private static final int ROUNDS = 3;
@@ -30,11 +30,11 @@ final class SingleCommandBench {
         this.payloadBytes = payloadBytes;
     }
 
-    /** All figures, by name. */
-    Map<String, Object> measure(Duration warming, Duration measuring)
+    /** Runs the benchmark and returns its figures by name. */
+    Map<String, Object> measure(Duration warmup, Duration measuring)
             throws InterruptedException, ExecutionException, TimeoutException, IOException {
-        bench.run(Bench.Kind.WRITE, 1, warming.multipliedBy(FIRST_WARMUP_FACTOR));
-        bench.run(Bench.Kind.PING, 1, warming);
+        bench.run(Bench.Kind.WRITE, 1, warmup.multipliedBy(FIRST_WARMUP_FACTOR));
+        bench.run(Bench.Kind.PING, 1, warmup);
         FsyncBaseline disk = new FsyncBaseline(bench.folder(), FsyncBaseline.Way.APPEND);
         for (int round = 0; round < ROUNDS; round++) {
             roundTrips.add(bench.run(Bench.Kind.PING, 1, measuring).latencyNanos());

@@ -33,25 +33,25 @@ import org.uitto.role.GroupStatus;
 import org.uitto.tools.commandline.ActorSystems;
 
 /**
- * What small writes take while a large state is turned into a snapshot, and while a follower that has missed too much takes one over.
- * Each of these is measured from its beginning to its end, however long it takes.
+ * Measures the latency of small writes while a large state is snapshotted, and while a lagging follower installs a
+ * snapshot. Each phase is measured from start to finish, however long it takes.
  */
 final class StateBench implements AutoCloseable {
-    /** How large the state is, and how many small writes are under way. */
+    /** The size of the state, and the number of small writes in flight. */
     record Size(int mebibytes, int inFlight) {}
 
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(60);
-    private static final Duration READY_WITHIN = Duration.ofMinutes(5);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(100);
-    private static final int SHELF_BYTES = 64 * 1024;
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final int BLOB_BYTES = 64 * 1024;
     private static final int SMALL_BYTES = 100;
-    private static final int FILLING = 16;
+    private static final int FILL_IN_FLIGHT = 16;
     private static final int MIB = 1024 * 1024;
 
-    /** How often every node takes a snapshot. */
+    /** The number of snapshots that each node takes. */
     private static final int ROUNDS = 2;
 
-    /** What stays in the log although a snapshot has it. */
+    /** The log that is retained after a snapshot. */
     private static final int RETAINED_BYTES = 2 * MIB;
 
     private final Size size;
@@ -59,10 +59,10 @@ final class StateBench implements AutoCloseable {
     private final LocalCluster cluster;
     private final ActorSystem<Void> client;
     private final NodeStatuses statuses;
-    private final ActorRef<LargeStore.Command> hoard;
+    private final ActorRef<LargeStore.Command> store;
     private final Writes writes = new Writes();
 
-    /** Starts nothing but the client yet. */
+    /** Starts only the client. */
     StateBench(Size size) {
         this.size = size;
         this.heap = "-Xmx" + (512 + 3L * size.mebibytes() / 2) + "m";
@@ -72,10 +72,10 @@ final class StateBench implements AutoCloseable {
         this.cluster = LocalCluster.create(SampleActor.HOARD, new LocalCluster.Options(settings, List.of(heap)));
         this.client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
         this.statuses = new NodeStatuses(client, cluster);
-        this.hoard = Raft.get(client).ref(LargeStore.Command.class, LargeStore.NAME);
+        this.store = Raft.get(client).ref(LargeStore.Command.class, LargeStore.NAME);
     }
 
-    /** All figures, by name. */
+    /** Runs the benchmark and returns its figures by name. */
     Map<String, Object> measure(Duration duration) throws InterruptedException, ExecutionException, TimeoutException {
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("state_mib", size.mebibytes());
@@ -85,7 +85,7 @@ final class StateBench implements AutoCloseable {
         fill();
         ClosedLoop<LargeStore.Command, LargeStore.Held> loop = new ClosedLoop<>(client, this::writeSmall, writes);
         loop.start(size.inFlight());
-        snapshotsEverywhere(); // So that the log is short; and to warm up.
+        snapshotsEverywhere(); // Shortens the log, and warms up.
         TimeUnit.NANOSECONDS.sleep(duration.toNanos());
         double plain = phase(figures, "plain", () -> TimeUnit.NANOSECONDS.sleep(duration.toNanos()));
         double during = phase(figures, "snapshot", () -> {
@@ -104,7 +104,7 @@ final class StateBench implements AutoCloseable {
                         follower,
                         status ->
                                 status.group().log().snapshot().isPresent() && status.appliedIndex() >= snapshotIndex));
-        loop.stop().get(ANSWER_WITHIN.toSeconds() * 2, TimeUnit.SECONDS);
+        loop.stop().get(REPLY_TIMEOUT.toSeconds() * 2, TimeUnit.SECONDS);
         figures.put("snapshot_p99_to_plain", ratio(during, plain));
         figures.put("installation_p99_to_plain", ratio(installing, plain));
         figures.put("failed_writes", writes.failures.sum());
@@ -115,18 +115,18 @@ final class StateBench implements AutoCloseable {
         return Math.round(100 * figure / toFigure) / 100.0;
     }
 
-    /** What a phase consists of. */
+    /** The action of one phase. */
     @FunctionalInterface
-    private interface Course {
+    private interface PhaseAction {
         void run() throws InterruptedException, ExecutionException, TimeoutException;
     }
 
-    /** Notes what the writes took during {@code course}. Returns their 99th percentile. */
-    private double phase(Map<String, Object> figures, String name, Course course)
+    /** Records the write latencies during {@code action}, and returns their 99th percentile. */
+    private double phase(Map<String, Object> figures, String name, PhaseAction action)
             throws InterruptedException, ExecutionException, TimeoutException {
         writes.next();
         long startNanos = System.nanoTime();
-        course.run();
+        action.run();
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         Histogram nanos = writes.next();
         double p99 = nanos.getValueAtPercentile(99);
@@ -138,35 +138,35 @@ final class StateBench implements AutoCloseable {
         return p99;
     }
 
-    /** Fills as many shelves as make up the size, in order. */
+    /** Writes blobs in order until the state has its target size. */
     private void fill() throws InterruptedException, ExecutionException, TimeoutException {
         await(cluster.nodes().get(0), status -> status.group().leader().isPresent());
-        agreeOnStatesOfAnySize();
-        byte[] bytes = new byte[SHELF_BYTES];
+        upgradeToVersion2();
+        byte[] bytes = new byte[BLOB_BYTES];
         ThreadLocalRandom.current().nextBytes(bytes);
-        int shelves = size.mebibytes() * (MIB / SHELF_BYTES);
-        CompletableFuture<?>[] latest = new CompletableFuture<?>[FILLING];
-        for (int shelf = 0; shelf < shelves; shelf++) {
-            CompletableFuture<?> before = latest[shelf % FILLING];
+        int blobs = size.mebibytes() * (MIB / BLOB_BYTES);
+        CompletableFuture<?>[] latest = new CompletableFuture<?>[FILL_IN_FLIGHT];
+        for (int blob = 0; blob < blobs; blob++) {
+            CompletableFuture<?> before = latest[blob % FILL_IN_FLIGHT];
             if (before != null) {
-                before.get(ANSWER_WITHIN.toSeconds(), TimeUnit.SECONDS);
+                before.get(REPLY_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
-            latest[shelf % FILLING] = keep(shelf, bytes).toCompletableFuture();
+            latest[blob % FILL_IN_FLIGHT] = put(blob, bytes).toCompletableFuture();
         }
         for (CompletableFuture<?> last : latest) {
             if (last != null) {
-                last.get(ANSWER_WITHIN.toSeconds(), TimeUnit.SECONDS);
+                last.get(REPLY_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
         }
     }
 
-    /** Refused until the leader has heard all others. */
-    private void agreeOnStatesOfAnySize() throws InterruptedException, ExecutionException, TimeoutException {
-        long deadlineNanos = System.nanoTime() + READY_WITHIN.toNanos();
+    /** Retries, because the upgrade is rejected until the leader knows the versions of all members. */
+    private void upgradeToVersion2() throws InterruptedException, ExecutionException, TimeoutException {
+        long deadlineNanos = System.nanoTime() + READY_TIMEOUT.toNanos();
         while (true) {
             MembershipOutcome outcome = Raft.get(client)
                     .operations()
-                    .changeMembers(LargeStore.NAME, MembershipChange.NONE.agreeingOn(2), ANSWER_WITHIN)
+                    .changeMembers(LargeStore.NAME, MembershipChange.NONE.agreeingOn(2), REPLY_TIMEOUT)
                     .toCompletableFuture()
                     .get();
             if (outcome.result() == MembershipOutcome.Result.DONE) {
@@ -174,21 +174,21 @@ final class StateBench implements AutoCloseable {
             } else if (System.nanoTime() - deadlineNanos > 0) {
                 throw new TimeoutException("the nodes did not agree on version 2: " + outcome);
             }
-            TimeUnit.NANOSECONDS.sleep(LOOK_EVERY.toNanos());
+            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
         }
     }
 
-    private CompletionStage<LargeStore.Held> keep(int shelf, byte[] bytes) {
+    private CompletionStage<LargeStore.Held> put(int blob, byte[] bytes) {
         return AskPattern.ask(
-                hoard, replyTo -> new LargeStore.Keep(shelf, bytes, replyTo), ANSWER_WITHIN, client.scheduler());
+                store, replyTo -> new LargeStore.Keep(blob, bytes, replyTo), REPLY_TIMEOUT, client.scheduler());
     }
 
-    /** On a shelf of its own behind the filled ones, which is there from the first write on. */
+    /** Overwrites one extra blob after the large ones. */
     private CompletionStage<LargeStore.Held> writeSmall() {
-        return keep(size.mebibytes() * (MIB / SHELF_BYTES), new byte[SMALL_BYTES]);
+        return put(size.mebibytes() * (MIB / BLOB_BYTES), new byte[SMALL_BYTES]);
     }
 
-    /** Returns the lowest of the indexes up to which they go. */
+    /** Takes a snapshot on every running node, and returns the lowest snapshot index. */
     private long snapshotsEverywhere() throws InterruptedException, ExecutionException {
         long lowest = Long.MAX_VALUE;
         for (String node : cluster.nodes()) {
@@ -199,20 +199,20 @@ final class StateBench implements AutoCloseable {
         return lowest;
     }
 
-    /** Returns the index of the last entry that it holds. */
+    /** Takes a snapshot and returns its index. */
     private long snapshot(String node) throws InterruptedException, ExecutionException {
         while (true) {
             SnapshotOutcome outcome = Raft.get(client)
                     .operations()
-                    .takeSnapshot(LargeStore.NAME, cluster.contact(node), READY_WITHIN)
+                    .takeSnapshot(LargeStore.NAME, cluster.contact(node), READY_TIMEOUT)
                     .toCompletableFuture()
                     .get();
             if (outcome.result() == SnapshotOutcome.Result.TAKEN) {
                 return outcome.index();
             } else if (outcome.result() == SnapshotOutcome.Result.FAILED) {
-                throw new IllegalStateException("node " + node + " took no snapshot: " + outcome);
+                throw new IllegalStateException("node " + node + " failed to take a snapshot: " + outcome);
             }
-            TimeUnit.NANOSECONDS.sleep(LOOK_EVERY.toNanos()); // It is at one of its own accord.
+            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos()); // An automatic snapshot is in progress.
         }
     }
 
@@ -224,10 +224,12 @@ final class StateBench implements AutoCloseable {
                 return node;
             }
         }
-        throw new IllegalStateException("no node says that it follows\n" + cluster.lastWords());
+        throw new IllegalStateException("no node reports that it is a follower\n" + cluster.lastOutput());
     }
 
-    /** Kills {@code follower} and has the others cut so much of their logs that it needs a snapshot. Returns up to where that goes. */
+    /**
+     * Kills {@code follower} and compacts the others' logs so far that it needs a snapshot. Returns the snapshot index.
+     */
     private long leaveBehind(String follower) throws InterruptedException, ExecutionException, TimeoutException {
         long lastIndex = statusOf(follower).map(ReplicaStatus::appliedIndex).orElse(0L);
         cluster.kill(follower);
@@ -246,12 +248,12 @@ final class StateBench implements AutoCloseable {
         return node.groups().stream().findFirst();
     }
 
-    private void await(String node, Predicate<ReplicaStatus> isWell) throws InterruptedException, TimeoutException {
+    private void await(String node, Predicate<ReplicaStatus> condition) throws InterruptedException, TimeoutException {
         statuses.await(
                 node,
-                LOOK_EVERY,
-                READY_WITHIN,
-                status -> replica(status).filter(isWell).isPresent());
+                POLL_INTERVAL,
+                READY_TIMEOUT,
+                status -> replica(status).filter(condition).isPresent());
     }
 
     @Override
@@ -260,7 +262,7 @@ final class StateBench implements AutoCloseable {
         cluster.close();
     }
 
-    /** How long the writes took. */
+    /** Records write latencies. */
     private static final class Writes implements ClosedLoop.Listener<LargeStore.Held> {
         private final Recorder nanos = new Recorder(3);
         private final LongAdder failures = new LongAdder();
@@ -275,7 +277,7 @@ final class StateBench implements AutoCloseable {
             failures.increment();
         }
 
-        /** What was answered since this was last asked. */
+        /** Returns the latencies since the last call. */
         Histogram next() {
             return nanos.getIntervalHistogram();
         }

@@ -19,9 +19,9 @@ import org.uitto.laboratory.cluster.Load;
 import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.replicated.ReplicatedFlow;
 
-/** Writes of one payload, over and over, through a stream that keeps their order and holds back. */
+/** Writes one payload repeatedly through an order-preserving stream with backpressure. */
 final class StreamLoad implements Load {
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(30);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
 
     private final ActorSystem<?> system;
     private final ActorRef<AppendLog.Command> ledger;
@@ -46,11 +46,11 @@ final class StreamLoad implements Load {
     public void start(int inFlight) {
         Pair<UniqueKillSwitch, java.util.concurrent.CompletionStage<Done>> running = Source.repeat(payload)
                 .viaMat(KillSwitches.single(), Keep.right())
-                .via(ReplicatedFlow.ask(ledger, inFlight, ANSWER_WITHIN, this::append))
+                .via(ReplicatedFlow.ask(ledger, inFlight, REPLY_TIMEOUT, this::append))
                 .toMat(Sink.foreach(this::onReply), Keep.both())
                 .run(system);
         source = running.first();
-        running.second().whenComplete((done, failure) -> ended(failure));
+        running.second().whenComplete((done, failure) -> onTermination(failure));
     }
 
     private AppendLog.Command append(byte[] bytes, ActorRef<AppendLog.Total> replyTo) {
@@ -58,12 +58,12 @@ final class StreamLoad implements Load {
         return new AppendLog.Append(bytes, replyTo);
     }
 
-    /** The flow yields the replies in the order in which it was given the elements. */
+    /** The flow emits replies in the order of its input. */
     private void onReply(AppendLog.Total reply) {
         listener.onReply(sentNanos.remove(), reply);
     }
 
-    private void ended(@Nullable Throwable failure) {
+    private void onTermination(@Nullable Throwable failure) {
         if (failure != null) {
             sentNanos.forEach(sent -> listener.onFailure(sent, failure));
         }

@@ -23,16 +23,16 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code chaos}: real node processes under faults, checked by the histories of their clients. */
+/** {@code chaos}: injects faults into real node processes, and checks the clients' histories. */
 @Command(
         name = "chaos",
         description = {
-            "Starts nodes in processes of their own, keeps clients busy on a keyed store and a counter, and does harm to"
-                    + " the nodes, in rounds drawn from a seed. Ends with a verdict: the history of each key must be"
-                    + " linearizable, every acknowledged write must be there, the counter must be exact, the replicas"
-                    + " must be alike, and the nodes must have recovered after each round.",
-            "Faults of networks and disks need root, iproute2, iptables, gcc and e2fsprogs. What this machine can't do is"
-                    + " skipped, with a line that says what is missing."
+            "Starts nodes in separate processes, runs clients against a keyed store and a counter, and injects"
+                    + " faults in rounds generated from a seed. Ends with a verdict: the history of each key must be"
+                    + " linearizable, no acknowledged write may be lost, the counter must be exact, the replicas"
+                    + " must be identical, and the nodes must recover after each round.",
+            "Network and disk faults need root, iproute2, iptables, gcc and e2fsprogs. Faults that this machine does not support are"
+                    + " skipped, with a line that names what is missing."
         })
 public final class ChaosCommand implements Callable<Integer> {
     @Spec
@@ -42,7 +42,7 @@ public final class ChaosCommand implements Callable<Integer> {
             names = "--minutes",
             defaultValue = "3",
             paramLabel = "M",
-            description = "How long to go on; 0.5 is half a minute. Default: ${DEFAULT-VALUE}.")
+            description = "The duration of the run; may be fractional. Default: ${DEFAULT-VALUE}.")
     private double minutes = 3;
 
     @Option(
@@ -50,7 +50,7 @@ public final class ChaosCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NEMESIS",
             converter = NemesisConverter.class,
-            description = "Which faults, with commas. Default: all of ${COMPLETION-CANDIDATES}.",
+            description = "The faults to inject, separated by commas. Default: all of ${COMPLETION-CANDIDATES}.",
             completionCandidates = NemesisNames.class)
     private List<Nemesis> nemeses = List.of(Nemesis.values());
 
@@ -59,37 +59,35 @@ public final class ChaosCommand implements Callable<Integer> {
             defaultValue = "3",
             paramLabel = "3|5",
             completionCandidates = ClusterSizes.class,
-            description = "How many nodes. Default: 3.")
+            description = "The number of nodes. Default: 3.")
     private int nodes = 3;
 
     @Option(
             names = "--etcd",
-            description =
-                    "Test what speaks etcd's API instead of the keyed store: clients speak it too, and some watch.")
+            description = "Test the etcd server instead of the keyed store, with etcd clients and watches.")
     private boolean etcd;
 
     @Option(
             names = "--redis",
-            description =
-                    "Test what serves Redis' clients instead of the keyed store: clients speak its protocol, and some work on a queue.")
+            description = "Test the Redis server instead of the keyed store, with Redis clients and queue workers.")
     private boolean redis;
 
     @Option(
             names = "--seed",
             paramLabel = "S",
-            description = "What the faults and the operations are drawn from. Default: drawn by chance, and printed.")
+            description = "The seed of the faults and operations. Default: random, and printed.")
     private @Nullable Long seed;
 
     @Option(
             names = "--history",
             paramLabel = "FILE",
-            description = "Write each operation on the keyed store to this file, in lines of JSON.")
+            description = "Write each operation on the keyed store to this file, as JSON lines.")
     private @Nullable Path history;
 
     @Option(
             names = "--report",
             paramLabel = "FILE.html",
-            description = "Write a page with a picture of the run to this file.")
+            description = "Write an HTML report with a timeline of the run to this file.")
     private @Nullable Path report;
 
     @Option(
@@ -100,11 +98,11 @@ public final class ChaosCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException, IOException {
         if (!(minutes > 0 && minutes <= 10_000)) {
-            throw refused("--minutes: " + minutes + " must be more than 0.");
+            throw invalid("--minutes: " + minutes + " must be more than 0.");
         } else if (nodes != 3 && nodes != 5) {
-            throw refused("--nodes: " + nodes + " must be 3 or 5.");
+            throw invalid("--nodes: " + nodes + " must be 3 or 5.");
         } else if (etcd && redis) {
-            throw refused("--etcd and --redis: a run tests one of them.");
+            throw invalid("--etcd and --redis cannot be combined.");
         }
         checkFolder("--history", history);
         checkFolder("--report", report);
@@ -136,19 +134,19 @@ public final class ChaosCommand implements Callable<Integer> {
         return outcome.isOk() ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    /** A run is not worth much if its result can't be written in the end. */
+    /** Checks before the run that the directory of an output file exists. */
     private void checkFolder(String option, @Nullable Path file) {
         Path folder = file == null ? null : file.toAbsolutePath().getParent();
         if (folder != null && !Files.isDirectory(folder)) {
-            throw refused(option + ": there is no folder " + folder + ".");
+            throw invalid(option + ": there is no folder " + folder + ".");
         }
     }
 
-    private ParameterException refused(String message) {
+    private ParameterException invalid(String message) {
         return new ParameterException(spec.commandLine(), message);
     }
 
-    /** Reads nemeses by the names they have in reports. */
+    /** Parses nemeses by the names used in reports. */
     static final class NemesisConverter implements ITypeConverter<Nemesis> {
         @Override
         public Nemesis convert(String name) {
@@ -156,11 +154,11 @@ public final class ChaosCommand implements Callable<Integer> {
                     .filter(nemesis -> nemesis.toString().equals(name))
                     .findFirst()
                     .orElseThrow(() -> new TypeConversionException(
-                            "\"" + name + "\" is no nemesis; these are: " + Arrays.toString(Nemesis.values())));
+                            "unknown nemesis \"" + name + "\"; valid names: " + Arrays.toString(Nemesis.values())));
         }
     }
 
-    /** How many nodes there can be. */
+    /** The supported cluster sizes. */
     static final class ClusterSizes extends ArrayList<String> {
         private static final long serialVersionUID = 1;
 

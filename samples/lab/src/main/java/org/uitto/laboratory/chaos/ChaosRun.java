@@ -24,13 +24,13 @@ import org.uitto.tools.commandline.SettingsRefused;
 /** One run of the chaos command. Used by one thread. */
 final class ChaosRun {
     /**
-     * What is asked for.
+     * The parameters of a run.
      *
-     * @param lasting how long faults go on
-     * @param nemeses which
-     * @param nodeCount of how many nodes
-     * @param store what is tested: the keyed store, or the service for etcd's clients or for Redis'
-     * @param seed what the schedule and the clients' operations are drawn from
+     * @param lasting how long faults are injected
+     * @param nemeses the kinds of faults
+     * @param nodeCount the number of nodes
+     * @param store the system under test: the keyed store, the etcd server or the Redis server
+     * @param seed the seed of the schedule and of the clients' operations
      */
     record Plan(Duration lasting, List<Nemesis> nemeses, int nodeCount, SampleActor store, long seed) {
         Plan {
@@ -38,7 +38,10 @@ final class ChaosRun {
         }
     }
 
-    /** Small segments and frequent snapshots: a full disk is felt, the log cut and a snapshot needed within seconds. */
+    /**
+     * Small segments and frequent snapshots, so that a full disk, log compaction and snapshot installation all occur
+     * within seconds.
+     */
     private static final String SETTINGS = """
             uitto.journal { segment-size = 128 KiB, reserve = 8 MiB }
             uitto.snapshot-store.reserve = 8 MiB
@@ -48,19 +51,19 @@ final class ChaosRun {
     private static final String FOR_REDIS = "include required(classpath(\"redis-node.conf\"))\n";
     private static final List<String> JAVA_OPTIONS = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
     private static final List<String> NODES = List.of("a", "b", "c", "d", "e");
-    private static final Duration HEALTHY_WITHIN = Duration.ofMinutes(2);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+    private static final Duration HEALTH_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final Plan plan;
     private final Consumer<String> out;
     private final Map<Nemesis, String> skipped = new EnumMap<>(Nemesis.class);
     private final List<FaultRecord> faults = new ArrayList<>();
     private final long startNanos = System.nanoTime();
-    private Optional<Observer> observer = Optional.empty();
+    private Optional<ClusterObserver> observer = Optional.empty();
     private Optional<Operator> operator = Optional.empty();
     private Optional<String> stall = Optional.empty();
 
-    /** @param out is told what happens, in lines */
+    /** @param out receives progress lines */
     ChaosRun(Plan plan, Consumer<String> out) {
         this.plan = plan;
         this.out = out;
@@ -69,7 +72,7 @@ final class ChaosRun {
     /**
      * Runs the plan.
      *
-     * @throws SettingsRefused if none of the nemeses can be had on this machine
+     * @throws SettingsRefused if this machine supports none of the nemeses
      */
     RunOutcome run() throws InterruptedException {
         LocalCluster.Options options = new LocalCluster.Options(
@@ -81,10 +84,11 @@ final class ChaosRun {
             testbed.nodes().forEach(testbed::start);
             try (ServiceClients clients = ServiceClients.of(plan.store(), testbed.cluster());
                     Load load = new Load(testbed.cluster().clientConfig(), startNanos, clients::access);
-                    Observer looking = new Observer(actors, testbed.cluster(), load.system(), startNanos)) {
-                observer = Optional.of(looking);
-                operator = Optional.of(new GroupOperator(testbed.cluster(), load.system(), looking));
-                return run(testbed, clients, load, looking, possible);
+                    ClusterObserver monitor =
+                            new ClusterObserver(actors, testbed.cluster(), load.system(), startNanos)) {
+                observer = Optional.of(monitor);
+                operator = Optional.of(new GroupOperator(testbed.cluster(), load.system(), monitor));
+                return run(testbed, clients, load, monitor, possible);
             }
         }
     }
@@ -97,33 +101,34 @@ final class ChaosRun {
         }
         skipped.forEach((nemesis, reason) -> out.accept("skipped: " + nemesis + ": " + reason));
         if (possible.isEmpty()) {
-            throw new SettingsRefused("None of these nemeses can be had on this machine: " + plan.nemeses());
+            throw new SettingsRefused("None of these nemeses is supported on this machine: " + plan.nemeses());
         }
         return possible;
     }
 
-    private RunOutcome run(Testbed testbed, ServiceClients clients, Load load, Observer looking, List<Nemesis> possible)
+    private RunOutcome run(
+            Testbed testbed, ServiceClients clients, Load load, ClusterObserver monitor, List<Nemesis> possible)
             throws InterruptedException {
-        say("seed " + plan.seed() + ": " + testbed.nodes().size() + " nodes, " + possible);
-        if (!await(testbed, HEALTHY_WITHIN, looking::isHealthy)) {
-            stall = Optional.of("the nodes did not find a leader at the start: " + looking.words());
+        log("seed " + plan.seed() + ": " + testbed.nodes().size() + " nodes, " + possible);
+        if (!await(testbed, HEALTH_TIMEOUT, monitor::isHealthy)) {
+            stall = Optional.of("the nodes did not elect a leader at startup: " + monitor.describe());
         } else {
             clients.start();
         }
         load.start(plan.seed());
         Schedule schedule = new Schedule(plan.seed(), possible);
         long endOfFaultsNanos = now() + plan.lasting().toNanos();
-        while (stall.isEmpty() && now() < endOfFaultsNanos && !testbed.cluster().hasEnded()) {
-            round(testbed, looking, schedule.next());
+        while (stall.isEmpty() && now() < endOfFaultsNanos && !testbed.cluster().isClosed()) {
+            round(testbed, monitor, schedule.next());
         }
         load.stop();
         long endNanos = now();
-        say("the clients stop");
-        List<Check> checks = check(testbed, clients, load, looking);
-        if (testbed.cluster().hasEnded()) {
-            throw new InterruptedException("the run was ended from outside");
+        log("stopping the clients");
+        List<Check> checks = check(testbed, clients, load, monitor);
+        if (testbed.cluster().isClosed()) {
+            throw new InterruptedException("the run was interrupted");
         } else if (!checks.stream().allMatch(Check::isOk)) {
-            out.accept(testbed.cluster().lastWords());
+            out.accept(testbed.cluster().lastOutput());
         }
         return new RunOutcome(
                 plan,
@@ -133,107 +138,111 @@ final class ChaosRun {
                 load.counterOperations(),
                 faults,
                 skipped,
-                looking.history(),
+                monitor.history(),
                 checks);
     }
 
-    private List<Check> check(Testbed testbed, ServiceClients clients, Load load, Observer looking)
+    private List<Check> check(Testbed testbed, ServiceClients clients, Load load, ClusterObserver monitor)
             throws InterruptedException {
-        stall = stall.or(() -> endedByItself(testbed));
-        boolean healthy = await(testbed, HEALTHY_WITHIN, looking::isHealthy);
-        List<Check> ofService = healthy ? clients.checks() : List.of(); // From then on no client writes.
+        stall = stall.or(() -> unexpectedExit(testbed));
+        boolean healthy = await(testbed, HEALTH_TIMEOUT, monitor::isHealthy);
+        List<Check> ofService = healthy ? clients.checks() : List.of(); // No client writes after this point.
         boolean settled =
-                healthy && await(testbed, HEALTHY_WITHIN, () -> looking.isHealthy() && looking.haveAppliedTheSame());
+                healthy && await(testbed, HEALTH_TIMEOUT, () -> monitor.isHealthy() && monitor.haveAppliedTheSame());
         load.readAllKeys();
         OptionalLong counter = load.readCounter();
-        boolean alike = settled
-                && await(testbed, HEALTHY_WITHIN, () -> looking.haveAppliedTheSame() && looking.haveTheSameState());
+        boolean identical = settled
+                && await(testbed, HEALTH_TIMEOUT, () -> monitor.haveAppliedTheSame() && monitor.haveTheSameState());
         List<Check> checks = new ArrayList<>(List.of(
                 Checks.linearizable(load.storeOperations()),
-                Checks.acknowledgedWritesAreThere(load.storeOperations()),
+                Checks.noAcknowledgedWriteIsLost(load.storeOperations()),
                 Checks.counterIsExact(load.counterOperations(), counter),
                 new Check(
                         "replicas are alike",
-                        alike,
-                        alike ? "the same entries applied, equal checksums of both states" : looking.words()),
-                Checks.recovers(faults.size(), stall.or(() -> brokenRule(testbed)))));
+                        identical,
+                        identical ? "the same entries applied, equal checksums of both states" : monitor.describe()),
+                Checks.recovers(faults.size(), stall.or(() -> invariantViolation(testbed)))));
         checks.addAll(ofService);
         return checks;
     }
 
-    /** A node may have halted with a broken rule, and be well since it was started again. */
-    private static Optional<String> brokenRule(Testbed testbed) {
+    /**
+     * Searches the nodes' output, because a node may have halted on an invariant violation and be healthy after a
+     * restart.
+     */
+    private static Optional<String> invariantViolation(Testbed testbed) {
         return testbed.nodes().stream()
                 .flatMap(node ->
-                        InvariantViolations.saidBy(node, testbed.cluster().outputOf(node)).stream())
+                        InvariantViolations.loggedBy(node, testbed.cluster().outputOf(node)).stream())
                 .findFirst();
     }
 
-    private static Optional<String> endedByItself(Testbed testbed) {
+    private static Optional<String> unexpectedExit(Testbed testbed) {
         return testbed.nodes().stream()
                 .filter(node -> !testbed.cluster().isRunning(node))
                 .findFirst()
-                .map(node -> "the process of node " + node + " ended by itself");
+                .map(node -> "the process of node " + node + " exited unexpectedly");
     }
 
-    private void round(Testbed testbed, Observer looking, Schedule.Round round) throws InterruptedException {
+    private void round(Testbed testbed, ClusterObserver monitor, Schedule.Round round) throws InterruptedException {
         TimeUnit.NANOSECONDS.sleep(round.quiet().toNanos());
-        stall = endedByItself(testbed);
+        stall = unexpectedExit(testbed);
         if (stall.isPresent()) {
             return;
         }
-        List<Long> begun = new ArrayList<>();
-        List<ActiveFault> ongoing = new ArrayList<>();
+        List<Long> startTimes = new ArrayList<>();
+        List<ActiveFault> active = new ArrayList<>();
         for (Fault fault : round.faults()) {
-            begun.add(now());
-            ActiveFault made = fault.begin(testbed, looking.leader());
-            say(made.nemesis() + ": " + made.description());
-            ongoing.add(made);
+            startTimes.add(now());
+            ActiveFault injected = fault.begin(testbed, monitor.leader());
+            log(injected.nemesis() + ": " + injected.description());
+            active.add(injected);
         }
         TimeUnit.NANOSECONDS.sleep(round.lasting().toNanos());
-        for (int i = ongoing.size() - 1; i >= 0; i--) {
-            ongoing.get(i).undo().run();
+        for (int i = active.size() - 1; i >= 0; i--) {
+            active.get(i).undo().run();
         }
-        awaitRecovery(testbed, looking, begun, ongoing);
+        awaitRecovery(testbed, monitor, startTimes, active);
     }
 
-    private void awaitRecovery(Testbed testbed, Observer looking, List<Long> begun, List<ActiveFault> ended)
+    private void awaitRecovery(
+            Testbed testbed, ClusterObserver monitor, List<Long> startTimes, List<ActiveFault> undone)
             throws InterruptedException {
         long endNanos = now();
-        boolean healthy = await(testbed, HEALTHY_WITHIN, looking::isHealthy);
+        boolean healthy = await(testbed, HEALTH_TIMEOUT, monitor::isHealthy);
         long healthyNanos = now();
-        for (int i = 0; i < ended.size(); i++) {
-            ActiveFault each = ended.get(i);
+        for (int i = 0; i < undone.size(); i++) {
+            ActiveFault each = undone.get(i);
             faults.add(new FaultRecord(
-                    each.nemesis(), each.description(), each.nodes(), begun.get(i), endNanos, healthyNanos));
+                    each.nemesis(), each.description(), each.nodes(), startTimes.get(i), endNanos, healthyNanos));
         }
         if (healthy) {
-            say("healthy again after %.1f s".formatted((healthyNanos - endNanos) / 1e9));
+            log("healthy again after %.1f s".formatted((healthyNanos - endNanos) / 1e9));
         } else {
-            stall = Optional.of("not healthy " + HEALTHY_WITHIN.toSeconds() + " s after the end of "
-                    + ended.stream().map(ActiveFault::description).toList() + ": " + looking.words());
+            stall = Optional.of("not healthy " + HEALTH_TIMEOUT.toSeconds() + " s after the end of "
+                    + undone.stream().map(ActiveFault::description).toList() + ": " + monitor.describe());
         }
     }
 
-    /** Waits until {@code condition} is so, and does meanwhile what an operator does: starts nodes that have ended or halted. */
-    private boolean await(Testbed testbed, Duration patience, BooleanSupplier condition) throws InterruptedException {
-        Observer looking = observer.orElseThrow();
-        long deadlineNanos = now() + patience.toNanos();
-        long seenFor = looking.lookCount() + 2;
-        while (looking.lookCount() < seenFor || !condition.getAsBoolean()) {
-            if (now() > deadlineNanos || testbed.cluster().hasEnded()) {
+    /** Waits for {@code condition}, and meanwhile restarts nodes that have exited or halted, as an operator would. */
+    private boolean await(Testbed testbed, Duration timeout, BooleanSupplier condition) throws InterruptedException {
+        ClusterObserver monitor = observer.orElseThrow();
+        long deadlineNanos = now() + timeout.toNanos();
+        long minPollCount = monitor.pollCount() + 2;
+        while (monitor.pollCount() < minPollCount || !condition.getAsBoolean()) {
+            if (now() > deadlineNanos || testbed.cluster().isClosed()) {
                 return false;
             }
             for (String node : testbed.nodes()) {
                 if (!testbed.cluster().isRunning(node)) {
                     testbed.start(node);
-                } else if (looking.lookCount() >= seenFor && looking.hasHalted(node)) {
-                    say("node " + node + " takes no part any more; it is started again");
+                } else if (monitor.pollCount() >= minPollCount && monitor.hasHalted(node)) {
+                    log("node " + node + " has halted; restarting it");
                     testbed.restart(node);
-                    seenFor = looking.lookCount() + 2;
+                    minPollCount = monitor.pollCount() + 2;
                 }
             }
-            TimeUnit.NANOSECONDS.sleep(LOOK_EVERY.toNanos());
+            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
         }
         return true;
     }
@@ -242,7 +251,7 @@ final class ChaosRun {
         return System.nanoTime() - startNanos;
     }
 
-    private void say(String line) {
+    private void log(String line) {
         out.accept("[%6.1f s] %s".formatted(now() / 1e9, line));
     }
 }

@@ -1,10 +1,10 @@
 package org.uitto.laboratory.chaos;
 
 /**
- * One thing that must be so.
+ * The result of checking one property.
  *
- * @param name what, in a few words
- * @param isOk whether it is
- * @param detail by which figures, or what is not
+ * @param name the property, in a few words
+ * @param isOk whether it holds
+ * @param detail the supporting figures, or the violation
  */
 record Check(String name, boolean isOk, String detail) {}

@@ -18,17 +18,17 @@ import org.uitto.testkit.LinearizabilityVerdict;
 import org.uitto.testkit.Operation;
 import org.uitto.testkit.Operation.Outcome;
 
-/** What the histories of a run must satisfy. Pure functions of the histories. */
+/** The properties that a run's histories must satisfy, as pure functions. */
 final class Checks {
     private static final int SHOWN = 5;
 
-    /** For one key: far more than a few hundred operations take, and what the memory of the search fits into. */
+    /** The search limit per key: far more than a few hundred operations need, and small enough to fit in memory. */
     private static final long STEP_LIMIT = 3_000_000;
 
     private Checks() {}
 
-    /** Each key for itself: there is an order of the operations on it that explains all answers. */
-    static Check linearizable(List<Operation<StoreInput, StoreAnswer>> history) {
+    /** Checks each key separately for a linearization of its operations. */
+    static Check linearizable(List<Operation<StoreInput, StoreReply>> history) {
         long keyCount = history.stream()
                 .map(operation -> operation.input().key())
                 .distinct()
@@ -44,7 +44,7 @@ final class Checks {
             return new Check(
                     "linearizable",
                     false,
-                    "undecided: the search on key " + undecided.part() + " was given up after " + undecided.stepCount()
+                    "undecided: the search on key " + undecided.part() + " was aborted after " + undecided.stepCount()
                             + " steps");
         }
         return new Check("linearizable", true, history.size() + " operations on " + keyCount + " keys");
@@ -55,28 +55,29 @@ final class Checks {
     }
 
     /**
-     * The keys that are only appended to hold, in the end, each acknowledged suffix exactly once, and nothing that nobody has
-     * appended: a check that is simple enough to need no trust in the search of {@link #linearizable}.
+     * Checks that each append-only key finally holds every acknowledged suffix exactly once, and none that was never
+     * sent. This check is simple, and independent of the search in {@link #linearizable}.
      */
-    static Check acknowledgedWritesAreThere(List<Operation<StoreInput, StoreAnswer>> history) {
+    static Check noAcknowledgedWriteIsLost(List<Operation<StoreInput, StoreReply>> history) {
         Map<String, String> lastRead = new HashMap<>();
         Map<String, Set<String>> acknowledged = new HashMap<>();
         Map<String, Set<String>> tried = new HashMap<>();
-        for (Operation<StoreInput, StoreAnswer> operation : history) {
+        for (Operation<StoreInput, StoreReply> operation : history) {
             StoreInput input = operation.input();
-            StoreAnswer answer = operation.result();
+            StoreReply reply = operation.result();
             if (StoreKeys.isAppendOnly(input.key()) && input.verb() == Verb.APPEND) {
                 tried.computeIfAbsent(input.key(), missing -> new HashSet<>()).add(input.value());
-                if (answer != null) {
+                if (reply != null) {
                     acknowledged
                             .computeIfAbsent(input.key(), missing -> new HashSet<>())
                             .add(input.value());
                 }
-            } else if (StoreKeys.isAppendOnly(input.key()) && answer != null) {
-                lastRead.put(input.key(), answer.value().orElse("")); // In the order of the calls: the last one stays.
+            } else if (StoreKeys.isAppendOnly(input.key()) && reply != null) {
+                lastRead.put(
+                        input.key(), reply.value().orElse("")); // The history is in call order, so the last read wins.
             }
         }
-        List<String> wrong = new ArrayList<>();
+        List<String> violations = new ArrayList<>();
         acknowledged.forEach((key, suffixes) -> {
             List<String> found = Arrays.stream(lastRead.getOrDefault(key, "").split(";"))
                     .filter(Predicate.not(String::isEmpty))
@@ -84,24 +85,28 @@ final class Checks {
                     .toList();
             suffixes.stream()
                     .filter(Predicate.not(new HashSet<>(found)::contains))
-                    .forEach(lost -> wrong.add(key + " has lost " + lost));
+                    .forEach(lost -> violations.add(key + " has lost " + lost));
             Set<String> once = new HashSet<>();
-            found.stream().filter(suffix -> !once.add(suffix)).forEach(twice -> wrong.add(key + " has twice " + twice));
+            found.stream()
+                    .filter(suffix -> !once.add(suffix))
+                    .forEach(twice -> violations.add(key + " has a duplicate of " + twice));
             found.stream()
                     .filter(Predicate.not(tried.getOrDefault(key, Set.of())::contains))
-                    .forEach(foreign -> wrong.add(key + " has " + foreign + ", which nobody has appended"));
+                    .forEach(foreign -> violations.add(key + " has " + foreign + ", which no client appended"));
         });
         int count = acknowledged.values().stream().mapToInt(Set::size).sum();
         return new Check(
                 "acknowledged writes are there",
-                wrong.isEmpty(),
-                wrong.isEmpty() ? count + " appends to " + acknowledged.size() + " keys, each once" : shortened(wrong));
+                violations.isEmpty(),
+                violations.isEmpty()
+                        ? count + " appends to " + acknowledged.size() + " keys, each once"
+                        : shortened(violations));
     }
 
     /**
-     * The counter counts each addition once: no two additions were answered alike; every answer is at least the number of
-     * additions acknowledged before the call, and at most the number of those called before the answer; and so is the value
-     * in the end.
+     * Checks that the counter counts each addition once: no two additions return the same value, and every reply and
+     * the final value lie between the number of additions acknowledged before the call and the number invoked before
+     * the reply.
      */
     static Check counterIsExact(List<Operation<CounterClient.Input, Long>> history, OptionalLong end) {
         long[] acknowledgedAt = times(history, Outcome.OK, Operation::returnNanos);
@@ -111,7 +116,7 @@ final class Checks {
                 .mapToLong(Operation::callNanos)
                 .sorted()
                 .toArray();
-        List<String> wrong = new ArrayList<>();
+        List<String> violations = new ArrayList<>();
         Set<Long> sums = new HashSet<>();
         for (Operation<CounterClient.Input, Long> operation : history) {
             Long value = operation.result();
@@ -119,25 +124,27 @@ final class Checks {
                 continue;
             }
             boolean isAdd = operation.input() == CounterClient.Input.ADD;
-            long least = countBefore(acknowledgedAt, operation.callNanos()) + (isAdd ? 1 : 0);
-            long most = countBefore(calledAt, operation.returnNanos());
-            if (value < least || value > most) {
-                wrong.add(operation + " is not from " + least + " to " + most);
+            long min = countBefore(acknowledgedAt, operation.callNanos()) + (isAdd ? 1 : 0);
+            long max = countBefore(calledAt, operation.returnNanos());
+            if (value < min || value > max) {
+                violations.add(operation + " is not from " + min + " to " + max);
             } else if (isAdd && !sums.add(value)) {
-                wrong.add(operation + ", as another addition");
+                violations.add(operation + ", as another addition");
             }
         }
         long acknowledged = acknowledgedAt.length;
         long unknown = calledAt.length - acknowledged;
         if (end.isEmpty()) {
-            wrong.add("it could not be read in the end");
+            violations.add("it could not be read in the end");
         } else if (end.getAsLong() < acknowledged || end.getAsLong() > calledAt.length) {
-            wrong.add(end.getAsLong() + " in the end");
+            violations.add(end.getAsLong() + " in the end");
         }
         String figures = acknowledged + " acknowledged, " + unknown + " unknown, counter at "
                 + (end.isPresent() ? end.getAsLong() : "?");
         return new Check(
-                "counter is exact", wrong.isEmpty(), wrong.isEmpty() ? figures : figures + "; " + shortened(wrong));
+                "counter is exact",
+                violations.isEmpty(),
+                violations.isEmpty() ? figures : figures + "; " + shortened(violations));
     }
 
     private static long[] times(
@@ -151,7 +158,7 @@ final class Checks {
                 .toArray();
     }
 
-    /** How many of {@code sorted} are below {@code limit}. */
+    /** Returns the number of values in {@code sorted} below {@code limit}. */
     private static long countBefore(long[] sorted, long limit) {
         int at = Arrays.binarySearch(sorted, limit);
         int first = at < 0 ? -at - 1 : at;
@@ -161,43 +168,44 @@ final class Checks {
         return first;
     }
 
-    static String shortened(List<String> wrong) {
-        String rest = wrong.size() > SHOWN ? ", and " + (wrong.size() - SHOWN) + " more" : "";
-        return String.join("; ", wrong.subList(0, Math.min(SHOWN, wrong.size()))) + rest;
+    static String shortened(List<String> violations) {
+        String rest = violations.size() > SHOWN ? ", and " + (violations.size() - SHOWN) + " more" : "";
+        return String.join("; ", violations.subList(0, Math.min(SHOWN, violations.size()))) + rest;
     }
 
     /**
-     * Everybody who watched all keys has seen each revision once and in order, and the same as the others. Only for clients that change
-     * one key at a time.
+     * Checks that every watch of all keys saw the same events, with each revision once and in order. Valid only if
+     * clients change one key at a time.
      *
-     * @param last the revision at which all was over
+     * @param last the final revision
      */
     static Check watchesAreComplete(List<List<Event>> watches, long last) {
-        List<String> wrong = new ArrayList<>();
+        List<String> violations = new ArrayList<>();
         for (int i = 0; i < watches.size(); i++) {
             List<Event> seen = watches.get(i);
             long expected = 2;
             for (Event event : seen) {
                 if (EtcdWatch.revision(event) != expected) {
-                    wrong.add("watch " + i + " has revision " + EtcdWatch.revision(event) + " after " + (expected - 1));
+                    violations.add(
+                            "watch " + i + " has revision " + EtcdWatch.revision(event) + " after " + (expected - 1));
                 }
                 expected = EtcdWatch.revision(event) + 1;
             }
             if (expected != last + 1) {
-                wrong.add("watch " + i + " has ended with revision " + (expected - 1) + " of " + last);
+                violations.add("watch " + i + " has ended with revision " + (expected - 1) + " of " + last);
             } else if (!seen.equals(watches.get(0))) {
-                wrong.add("watch " + i + " has seen other changes than watch 0");
+                violations.add("watch " + i + " has seen other changes than watch 0");
             }
         }
         return new Check(
                 "watches are complete",
-                wrong.isEmpty(),
-                wrong.isEmpty()
+                violations.isEmpty(),
+                violations.isEmpty()
                         ? watches.size() + " watches of " + (last - 1) + " changes, each once and in order"
-                        : shortened(wrong));
+                        : shortened(violations));
     }
 
-    /** No node was away, or had no say, for long after a fault was over, and none ended by itself. */
+    /** Checks that every node was up and voting soon after each fault, and that none exited unexpectedly. */
     static Check recovers(int faultCount, Optional<String> stall) {
         return new Check(
                 "recovers from every fault", stall.isEmpty(), stall.orElse(faultCount + " faults, healthy after each"));

@@ -12,9 +12,9 @@ import org.uitto.Raft;
 import org.uitto.samples.counter.Counter;
 import org.uitto.testkit.Operation;
 
-/** A client of the counter: adds 1, and sometimes looks. Used by one thread. */
+/** A client that increments the counter and sometimes reads it. Used by one thread. */
 final class CounterClient {
-    /** What is asked for. */
+    /** An operation. */
     enum Input {
         ADD,
         GET
@@ -28,7 +28,7 @@ final class CounterClient {
     private final String id;
     private final Duration timeout;
 
-    /** @param timeout after which an operation has no answer */
+    /** @param timeout the reply timeout */
     CounterClient(ActorSystem<?> system, Recorder<Input, Long> recorder, String id, Duration timeout) {
         this.system = system;
         this.counter = Raft.get(system).ref(Counter.Command.class, Counter.NAME);
@@ -37,11 +37,11 @@ final class CounterClient {
         this.timeout = timeout;
     }
 
-    static Input draw(Random random) {
+    static Input randomInput(Random random) {
         return random.nextInt(100) < GET_PERCENT ? Input.GET : Input.ADD;
     }
 
-    /** Carries {@code input} out, once, and waits for how it ends. */
+    /** Executes {@code input} once and waits for its outcome. */
     Operation<Input, Long> run(Input input) throws InterruptedException {
         return recorder.record(() -> id, input, () -> call(input));
     }

@@ -18,13 +18,13 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** Asks the service that speaks etcd's API, by one node for as long as that answers. */
+/** Accesses the etcd server through one node, and switches to the next after a failure. */
 final class EtcdAccess implements StoreAccess {
     private final List<? extends Channel> nodes;
     private final Duration timeout;
     private int at;
 
-    /** @param first which of {@code nodes} it asks first */
+    /** @param first the index of the node to use first */
     EtcdAccess(List<? extends Channel> nodes, int first, Duration timeout) {
         this.nodes = nodes;
         this.at = first % nodes.size();
@@ -32,7 +32,7 @@ final class EtcdAccess implements StoreAccess {
     }
 
     @Override
-    public StoreAnswer call(StoreInput input) throws ExecutionException {
+    public StoreReply call(StoreInput input) throws ExecutionException {
         KVBlockingStub kv =
                 KVGrpc.newBlockingStub(nodes.get(at)).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
         try {
@@ -43,20 +43,20 @@ final class EtcdAccess implements StoreAccess {
         }
     }
 
-    private static StoreAnswer call(KVBlockingStub kv, StoreInput input, ByteString key) {
+    private static StoreReply call(KVBlockingStub kv, StoreInput input, ByteString key) {
         Compare.Builder isAsExpected = Compare.newBuilder().setKey(key).setResult(Compare.CompareResult.EQUAL);
         return switch (input.verb()) {
             case GET ->
-                StoreAnswer.found(find(kv, key).getKvsList().stream()
+                StoreReply.found(find(kv, key).getKvsList().stream()
                         .map(found -> found.getValue().toStringUtf8())
                         .findFirst());
             case PUT -> {
                 kv.put(put(key, input.value()));
-                yield StoreAnswer.DONE;
+                yield StoreReply.DONE;
             }
             case DELETE -> {
                 kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build());
-                yield StoreAnswer.DONE;
+                yield StoreReply.DONE;
             }
             case CAS ->
                 swap(
@@ -65,11 +65,11 @@ final class EtcdAccess implements StoreAccess {
                                         .setTarget(Compare.CompareTarget.VALUE)
                                         .setValue(ByteString.copyFromUtf8(input.expected())),
                                 put(key, input.value()))
-                        ? StoreAnswer.DONE
-                        : StoreAnswer.NOT_SWAPPED;
+                        ? StoreReply.DONE
+                        : StoreReply.NOT_SWAPPED;
             case APPEND -> {
                 boolean isDone = false;
-                while (!isDone) { // Until nobody else has changed it in between.
+                while (!isDone) { // Retry on a concurrent modification.
                     KeyValue found =
                             find(kv, key).getKvsList().stream().findFirst().orElse(KeyValue.getDefaultInstance());
                     isDone = swap(
@@ -77,7 +77,7 @@ final class EtcdAccess implements StoreAccess {
                             isAsExpected.setTarget(Compare.CompareTarget.MOD).setModRevision(found.getModRevision()),
                             put(key, found.getValue().toStringUtf8() + input.value()));
                 }
-                yield StoreAnswer.DONE;
+                yield StoreReply.DONE;
             }
         };
     }

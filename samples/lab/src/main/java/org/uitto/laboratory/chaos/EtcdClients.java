@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.laboratory.cluster.LocalCluster;
 
-/** Clients of the service that speaks etcd's API: those who read and write, and for each node one that watches. */
+/** The clients of the etcd server: readers and writers, and one watch per node. */
 final class EtcdClients implements ServiceClients {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final List<ManagedChannel> nodes;
     private final List<EtcdWatch> watches = new ArrayList<>();
@@ -38,21 +38,21 @@ final class EtcdClients implements ServiceClients {
 
     @Override
     public StoreAccess access(ActorSystem<?> system) {
-        return new EtcdAccess(nodes, accesses++, Load.ANSWER_WITHIN);
+        return new EtcdAccess(nodes, accesses++, Load.REPLY_TIMEOUT);
     }
 
-    /** Waits until all who watch have seen all, and says whether they have. */
+    /** Waits for all watches to catch up, and checks that they are complete. */
     @Override
     public List<Check> checks() throws InterruptedException {
         long last = KVGrpc.newBlockingStub(nodes.get(0))
                 .withWaitForReady()
-                .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .range(RangeRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("any"))
                         .build())
                 .getHeader()
                 .getRevision();
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (System.nanoTime() - deadlineNanos < 0 && !watches.stream().allMatch(watch -> watch.hasSeen(last))) {
             TimeUnit.MILLISECONDS.sleep(50);
         }

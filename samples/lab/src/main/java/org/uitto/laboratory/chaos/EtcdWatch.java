@@ -15,20 +15,20 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a client sees that watches all keys from the first revision on. When a node fails it goes on with the next, from where it was, as
+ * Watches all keys from the first revision on and records the events. When a node fails, it resumes on the next one, as
  * etcd's clients do. Thread-safe.
  */
 final class EtcdWatch implements StreamObserver<WatchResponse>, AutoCloseable {
-    private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+    private static final Executor AFTER_DELAY = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
     private final List<? extends Channel> nodes;
     private final List<Event> seen = new ArrayList<>();
-    private long nextRevision = 2; // The first that changes anything.
+    private long nextRevision = 2; // The revision of the first write.
     private int at;
     private boolean isClosed;
 
-    /** @param first which of {@code nodes} it asks first */
+    /** @param first the index of the node to use first */
     EtcdWatch(List<? extends Channel> nodes, int first) {
         this.nodes = nodes;
         this.at = first;
@@ -63,20 +63,20 @@ final class EtcdWatch implements StreamObserver<WatchResponse>, AutoCloseable {
 
     @Override
     public void onError(Throwable failure) {
-        SOON.execute(this::watch);
+        AFTER_DELAY.execute(this::watch);
     }
 
     @Override
     public void onCompleted() {
-        SOON.execute(this::watch);
+        AFTER_DELAY.execute(this::watch);
     }
 
-    /** Whether it has come to {@code revision}. */
+    /** Returns whether the watch has reached {@code revision}. */
     synchronized boolean hasSeen(long revision) {
         return nextRevision > revision;
     }
 
-    /** All events, as they came. */
+    /** Returns all events in arrival order. */
     synchronized List<Event> events() {
         return List.copyOf(seen);
     }

@@ -4,11 +4,11 @@ import java.util.List;
 import org.uitto.laboratory.nemesis.Nemesis;
 
 /**
- * A fault as it happened. Times are from the start of the run.
+ * An injected fault. Times are relative to the start of the run.
  *
- * @param beginNanos when it began
+ * @param beginNanos when it was injected
  * @param endNanos when it was undone
- * @param healthyNanos when all nodes took part again
+ * @param healthyNanos when all nodes were healthy again
  */
 record FaultRecord(
         Nemesis nemesis, String description, List<String> nodes, long beginNanos, long endNanos, long healthyNanos) {
@@ -16,7 +16,7 @@ record FaultRecord(
         nodes = List.copyOf(nodes);
     }
 
-    /** How long it took until all nodes took part again, in seconds. */
+    /** Returns the time until all nodes were healthy again, in seconds. */
     double recoverySeconds() {
         return (healthyNanos - endNanos) / 1e9;
     }

@@ -12,16 +12,16 @@ import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.MembershipOutcome.Result;
 
-/** Asks the nodes of a run for what an operator asks them. */
+/** Performs membership changes on the nodes of a run, as an operator would. */
 final class GroupOperator implements Operator {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final LocalCluster cluster;
     private final ActorSystem<?> system;
-    private final Observer observer;
+    private final ClusterObserver observer;
 
-    /** Asks through {@code system}. */
-    GroupOperator(LocalCluster cluster, ActorSystem<?> system, Observer observer) {
+    /** Sends its requests through {@code system}. */
+    GroupOperator(LocalCluster cluster, ActorSystem<?> system, ClusterObserver observer) {
         this.cluster = cluster;
         this.system = system;
         this.observer = observer;
@@ -29,7 +29,7 @@ final class GroupOperator implements Operator {
 
     @Override
     public boolean takesPart(String node) {
-        return observer.takesPart(node);
+        return observer.isActive(node);
     }
 
     @Override
@@ -44,16 +44,16 @@ final class GroupOperator implements Operator {
 
     private void changeAll(MembershipChange change) throws InterruptedException {
         for (SampleActor actor : observer.actors()) {
-            long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+            long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
             Result result = Result.LOST;
-            while (isToBeAskedFor(result) && System.nanoTime() - deadlineNanos < 0 && !cluster.hasEnded()) {
+            while (shouldRetry(result) && System.nanoTime() - deadlineNanos < 0 && !cluster.isClosed()) {
                 result = change(actor, change);
             }
         }
     }
 
-    /** A change that was lost with its leader did nothing. */
-    private static boolean isToBeAskedFor(Result result) {
+    /** A change that was lost with its leader had no effect. */
+    private static boolean shouldRetry(Result result) {
         return result == Result.LOST || result == Result.BUSY || result == Result.NOT_LEADER;
     }
 
@@ -61,7 +61,7 @@ final class GroupOperator implements Operator {
         try {
             return Raft.get(system)
                     .operations()
-                    .changeMembers(actor.id(), change, PATIENCE)
+                    .changeMembers(actor.id(), change, TIMEOUT)
                     .toCompletableFuture()
                     .get()
                     .result();

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What no fault excuses, found in what a node says: it has broken a rule of Raft or seen it broken, could not apply what is committed, or
- * had another state than the others. It may have been started again since, and be well.
+ * Searches a node's output for errors that no fault can justify: a violated Raft invariant, a committed entry that
+ * cannot be applied, or a diverged state. The node may have been restarted since and appear healthy.
  */
 final class InvariantViolations {
-    private static final List<String> SIGNS = List.of(
+    private static final List<String> MARKERS = List.of(
             "a rule failed: ",
             "InvariantViolation",
             "can't be applied on this node",
@@ -25,19 +25,19 @@ final class InvariantViolations {
 
     private InvariantViolations() {}
 
-    /** The first line with which {@code node} says so, and which node that is; empty if it never has. */
-    static Optional<String> saidBy(String node, Path output) {
+    /** Returns the first such line of {@code node}, prefixed with its name; empty if there is none. */
+    static Optional<String> loggedBy(String node, Path output) {
         if (!Files.exists(output)) {
             return Optional.empty(); // It was never started.
         }
-        // Nodes are killed in the midst of a line: no bytes may be wrong.
+        // Nodes are killed in mid-line, so use a charset in which every byte is valid.
         try (BufferedReader lines = Files.newBufferedReader(output, StandardCharsets.ISO_8859_1)) {
             return lines.lines()
-                    .filter(line -> SIGNS.stream().anyMatch(line::contains))
+                    .filter(line -> MARKERS.stream().anyMatch(line::contains))
                     .findFirst()
                     .map(line -> "node " + node + " said: " + line.strip());
         } catch (IOException e) {
-            throw new UncheckedIOException("What node " + node + " said can't be read", e);
+            throw new UncheckedIOException("Cannot read the output of node " + node, e);
         }
     }
 }

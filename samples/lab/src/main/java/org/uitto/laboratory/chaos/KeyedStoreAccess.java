@@ -11,13 +11,13 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.Raft;
 import org.uitto.samples.kv.KeyedStore;
 
-/** Asks the keyed store. */
+/** Accesses the keyed store. */
 final class KeyedStoreAccess implements StoreAccess {
     private final ActorSystem<?> system;
     private final ActorRef<KeyedStore.Command> store;
     private final Duration timeout;
 
-    /** @param timeout after which an operation has no answer */
+    /** @param timeout the reply timeout */
     KeyedStoreAccess(ActorSystem<?> system, Duration timeout) {
         this.system = system;
         this.store = Raft.get(system).ref(KeyedStore.Command.class, KeyedStore.NAME);
@@ -25,12 +25,12 @@ final class KeyedStoreAccess implements StoreAccess {
     }
 
     @Override
-    public StoreAnswer call(StoreInput input) throws InterruptedException, ExecutionException, TimeoutException {
+    public StoreReply call(StoreInput input) throws InterruptedException, ExecutionException, TimeoutException {
         String key = input.key();
         String value = input.value();
         return switch (input.verb()) {
             case GET ->
-                StoreAnswer.found(this.<KeyedStore.Found>ask(replyTo -> new KeyedStore.Get(key, replyTo))
+                StoreReply.found(this.<KeyedStore.Found>ask(replyTo -> new KeyedStore.Get(key, replyTo))
                         .value());
             case PUT -> done(replyTo -> new KeyedStore.Put(key, value, replyTo));
             case APPEND -> done(replyTo -> new KeyedStore.Append(key, value, replyTo));
@@ -39,15 +39,15 @@ final class KeyedStoreAccess implements StoreAccess {
                 this.<KeyedStore.Swapped>ask(
                                         replyTo -> new KeyedStore.CompareAndSet(key, input.expected(), value, replyTo))
                                 .swapped()
-                        ? StoreAnswer.DONE
-                        : StoreAnswer.NOT_SWAPPED;
+                        ? StoreReply.DONE
+                        : StoreReply.NOT_SWAPPED;
         };
     }
 
-    private StoreAnswer done(Function<ActorRef<KeyedStore.Changed>, KeyedStore.Command> command)
+    private StoreReply done(Function<ActorRef<KeyedStore.Changed>, KeyedStore.Command> command)
             throws InterruptedException, ExecutionException, TimeoutException {
         ask(command);
-        return StoreAnswer.DONE;
+        return StoreReply.DONE;
     }
 
     private <R> R ask(Function<ActorRef<R>, KeyedStore.Command> command)

@@ -17,12 +17,12 @@ import org.uitto.testkit.Operation;
 import org.uitto.testkit.Operation.Outcome;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** All clients of a run, each in a thread of its own, on a few actor systems that each find the leader for themselves. */
+/** All clients of a run, each on its own thread, spread over a few actor systems that find the leader independently. */
 final class Load implements AutoCloseable {
     private static final int SYSTEMS = 3;
     private static final int COUNTER_CLIENTS = 4;
-    private static final Duration GIVE_UP_AFTER = Duration.ofSeconds(5);
-    static final Duration ANSWER_WITHIN = Duration.ofSeconds(8);
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(5);
+    static final Duration REPLY_TIMEOUT = Duration.ofSeconds(8);
     private static final int LAST_READ_TRIES = 10;
     private static final int MEAN_THINK_MILLIS = 50;
     private static final int AFTER_FAILURE_MILLIS = 100;
@@ -32,24 +32,24 @@ final class Load implements AutoCloseable {
     private final AtomicInteger ids = new AtomicInteger();
     private final StoreKeys keys = new StoreKeys();
     private final Function<ActorSystem<?>, StoreAccess> accesses;
-    private final Recorder<StoreInput, StoreAnswer> store;
+    private final Recorder<StoreInput, StoreReply> store;
     private final Recorder<CounterClient.Input, Long> counter;
     private volatile boolean stopping;
 
-    /** Clients of the keyed store. */
+    /** Creates clients of the keyed store. */
     Load(Path clientConfig, long startNanos) {
-        this(clientConfig, startNanos, system -> new KeyedStoreAccess(system, ANSWER_WITHIN));
+        this(clientConfig, startNanos, system -> new KeyedStoreAccess(system, REPLY_TIMEOUT));
     }
 
     /**
-     * Clients that send nothing yet.
+     * Creates the clients without starting them.
      *
-     * @param clientConfig where the cluster is
-     * @param startNanos times are counted from here
-     * @param accesses how each client comes to the store, on its actor system
+     * @param clientConfig the client configuration file
+     * @param startNanos the origin of all recorded times
+     * @param accesses creates a client's access to the store on its actor system
      */
     Load(Path clientConfig, long startNanos, Function<ActorSystem<?>, StoreAccess> accesses) {
-        Config settings = ConfigFactory.parseMap(Map.of("uitto.proxy.give-up-after", GIVE_UP_AFTER), "chaos")
+        Config settings = ConfigFactory.parseMap(Map.of("uitto.proxy.give-up-after", COMMAND_TIMEOUT), "chaos")
                 .withFallback(ActorSystems.load(clientConfig));
         for (int i = 0; i < SYSTEMS; i++) {
             systems.add(ActorSystems.startClient(settings));
@@ -59,12 +59,12 @@ final class Load implements AutoCloseable {
         this.counter = new Recorder<>(startNanos);
     }
 
-    /** The actor system to ask the nodes with how they are. */
+    /** Returns the actor system to use for status queries. */
     ActorSystem<Void> system() {
         return systems.get(0);
     }
 
-    /** Begins; what is asked for is drawn from {@code seed}. */
+    /** Starts the clients, with operations generated from {@code seed}. */
     void start(long seed) {
         for (int group = 0; group < StoreKeys.GROUPS; group++) {
             for (int i = 0; i < StoreKeys.CLIENTS_PER_GROUP; i++) {
@@ -72,15 +72,15 @@ final class Load implements AutoCloseable {
                 Random random = new Random(seed + threads.size());
                 StoreClient client = new StoreClient(accesses.apply(next()), store, ids::incrementAndGet);
                 start(random, () -> {
-                    String key = keys.next(ofGroup, random.nextInt(StoreKeys.PLACES_PER_GROUP), client.id());
-                    return client.run(client.draw(key, random));
+                    String key = keys.next(ofGroup, random.nextInt(StoreKeys.SLOTS_PER_GROUP), client.id());
+                    return client.run(client.randomInput(key, random));
                 });
             }
         }
         for (int i = 0; i < COUNTER_CLIENTS; i++) {
             Random random = new Random(seed + threads.size());
-            CounterClient client = new CounterClient(next(), counter, "counter-" + i, ANSWER_WITHIN);
-            start(random, () -> client.run(CounterClient.draw(random)).outcome());
+            CounterClient client = new CounterClient(next(), counter, "counter-" + i, REPLY_TIMEOUT);
+            start(random, () -> client.run(CounterClient.randomInput(random)).outcome());
         }
     }
 
@@ -88,21 +88,21 @@ final class Load implements AutoCloseable {
         return systems.get(threads.size() % systems.size());
     }
 
-    private interface Turn {
-        Outcome take() throws InterruptedException;
+    private interface ClientStep {
+        Outcome run() throws InterruptedException;
     }
 
-    private void start(Random random, Turn turn) {
+    private void start(Random random, ClientStep step) {
         Thread thread = new Thread(
                 () -> {
                     try {
                         while (!stopping) {
-                            boolean ok = turn.take() == Outcome.OK;
+                            boolean ok = step.run() == Outcome.OK;
                             TimeUnit.MILLISECONDS.sleep(
                                     random.nextInt(2 * MEAN_THINK_MILLIS) + (ok ? 0 : AFTER_FAILURE_MILLIS));
                         }
                     } catch (InterruptedException e) {
-                        // Then it is over.
+                        // The run is over.
                     }
                 },
                 "client-" + threads.size());
@@ -111,7 +111,7 @@ final class Load implements AutoCloseable {
         thread.start();
     }
 
-    /** Lets every client end what it is doing. */
+    /** Stops the clients after their current operations. */
     void stop() throws InterruptedException {
         stopping = true;
         for (Thread thread : threads) {
@@ -119,7 +119,7 @@ final class Load implements AutoCloseable {
         }
     }
 
-    /** Reads all keys, as a client like any other; what can't be read after several tries is left out. */
+    /** Reads all keys as an ordinary client; a key that fails repeatedly is skipped. */
     void readAllKeys() throws InterruptedException {
         StoreClient reader = new StoreClient(accesses.apply(system()), store, ids::incrementAndGet);
         for (String key : keys.all()) {
@@ -132,7 +132,7 @@ final class Load implements AutoCloseable {
 
     /** Reads the counter; empty if it can't be read after several tries. */
     OptionalLong readCounter() throws InterruptedException {
-        CounterClient reader = new CounterClient(system(), counter, "last", ANSWER_WITHIN);
+        CounterClient reader = new CounterClient(system(), counter, "last", REPLY_TIMEOUT);
         for (int i = 0; i < LAST_READ_TRIES; i++) {
             Long value = reader.run(CounterClient.Input.GET).result();
             if (value != null) {
@@ -143,12 +143,12 @@ final class Load implements AutoCloseable {
         return OptionalLong.empty();
     }
 
-    /** What was done to the keyed store so far. */
-    List<Operation<StoreInput, StoreAnswer>> storeOperations() {
+    /** Returns the operations on the store so far. */
+    List<Operation<StoreInput, StoreReply>> storeOperations() {
         return store.operations();
     }
 
-    /** What was done to the counter so far. */
+    /** Returns the operations on the counter so far. */
     List<Operation<CounterClient.Input, Long>> counterOperations() {
         return counter.operations();
     }

@@ -4,42 +4,42 @@ import java.util.ArrayList;
 import java.util.List;
 import org.uitto.testkit.Operation;
 
-/** When the keyed store gave nobody an answer, from the first answer to the end of the clients. */
+/** The periods in which no operation on the store succeeded, between the first success and the end of the run. */
 final class Outages {
-    private final long[] answered;
+    private final long[] replyNanos;
     private final long endNanos;
 
-    /** From one answer to the next, or to the end. */
+    /** The gap from one successful reply to the next, or to the end. */
     record Pause(long fromNanos, long untilNanos) {
         long nanos() {
             return untilNanos - fromNanos;
         }
     }
 
-    private Outages(long[] answered, long endNanos) {
-        this.answered = answered;
+    private Outages(long[] replyNanos, long endNanos) {
+        this.replyNanos = replyNanos;
         this.endNanos = endNanos;
     }
 
     static Outages of(RunOutcome run) {
-        long[] answered = run.store().stream()
+        long[] replyNanos = run.store().stream()
                 .filter(operation -> operation.outcome() == Operation.Outcome.OK)
                 .mapToLong(Operation::returnNanos)
                 .filter(nanos -> nanos < run.endNanos())
                 .sorted()
                 .toArray();
-        return new Outages(answered, run.endNanos());
+        return new Outages(replyNanos, run.endNanos());
     }
 
-    /** The longest of all, in nanoseconds. */
+    /** Returns the longest gap, in nanoseconds. */
     long longestNanos() {
         return longestNanos(0, endNanos);
     }
 
-    /** The longest of those that touch a part of the run. */
+    /** Returns the longest gap that overlaps the given period. */
     long longestNanos(long fromNanos, long toNanos) {
-        long longest = answered.length == 0 ? endNanos : 0;
-        for (int i = 0; i < answered.length; i++) {
+        long longest = replyNanos.length == 0 ? endNanos : 0;
+        for (int i = 0; i < replyNanos.length; i++) {
             Pause pause = after(i);
             if (pause.untilNanos() >= fromNanos && pause.fromNanos() <= toNanos) {
                 longest = Math.max(longest, pause.nanos());
@@ -48,18 +48,18 @@ final class Outages {
         return longest;
     }
 
-    /** Those that lasted for {@code leastNanos} or longer. */
-    List<Pause> atLeast(long leastNanos) {
+    /** Returns the gaps of at least {@code minNanos}. */
+    List<Pause> atLeast(long minNanos) {
         List<Pause> pauses = new ArrayList<>();
-        for (int i = 0; i < answered.length; i++) {
-            if (after(i).nanos() >= leastNanos) {
+        for (int i = 0; i < replyNanos.length; i++) {
+            if (after(i).nanos() >= minNanos) {
                 pauses.add(after(i));
             }
         }
         return pauses;
     }
 
-    private Pause after(int answer) {
-        return new Pause(answered[answer], answer + 1 < answered.length ? answered[answer + 1] : endNanos);
+    private Pause after(int index) {
+        return new Pause(replyNanos[index], index + 1 < replyNanos.length ? replyNanos[index + 1] : endNanos);
     }
 }

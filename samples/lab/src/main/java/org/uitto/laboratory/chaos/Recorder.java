@@ -13,37 +13,37 @@ import org.uitto.testkit.Operation;
 import org.uitto.testkit.Operation.Outcome;
 
 /**
- * What clients did and saw, recorded as it happens. Thread-safe.
+ * Records the history of client operations. Thread-safe.
  *
- * @param <I> what is asked for
- * @param <R> what is answered
+ * @param <I> the input of an operation
+ * @param <R> its result
  */
 final class Recorder<I, R> {
     private final long startNanos;
     private final Queue<Operation<I, R>> operations = new ConcurrentLinkedQueue<>();
 
-    /** How an operation is carried out: blocks until it has ended. */
+    /** Executes an operation, blocking until it completes. */
     interface Call<R> {
-        R make() throws InterruptedException, ExecutionException, TimeoutException;
+        R execute() throws InterruptedException, ExecutionException, TimeoutException;
     }
 
-    /** Times are counted from {@code startNanos} of {@link System#nanoTime}. */
+    /** Records times relative to {@code startNanos}, a value of {@link System#nanoTime}. */
     Recorder(long startNanos) {
         this.startNanos = startNanos;
     }
 
     /**
-     * Makes a call and records how it ended: what is known to be without effect has failed, anything else that is no answer
-     * is of unknown outcome.
+     * Executes a call and records its outcome: failed if it is known to have had no effect, and unknown for any other
+     * call without a reply.
      *
-     * @param client is asked for its id when the operation has ended
+     * @param client supplies the client id when the operation completes
      */
     Operation<I, R> record(Supplier<String> client, I input, Call<R> call) throws InterruptedException {
         long calledNanos = System.nanoTime() - startNanos;
         Outcome outcome;
         R result = null;
         try {
-            result = call.make();
+            result = call.execute();
             outcome = Outcome.OK;
         } catch (ExecutionException e) {
             boolean withoutEffect = e instanceof StoreAccess.NotSent
@@ -64,7 +64,7 @@ final class Recorder<I, R> {
         return System.nanoTime() - startNanos;
     }
 
-    /** Everything that has ended, in the order of the calls. */
+    /** Returns all completed operations in call order. */
     List<Operation<I, R>> operations() {
         List<Operation<I, R>> sorted = new ArrayList<>(operations);
         sorted.sort(Comparator.comparingLong(Operation::callNanos));

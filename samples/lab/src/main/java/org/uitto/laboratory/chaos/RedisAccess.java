@@ -9,30 +9,30 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.laboratory.queue.Connection;
 import org.uitto.laboratory.queue.Connection.Refusal;
 
-/** Asks the service for Redis' clients, by one node for as long as that answers. */
+/** Accesses the Redis server through one node, and switches to another after a failure or redirection. */
 final class RedisAccess implements StoreAccess {
     private final List<String> nodes;
-    private final boolean readsAnywhere;
+    private final boolean readsFromFollowers;
     private final Duration timeout;
     private int at;
     private @Nullable Connection connection;
 
     /**
-     * Connects to none yet.
+     * Creates a client that connects lazily.
      *
-     * @param number tells it from other clients: each begins at another node, and every second one reads also where nobody leads
+     * @param number the client's index; it selects the first node, and odd-numbered clients also read from followers
      */
     RedisAccess(List<String> nodes, int number, Duration timeout) {
         this.nodes = nodes;
         this.at = number % nodes.size();
-        this.readsAnywhere = number % 2 == 1;
+        this.readsFromFollowers = number % 2 == 1;
         this.timeout = timeout;
     }
 
     @Override
-    public StoreAnswer call(StoreInput input) throws ExecutionException {
+    public StoreReply call(StoreInput input) throws ExecutionException {
         return switch (input.verb()) {
-            case GET -> StoreAnswer.found(get(input.key()));
+            case GET -> StoreReply.found(get(input.key()));
             case PUT -> done("SET", input.key(), input.value());
             case APPEND -> done("APPEND", input.key(), input.value());
             case DELETE -> done("DEL", input.key());
@@ -41,41 +41,41 @@ final class RedisAccess implements StoreAccess {
     }
 
     private Optional<String> get(String key) throws ExecutionException {
-        return ask("GET", key) instanceof String value ? Optional.of(value) : Optional.empty();
+        return send("GET", key) instanceof String value ? Optional.of(value) : Optional.empty();
     }
 
-    private StoreAnswer done(String... command) throws ExecutionException {
-        ask(command);
-        return StoreAnswer.DONE;
+    private StoreReply done(String... command) throws ExecutionException {
+        send(command);
+        return StoreReply.DONE;
     }
 
-    private StoreAnswer swap(StoreInput input) throws ExecutionException {
-        while (true) { // Until nobody else has changed it in between.
-            ask("WATCH", input.key());
+    private StoreReply swap(StoreInput input) throws ExecutionException {
+        while (true) { // Retry on a concurrent modification.
+            send("WATCH", input.key());
             if (!get(input.key()).equals(Optional.of(input.expected()))) {
-                ask("UNWATCH");
-                return StoreAnswer.NOT_SWAPPED;
+                send("UNWATCH");
+                return StoreReply.NOT_SWAPPED;
             }
-            ask("MULTI");
-            ask("SET", input.key(), input.value());
-            if (ask("EXEC") instanceof List) {
-                return StoreAnswer.DONE;
+            send("MULTI");
+            send("SET", input.key(), input.value());
+            if (send("EXEC") instanceof List) {
+                return StoreReply.DONE;
             }
         }
     }
 
-    /** Whatever goes wrong ends the connection, with what it watches, and the operation. */
-    private Object ask(String... command) throws ExecutionException {
+    /** Sends a command. Any error fails the operation and closes the connection, which also drops its watches. */
+    private Object send(String... command) throws ExecutionException {
         Connection open = connected();
         Object reply;
         try {
             reply = open.call(List.of(command));
         } catch (IOException e) {
-            goOn(at + 1);
+            switchTo(at + 1);
             throw new ExecutionException(e);
         }
         if (reply instanceof Refusal refusal) {
-            goOn(refusal.movedTo().map(nodes::indexOf).orElse(at + 1));
+            switchTo(refusal.movedTo().map(nodes::indexOf).orElse(at + 1));
             throw new NotSent(new IOException(refusal.text()));
         }
         return reply;
@@ -85,16 +85,16 @@ final class RedisAccess implements StoreAccess {
         try {
             if (connection == null) {
                 connection = new Connection(nodes.get(at), timeout);
-                connection.call(List.of(readsAnywhere ? "READONLY" : "READWRITE"));
+                connection.call(List.of(readsFromFollowers ? "READONLY" : "READWRITE"));
             }
             return connection;
         } catch (IOException e) {
-            goOn(at + 1);
+            switchTo(at + 1);
             throw new NotSent(e);
         }
     }
 
-    private void goOn(int node) {
+    private void switchTo(int node) {
         close();
         at = node % nodes.size();
     }

@@ -9,11 +9,11 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.queue.QueueClients;
 
-/** Clients of the service for Redis' clients: those who read and write keys, and the producers and workers of a queue. */
+/** The clients of the Redis server: readers and writers of keys, and the producers and workers of a queue. */
 final class RedisClients implements ServiceClients {
     private static final int PRODUCERS = 2;
     private static final int WORKERS = 3;
-    private static final Duration BETWEEN_JOBS = Duration.ofMillis(25);
+    private static final Duration JOB_INTERVAL = Duration.ofMillis(25);
 
     private final List<String> nodes;
     private final QueueClients queue;
@@ -26,7 +26,7 @@ final class RedisClients implements ServiceClients {
 
     @Override
     public StoreAccess access(ActorSystem<?> system) {
-        RedisAccess access = new RedisAccess(nodes, accesses.size(), Load.ANSWER_WITHIN);
+        RedisAccess access = new RedisAccess(nodes, accesses.size(), Load.REPLY_TIMEOUT);
         accesses.add(access);
         return access;
     }
@@ -34,17 +34,19 @@ final class RedisClients implements ServiceClients {
     @Override
     public void start() throws InterruptedException {
         try {
-            queue.start(PRODUCERS, BETWEEN_JOBS, WORKERS);
+            queue.start(PRODUCERS, JOB_INTERVAL, WORKERS);
         } catch (IOException e) {
-            throw new UncheckedIOException("The queue's stream can't be made", e);
+            throw new UncheckedIOException("Cannot create the queue's stream", e);
         }
     }
 
     @Override
     public List<Check> checks() throws InterruptedException {
-        List<String> wrong = queue.finish();
+        List<String> violations = queue.finish();
         return List.of(new Check(
-                "queue is exact", wrong.isEmpty(), wrong.isEmpty() ? queue.counts() : Checks.shortened(wrong)));
+                "queue is exact",
+                violations.isEmpty(),
+                violations.isEmpty() ? queue.counts() : Checks.shortened(violations)));
     }
 
     @Override

@@ -6,17 +6,17 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import org.uitto.laboratory.chaos.Observer.Part;
+import org.uitto.laboratory.chaos.ClusterObserver.NodeState;
 import org.uitto.testkit.Operation.Outcome;
 
-/** A page about a run: the verdict, its figures, the picture, and every fault. It needs nothing but itself. */
+/** A self-contained HTML report of a run: the verdict, key figures, the timeline and every fault. */
 final class ReportPage {
     private ReportPage() {}
 
     static String of(RunOutcome run) {
-        try (InputStream frame = ReportPage.class.getResourceAsStream("report.html")) {
+        try (InputStream template = ReportPage.class.getResourceAsStream("report.html")) {
             String page = new String(
-                    Objects.requireNonNull(frame, "report.html is missing in the jar")
+                    Objects.requireNonNull(template, "report.html is missing in the jar")
                             .readAllBytes(),
                     StandardCharsets.UTF_8);
             return page.replace("{verdict-class}", run.isOk() ? "good" : "bad")
@@ -28,7 +28,7 @@ final class ReportPage {
                     .replace("{faults}", faults(run))
                     .replace("{skipped}", skipped(run));
         } catch (IOException e) {
-            throw new UncheckedIOException("The frame of the report can't be read", e);
+            throw new UncheckedIOException("Cannot read the report template", e);
         }
     }
 
@@ -39,7 +39,7 @@ final class ReportPage {
 
     private static String tiles(RunOutcome run) {
         long leaderships = run.seen().stream()
-                .filter(seen -> seen.part() == Part.LEADER)
+                .filter(seen -> seen.part() == NodeState.LEADER)
                 .map(seen -> seen.node() + seen.term())
                 .distinct()
                 .count();
@@ -83,14 +83,14 @@ final class ReportPage {
     private static String skipped(RunOutcome run) {
         return run.skipped().isEmpty()
                 ? ""
-                : "<p class=\"note\">Not tried, for this machine can't: "
+                : "<p class=\"note\">Skipped, because this machine does not support them: "
                         + run.skipped().entrySet().stream()
                                 .map(each -> each.getKey() + " (" + escaped(each.getValue()) + ")")
                                 .collect(Collectors.joining("; "))
                         + ".</p>";
     }
 
-    /** {@code text} as it is written between tags. */
+    /** Escapes {@code text} for HTML. */
     static String escaped(String text) {
         return text.replace("&", "&amp;")
                 .replace("<", "&lt;")

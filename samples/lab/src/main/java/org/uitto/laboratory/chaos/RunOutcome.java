@@ -6,38 +6,38 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.uitto.laboratory.chaos.Observer.Seen;
+import org.uitto.laboratory.chaos.ClusterObserver.Observation;
 import org.uitto.laboratory.nemesis.Nemesis;
 import org.uitto.testkit.Operation;
 
 /**
- * What came of a run.
+ * The result of a run.
  *
- * @param plan what was asked for
+ * @param plan its parameters
  * @param nodes the ids of the nodes
  * @param endNanos when the clients stopped, from the start of the run
- * @param store what was done to the keyed store
- * @param counter what was done to the counter
- * @param faults in the order of their beginnings
- * @param skipped nemeses that this machine can't do, and why
- * @param seen what the nodes were
- * @param checks what had to be so
+ * @param store the operations on the store
+ * @param counter the operations on the counter
+ * @param faults in order of injection
+ * @param skipped the unsupported nemeses, with the reasons
+ * @param seen the observed state changes of the nodes
+ * @param checks the results of the checks
  */
 record RunOutcome(
         ChaosRun.Plan plan,
         List<String> nodes,
         long endNanos,
-        List<Operation<StoreInput, StoreAnswer>> store,
+        List<Operation<StoreInput, StoreReply>> store,
         List<Operation<CounterClient.Input, Long>> counter,
         List<FaultRecord> faults,
         Map<Nemesis, String> skipped,
-        List<Seen> seen,
+        List<Observation> seen,
         List<Check> checks) {
     boolean isOk() {
         return checks.stream().allMatch(Check::isOk);
     }
 
-    /** How many operations, of all clients, ended like {@code outcome}. */
+    /** Returns the number of operations of all clients with this outcome. */
     long count(Operation.Outcome outcome) {
         return store.stream()
                         .filter(operation -> operation.outcome() == outcome)
@@ -47,14 +47,14 @@ record RunOutcome(
                         .count();
     }
 
-    /** How many faults there were of each kind. */
+    /** Returns the number of faults of each kind. */
     Map<Nemesis, Integer> faultCounts() {
         Map<Nemesis, Integer> counts = new EnumMap<>(Nemesis.class);
         faults.forEach(fault -> counts.merge(fault.nemesis(), 1, Integer::sum));
         return counts;
     }
 
-    /** All in one line, for people. */
+    /** Returns the verdict line. */
     String verdict() {
         return "verdict: " + (isOk() ? "ok" : "failed") + " operations=" + (store.size() + counter.size())
                 + " acknowledged=" + count(Operation.Outcome.OK) + " failed=" + count(Operation.Outcome.FAIL)
@@ -62,7 +62,7 @@ record RunOutcome(
                 + " longest-pause-ms=" + Outages.of(this).longestNanos() / 1_000_000 + " seed=" + plan.seed();
     }
 
-    /** All in one line of JSON, for programs. */
+    /** Returns the verdict as one line of JSON. */
     String json() {
         ObjectNode line = new ObjectMapper().createObjectNode();
         line.put("ok", isOk())

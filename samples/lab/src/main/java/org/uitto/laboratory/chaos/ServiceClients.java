@@ -5,24 +5,24 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 
-/** The clients of what a run tests: those that use it as a keyed store, and those of what else it offers. */
+/** The clients of the system under test: key-value clients, and clients of its other features. */
 interface ServiceClients extends AutoCloseable {
-    /** Clients of {@code service}, which send nothing yet. */
+    /** Creates the clients of {@code service} without starting them. */
     static ServiceClients of(SampleActor service, LocalCluster cluster) {
         return switch (service) {
             case ETCD -> new EtcdClients(cluster);
             case REDIS -> new RedisClients(cluster);
-            default -> system -> new KeyedStoreAccess(system, Load.ANSWER_WITHIN);
+            default -> system -> new KeyedStoreAccess(system, Load.REPLY_TIMEOUT);
         };
     }
 
-    /** For one client of the store, which has {@code system} if it needs one. */
+    /** Creates the access for one key-value client, which may use {@code system}. */
     StoreAccess access(ActorSystem<?> system);
 
-    /** Has the others begin. */
+    /** Starts the clients of the other features. */
     default void start() throws InterruptedException {}
 
-    /** Judges what these have seen; every node must be well. */
+    /** Checks the observations of those clients; all nodes must be healthy. */
     default List<Check> checks() throws InterruptedException {
         return List.of();
     }

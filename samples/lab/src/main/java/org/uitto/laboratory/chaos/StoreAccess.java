@@ -3,9 +3,9 @@ package org.uitto.laboratory.chaos;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/** A way to the store that is tested. Used by one thread. */
+/** One client's access to the store under test. Used by one thread. */
 interface StoreAccess {
-    /** Nobody was there to hear of it: it has had no effect, and never will. */
+    /** The request was not accepted by any node, so it had no effect and never will. */
     final class NotSent extends ExecutionException {
         private static final long serialVersionUID = 1;
 
@@ -14,6 +14,6 @@ interface StoreAccess {
         }
     }
 
-    /** Carries {@code input} out, once, and waits for the answer. */
-    StoreAnswer call(StoreInput input) throws InterruptedException, ExecutionException, TimeoutException;
+    /** Executes {@code input} once and waits for the reply. */
+    StoreReply call(StoreInput input) throws InterruptedException, ExecutionException, TimeoutException;
 }

@@ -7,34 +7,34 @@ import java.util.function.IntSupplier;
 import org.uitto.laboratory.chaos.StoreInput.Verb;
 import org.uitto.testkit.Operation;
 
-/** A client of the keyed store: one operation at a time, drawn from a seed, on the keys of its group. Used by one thread. */
+/** A client that runs seeded random operations, one at a time, on the keys of its group. Used by one thread. */
 final class StoreClient {
     private final StoreAccess store;
-    private final Recorder<StoreInput, StoreAnswer> recorder;
+    private final Recorder<StoreInput, StoreReply> recorder;
     private final IntSupplier ids;
     private final Map<String, String> seen = new HashMap<>();
     private int id;
     private int written;
 
     /**
-     * Sends nothing yet.
+     * Creates a client.
      *
-     * @param ids gives it a new id, whenever the outcome of its last operation is unknown
+     * @param ids supplies a new client id after each operation with an unknown outcome
      */
-    StoreClient(StoreAccess store, Recorder<StoreInput, StoreAnswer> recorder, IntSupplier ids) {
+    StoreClient(StoreAccess store, Recorder<StoreInput, StoreReply> recorder, IntSupplier ids) {
         this.store = store;
         this.recorder = recorder;
         this.ids = ids;
         this.id = ids.getAsInt();
     }
 
-    /** The id that its next operation bears. */
+    /** Returns the client id of the next operation. */
     int id() {
         return id;
     }
 
-    /** Draws an operation on {@code key}, with values that nobody else writes. */
-    StoreInput draw(String key, Random random) {
+    /** Generates a random operation on {@code key}, with a unique value. */
+    StoreInput randomInput(String key, Random random) {
         int percent = random.nextInt(100);
         String fresh = "c" + id + "-" + ++written;
         if (StoreKeys.isAppendOnly(key)) {
@@ -53,16 +53,16 @@ final class StoreClient {
                 : new StoreInput(Verb.DELETE, key, "", "");
     }
 
-    /** Carries {@code input} out, once, and waits for how it ends. */
+    /** Executes {@code input} once and waits for its outcome. */
     Operation.Outcome run(StoreInput input) throws InterruptedException {
-        Operation<StoreInput, StoreAnswer> operation =
+        Operation<StoreInput, StoreReply> operation =
                 recorder.record(() -> String.valueOf(id), input, () -> store.call(input));
-        StoreAnswer answer = operation.result();
-        if (answer == null) {
+        StoreReply reply = operation.result();
+        if (reply == null) {
             seen.remove(input.key());
         } else if (input.verb() == Verb.GET) {
-            answer.value().ifPresent(value -> seen.put(input.key(), value));
-        } else if (input.verb() == Verb.PUT || (input.verb() == Verb.CAS && answer.ok())) {
+            reply.value().ifPresent(value -> seen.put(input.key(), value));
+        } else if (input.verb() == Verb.PUT || (input.verb() == Verb.CAS && reply.ok())) {
             seen.put(input.key(), input.value());
         }
         if (operation.outcome() == Operation.Outcome.UNKNOWN) {

@@ -8,31 +8,31 @@ import org.uitto.testkit.ClientHistory;
 import org.uitto.testkit.Operation;
 import org.uitto.testkit.RegisterModel;
 
-/** Client histories of the keyed store in a file, in the format of {@link ClientHistory}. */
+/** Writes client histories of the store to a file, in the format of {@link ClientHistory}. */
 final class StoreHistory {
     private StoreHistory() {}
 
-    /** Writes {@code operations}, in the order of their calls. */
-    static void write(Path file, List<Operation<StoreInput, StoreAnswer>> operations) throws IOException {
+    /** Writes {@code operations} in call order. */
+    static void write(Path file, List<Operation<StoreInput, StoreReply>> operations) throws IOException {
         Files.write(file, operations.stream().map(StoreHistory::line).toList());
     }
 
-    /** One operation. */
-    static String line(Operation<StoreInput, StoreAnswer> operation) {
+    /** Formats one operation. */
+    static String line(Operation<StoreInput, StoreReply> operation) {
         StoreInput input = operation.input();
-        StoreAnswer answer = operation.result();
+        StoreReply reply = operation.result();
         return ClientHistory.line(
                 Long.parseLong(operation.client()),
                 new Operation<>(
                         operation.client(),
-                        asked(input),
+                        toModelInput(input),
                         operation.callNanos(),
                         operation.returnNanos(),
                         operation.outcome(),
-                        answer == null ? null : seen(input, answer)));
+                        reply == null ? null : toModelOutput(input, reply)));
     }
 
-    private static RegisterModel.Input asked(StoreInput input) {
+    private static RegisterModel.Input toModelInput(StoreInput input) {
         return switch (input.verb()) {
             case GET -> new RegisterModel.Get(input.key());
             case PUT -> new RegisterModel.Put(input.key(), input.value());
@@ -42,10 +42,10 @@ final class StoreHistory {
         };
     }
 
-    private static String seen(StoreInput input, StoreAnswer answer) {
+    private static String toModelOutput(StoreInput input, StoreReply reply) {
         if (input.verb() == StoreInput.Verb.CAS) {
-            return answer.ok() ? RegisterModel.SET : RegisterModel.NOT_SET;
+            return reply.ok() ? RegisterModel.SET : RegisterModel.NOT_SET;
         }
-        return answer.value().orElse(RegisterModel.ABSENT); // No value is empty.
+        return reply.value().orElse(RegisterModel.ABSENT); // Stored values are never empty.
     }
 }

@@ -3,10 +3,10 @@ package org.uitto.laboratory.chaos;
 import java.util.Locale;
 
 /**
- * What a client asks of the keyed store.
+ * An operation on the store.
  *
- * @param value what is put, appended or set; "" if nothing is
- * @param expected what a compare-and-set expects; "" otherwise
+ * @param value the value to put, append or set; otherwise empty
+ * @param expected the expected value of a compare-and-set; otherwise empty
  */
 record StoreInput(Verb verb, String key, String value, String expected) {
     enum Verb {

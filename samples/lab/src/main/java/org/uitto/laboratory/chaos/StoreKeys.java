@@ -7,51 +7,51 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * The keys that clients work on. Each group of clients has some places for keys, and each place has one key at a time: after
- * a number of operations, or of clients, the next takes its turn, so that checking a history takes time in proportion to its
- * length, however long the run. The first place of each group is for keys that are only appended to and read. Thread-safe.
+ * Assigns keys to clients. Each client group has a few key slots, and each slot switches to a new key after a fixed
+ * number of operations or clients, so that checking time stays linear in the length of the run. The first slot of each
+ * group holds append-only keys. Thread-safe.
  */
 final class StoreKeys {
     static final int GROUPS = 4;
     static final int CLIENTS_PER_GROUP = 5;
-    static final int PLACES_PER_GROUP = 6;
+    static final int SLOTS_PER_GROUP = 6;
 
     private static final int OPERATIONS_PER_KEY = 400;
 
-    /** With the one that reads all keys in the end, ten. */
+    /** Ten, including the final reader. */
     private static final int CLIENTS_PER_KEY = 9;
 
-    private final List<Place> places;
+    private final List<KeySlot> slots;
 
     StoreKeys() {
-        this.places = IntStream.range(0, GROUPS * PLACES_PER_GROUP)
-                .mapToObj(number -> new Place((number % PLACES_PER_GROUP == 0 ? "log" : "key") + number))
+        this.slots = IntStream.range(0, GROUPS * SLOTS_PER_GROUP)
+                .mapToObj(number -> new KeySlot((number % SLOTS_PER_GROUP == 0 ? "log" : "key") + number))
                 .toList();
     }
 
-    /** The key for {@code client} to work on next at one place of a group. */
-    synchronized String next(int group, int place, int client) {
-        return places.get(group * PLACES_PER_GROUP + place).next(client);
+    /** Returns the key that {@code client} uses next in one slot of a group. */
+    synchronized String next(int group, int slot, int client) {
+        return slots.get(group * SLOTS_PER_GROUP + slot).next(client);
     }
 
-    /** Whether {@code key} is only appended to. */
+    /** Returns whether {@code key} is append-only. */
     static boolean isAppendOnly(String key) {
         return key.startsWith("log");
     }
 
-    /** All keys that were worked on. */
+    /** Returns all keys used so far. */
     synchronized List<String> all() {
-        return places.stream().flatMap(place -> place.used.stream()).toList();
+        return slots.stream().flatMap(slot -> slot.used.stream()).toList();
     }
 
-    /** One key after another. */
-    private static final class Place {
+    /** A sequence of keys, one of which is in use at a time. */
+    private static final class KeySlot {
         private final String name;
         private final List<String> used = new ArrayList<>();
         private final Set<Integer> clients = new HashSet<>();
         private int operationCount;
 
-        Place(String name) {
+        KeySlot(String name) {
             this.name = name;
         }
 

@@ -3,24 +3,24 @@ package org.uitto.laboratory.chaos;
 import java.util.Optional;
 import org.uitto.testkit.SequentialModel;
 
-/** What the keyed store does, key by key: the yardstick of a history. */
-final class StoreModel implements SequentialModel<Optional<String>, StoreInput, StoreAnswer> {
+/** The sequential specification of the store, per key, against which histories are checked. */
+final class StoreModel implements SequentialModel<Optional<String>, StoreInput, StoreReply> {
     @Override
     public Optional<String> initial() {
         return Optional.empty();
     }
 
     @Override
-    public Step<Optional<String>, StoreAnswer> apply(Optional<String> state, StoreInput input) {
+    public Step<Optional<String>, StoreReply> apply(Optional<String> state, StoreInput input) {
         return switch (input.verb()) {
-            case GET -> new Step<>(state, StoreAnswer.found(state));
-            case PUT -> new Step<>(Optional.of(input.value()), StoreAnswer.DONE);
-            case APPEND -> new Step<>(Optional.of(state.orElse("") + input.value()), StoreAnswer.DONE);
+            case GET -> new Step<>(state, StoreReply.found(state));
+            case PUT -> new Step<>(Optional.of(input.value()), StoreReply.DONE);
+            case APPEND -> new Step<>(Optional.of(state.orElse("") + input.value()), StoreReply.DONE);
             case CAS ->
                 state.equals(Optional.of(input.expected()))
-                        ? new Step<>(Optional.of(input.value()), StoreAnswer.DONE)
-                        : new Step<>(state, StoreAnswer.NOT_SWAPPED);
-            case DELETE -> new Step<>(Optional.empty(), StoreAnswer.DONE);
+                        ? new Step<>(Optional.of(input.value()), StoreReply.DONE)
+                        : new Step<>(state, StoreReply.NOT_SWAPPED);
+            case DELETE -> new Step<>(Optional.empty(), StoreReply.DONE);
         };
     }
 

@@ -6,44 +6,44 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import org.uitto.laboratory.chaos.Buckets.Bucket;
-import org.uitto.laboratory.chaos.Observer.Part;
-import org.uitto.laboratory.chaos.Observer.Seen;
+import org.uitto.laboratory.chaos.ClusterObserver.NodeState;
+import org.uitto.laboratory.chaos.ClusterObserver.Observation;
+import org.uitto.laboratory.chaos.TimeBuckets.Bucket;
 import org.uitto.laboratory.nemesis.Nemesis;
 import org.uitto.laboratory.nemesis.Nemesis.Need;
 
 /**
- * A run as a picture: faults, what the nodes were, operations and latency, one below the other over the same time. Colours are
- * left to the style of the page.
+ * Renders a run as SVG: faults, node states, throughput and latency on a common time axis. Colors come from the page's
+ * style sheet.
  */
 final class Timeline {
     private static final int LEFT = 118;
     private static final int RIGHT = 24;
-    private static final int LEAST_WIDTH = 1000;
-    private static final int MOST_WIDTH = 7200;
-    private static final int PIXELS_A_SECOND = 4;
+    private static final int MIN_WIDTH = 1000;
+    private static final int MAX_WIDTH = 7200;
+    private static final int PIXELS_PER_SECOND = 4;
     private static final int ROW = 22;
     private static final int GAP = 34;
     private static final int OPERATIONS_HEIGHT = 110;
     private static final int LATENCY_HEIGHT = 150;
-    private static final long LEAST_LATENCY_NANOS = 250_000;
-    private static final long MOST_LATENCY_NANOS = 10_000_000_000L;
+    private static final long MIN_LATENCY_NANOS = 250_000;
+    private static final long MAX_LATENCY_NANOS = 10_000_000_000L;
     private static final long PAUSE_SHOWN_NANOS = 500_000_000;
 
     private final RunOutcome outcome;
-    private final Buckets buckets;
+    private final TimeBuckets buckets;
     private final int plotWidth;
     private final StringBuilder svg = new StringBuilder();
     private int y = 26;
 
     private Timeline(RunOutcome outcome) {
         this.outcome = outcome;
-        this.buckets = Buckets.of(outcome);
+        this.buckets = TimeBuckets.of(outcome);
         long seconds = outcome.endNanos() / 1_000_000_000 + 1;
-        this.plotWidth = (int) Math.min(MOST_WIDTH, Math.max(LEAST_WIDTH, seconds * PIXELS_A_SECOND));
+        this.plotWidth = (int) Math.min(MAX_WIDTH, Math.max(MIN_WIDTH, seconds * PIXELS_PER_SECOND));
     }
 
-    /** The picture, as SVG to be put into a page. */
+    /** Returns the SVG, to be embedded in a page. */
     static String of(RunOutcome outcome) {
         return new Timeline(outcome).draw();
     }
@@ -67,7 +67,7 @@ final class Timeline {
             <rect width="6" height="6" class="away-ground"/><rect width="2" height="6" class="away-line"/></pattern></defs>
             """;
 
-    /** A fault's shade over everything below its bar, so that the eye finds what it did. */
+    /** Shades the charts below each fault's bar, to highlight its effect. */
     private String bands(int faultRows) {
         int top = 26 + faultRows * ROW + 4;
         return outcome.faults().stream()
@@ -76,7 +76,7 @@ final class Timeline {
                 .collect(Collectors.joining());
     }
 
-    /** Vertical lines, with the time at the top and at the bottom. */
+    /** Draws vertical grid lines, labelled at the top and bottom. */
     private String axis() {
         StringBuilder lines = new StringBuilder();
         long step = stepSeconds();
@@ -106,11 +106,11 @@ final class Timeline {
             for (FaultRecord fault : outcome.faults()) {
                 if (fault.nemesis() == nemesis) {
                     String family = family(nemesis);
-                    String words = fault.description()
+                    String caption = fault.description()
                             + "; healthy again %.1f s after its end".formatted(fault.recoverySeconds());
-                    svg.append(
-                            rect("recovery " + family, fault.endNanos(), fault.healthyNanos(), y + 8, ROW - 14, words));
-                    svg.append(rect("fault " + family, fault.beginNanos(), fault.endNanos(), y + 4, ROW - 7, words));
+                    svg.append(rect(
+                            "recovery " + family, fault.endNanos(), fault.healthyNanos(), y + 8, ROW - 14, caption));
+                    svg.append(rect("fault " + family, fault.beginNanos(), fault.endNanos(), y + 4, ROW - 7, caption));
                 }
             }
             y += ROW;
@@ -122,7 +122,7 @@ final class Timeline {
         title("nodes");
         for (String node : outcome.nodes()) {
             svg.append(text("label", LEFT - 10, y + 15, "node " + node));
-            List<Seen> seen = outcome.seen().stream()
+            List<Observation> seen = outcome.seen().stream()
                     .filter(each -> each.node().equals(node))
                     .toList();
             for (int i = 0; i < seen.size(); i++) {
@@ -134,16 +134,16 @@ final class Timeline {
         y += GAP;
     }
 
-    private void part(Seen seen, long untilNanos) {
+    private void part(Observation seen, long untilNanos) {
         long until = Math.min(untilNanos, outcome.endNanos());
         if (until <= seen.sinceNanos()) {
             return;
         }
-        String words = "node " + seen.node() + ": " + seen.part().name().toLowerCase(Locale.ROOT)
-                + (seen.part() == Part.LEADER ? " of term " + seen.term() : "");
+        String caption = "node " + seen.node() + ": " + seen.part().name().toLowerCase(Locale.ROOT)
+                + (seen.part() == NodeState.LEADER ? " of term " + seen.term() : "");
         String name = "part " + seen.part().name().toLowerCase(Locale.ROOT);
-        svg.append(rect(name, seen.sinceNanos(), until, y + 3, ROW - 6, words));
-        if (seen.part() == Part.LEADER && x(until) - x(seen.sinceNanos()) > 8 + 7 * digits(seen.term())) {
+        svg.append(rect(name, seen.sinceNanos(), until, y + 3, ROW - 6, caption));
+        if (seen.part() == NodeState.LEADER && x(until) - x(seen.sinceNanos()) > 8 + 7 * digits(seen.term())) {
             double middle = (x(until) + x(seen.sinceNanos())) / 2;
             svg.append(text("term middle", middle, y + 15, String.valueOf(seen.term())));
         }
@@ -154,13 +154,13 @@ final class Timeline {
     }
 
     private void operations() {
-        title("operations a second");
+        title("operations per second");
         double seconds = buckets.bucketNanos() / 1e9;
-        int most = buckets.all().stream()
-                .mapToInt(bucket -> bucket.answered() + bucket.failed() + bucket.unknown())
+        int max = buckets.all().stream()
+                .mapToInt(bucket -> bucket.succeeded() + bucket.failed() + bucket.unknown())
                 .max()
                 .orElse(1);
-        double top = niceAbove(Math.max(1, most / seconds));
+        double top = niceAbove(Math.max(1, max / seconds));
         int base = y + OPERATIONS_HEIGHT;
         for (int i = 0; i <= 2; i++) {
             double at = base - OPERATIONS_HEIGHT * i / 2.0;
@@ -170,7 +170,7 @@ final class Timeline {
         for (int i = 0; i < buckets.all().size(); i++) {
             Bucket bucket = buckets.all().get(i);
             double at = base;
-            at = bar("answered", i, at, bucket.answered() / seconds / top);
+            at = bar("answered", i, at, bucket.succeeded() / seconds / top);
             at = bar("failed", i, at, bucket.failed() / seconds / top);
             bar("unknown", i, at, bucket.unknown() / seconds / top);
         }
@@ -189,17 +189,17 @@ final class Timeline {
         return base - height;
     }
 
-    /** When the keyed store gave no answer to anybody for half a second and longer. */
+    /** Marks the periods of 0.5 s or more in which no operation on the store succeeded. */
     private void pauses(int base) {
         for (Outages.Pause pause : Outages.of(outcome).atLeast(PAUSE_SHOWN_NANOS)) {
-            String words = "no answer for " + seconds(pause.nanos());
-            svg.append(rect("pause", pause.fromNanos(), pause.untilNanos(), base + 3, 5, words));
+            String caption = "no reply for " + seconds(pause.nanos());
+            svg.append(rect("pause", pause.fromNanos(), pause.untilNanos(), base + 3, 5, caption));
         }
     }
 
     private void latency() {
         title("latency");
-        for (long nanos = 1_000_000; nanos <= MOST_LATENCY_NANOS; nanos *= 10) {
+        for (long nanos = 1_000_000; nanos <= MAX_LATENCY_NANOS; nanos *= 10) {
             double at = latencyY(nanos);
             svg.append(line("level", LEFT, at, LEFT + plotWidth, at));
             String label = nanos < 1_000_000_000 ? nanos / 1_000_000 + " ms" : nanos / 1_000_000_000 + " s";
@@ -211,20 +211,20 @@ final class Timeline {
         y += LATENCY_HEIGHT;
     }
 
-    /** A line from part to part; parts without answers interrupt it. */
+    /** Draws a line through the buckets, with gaps for those without replies. */
     private String curve(String name, ToLongFunction<Bucket> latency) {
         StringBuilder path = new StringBuilder();
         boolean pen = false;
         for (int i = 0; i < buckets.all().size(); i++) {
             Bucket bucket = buckets.all().get(i);
-            if (bucket.answered() == 0) {
+            if (bucket.succeeded() == 0) {
                 pen = false;
                 continue;
             }
             double x = x(Math.min(outcome.endNanos(), i * buckets.bucketNanos() + buckets.bucketNanos() / 2));
             path.append("%s%.1f %.1f".formatted(pen ? "L" : "M", x, latencyY(latency.applyAsLong(bucket))));
             if (!pen) {
-                path.append("h0.1"); // A part between two others without answers is a dot.
+                path.append("h0.1"); // Makes an isolated point visible.
             }
             pen = true;
         }
@@ -232,9 +232,8 @@ final class Timeline {
     }
 
     private double latencyY(long nanos) {
-        double bounded = (double) Math.min(MOST_LATENCY_NANOS, Math.max(LEAST_LATENCY_NANOS, nanos));
-        double share =
-                Math.log(bounded / LEAST_LATENCY_NANOS) / Math.log((double) MOST_LATENCY_NANOS / LEAST_LATENCY_NANOS);
+        double bounded = (double) Math.min(MAX_LATENCY_NANOS, Math.max(MIN_LATENCY_NANOS, nanos));
+        double share = Math.log(bounded / MIN_LATENCY_NANOS) / Math.log((double) MAX_LATENCY_NANOS / MIN_LATENCY_NANOS);
         return y + LATENCY_HEIGHT * (1 - share);
     }
 
@@ -246,23 +245,23 @@ final class Timeline {
         return LEFT + plotWidth * (double) nanos / outcome.endNanos();
     }
 
-    private String rect(String name, long fromNanos, long untilNanos, double top, double height, String words) {
+    private String rect(String name, long fromNanos, long untilNanos, double top, double height, String caption) {
         double from = x(Math.min(fromNanos, outcome.endNanos()));
         double width = Math.max(1, x(Math.min(untilNanos, outcome.endNanos())) - from);
         String shape = "<rect class=\"%s\" x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\" rx=\"%s\""
                 .formatted(name, from, top, width, height, name.startsWith("band") ? "0" : "2");
-        return words.isEmpty() ? shape + "/>" : shape + "><title>" + ReportPage.escaped(words) + "</title></rect>";
+        return caption.isEmpty() ? shape + "/>" : shape + "><title>" + ReportPage.escaped(caption) + "</title></rect>";
     }
 
     private static String line(String name, double x1, double y1, double x2, double y2) {
         return "<line class=\"%s\" x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\"/>".formatted(name, x1, y1, x2, y2);
     }
 
-    private static String text(String name, double x, double y, String words) {
-        return "<text class=\"%s\" x=\"%.1f\" y=\"%.1f\">%s</text>".formatted(name, x, y, ReportPage.escaped(words));
+    private static String text(String name, double x, double y, String caption) {
+        return "<text class=\"%s\" x=\"%.1f\" y=\"%.1f\">%s</text>".formatted(name, x, y, ReportPage.escaped(caption));
     }
 
-    /** The next of 1, 2, 4, 6, 8, 10, 20, 40, ... that is not below {@code value}. */
+    /** Rounds {@code value} up to the next of 1, 2, 4, 6, 8, 10, 20, 40, ... */
     static double niceAbove(double value) {
         double power = Math.pow(10, Math.floor(Math.log10(value)));
         for (double factor : new double[] {1, 2, 4, 6, 8}) {
@@ -273,7 +272,7 @@ final class Timeline {
         return 10 * power;
     }
 
-    /** What faults have in common: the colour that they are shown in. */
+    /** Returns the category of a fault, which determines its color. */
     static String family(Nemesis nemesis) {
         return FAMILIES.getOrDefault(nemesis.needs().iterator().next(), "process");
     }
@@ -285,7 +284,7 @@ final class Timeline {
             Need.DISK_IMAGES, "disk",
             Need.SYNC_LIBRARY, "disk");
 
-    /** In seconds, for tables. */
+    /** Formats a duration in seconds. */
     static String seconds(long nanos) {
         return "%.1f s".formatted(Duration.ofNanos(nanos).toMillis() / 1000.0);
     }

@@ -1,6 +1,6 @@
 /**
- * The {@code chaos} command: real node processes under faults, clients whose histories are checked, and a report of what
- * happened.
+ * The {@code chaos} command: injects faults into real node processes, checks the clients' histories, and writes a
+ * report.
  */
 @NullMarked
 package org.uitto.laboratory.chaos;

@@ -13,23 +13,24 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that always has the same number of commands in flight: for each answer, or failure, it sends the next. Runs once.
+ * A closed-loop load generator: keeps a fixed number of commands in flight by sending the next one after each reply or
+ * failure. Single-use.
  *
- * @param <Command> what the actor is told
- * @param <Reply> what it answers
+ * @param <Command> the command type
+ * @param <Reply> the reply type
  */
 public final class ClosedLoop<Command, Reply> implements Load {
-    /** Hears how each command ended; from many threads. */
+    /** Receives the outcome of each command, from multiple threads. */
     public interface Listener<Reply> {
-        /** The command sent at {@code sentNanos} was answered now. */
+        /** Called when the command sent at {@code sentNanos} gets its reply. */
         void onReply(long sentNanos, Reply reply);
 
-        /** The command sent at {@code sentNanos} failed now. */
+        /** Called when the command sent at {@code sentNanos} fails. */
         void onFailure(long sentNanos, Throwable failure);
     }
 
     private final ActorSystem<?> system;
-    private final Supplier<CompletionStage<Reply>> question;
+    private final Supplier<CompletionStage<Reply>> request;
     private final Listener<Reply> listener;
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicLong toSend = new AtomicLong();
@@ -37,9 +38,9 @@ public final class ClosedLoop<Command, Reply> implements Load {
     private volatile boolean stopping;
 
     /**
-     * Sends nothing yet.
+     * Creates a load that asks {@code actor}.
      *
-     * @param timeout after which a command without an answer has failed
+     * @param timeout the reply timeout
      */
     public ClosedLoop(
             ActorSystem<?> system,
@@ -51,13 +52,13 @@ public final class ClosedLoop<Command, Reply> implements Load {
     }
 
     /**
-     * Asks nothing yet.
+     * Creates a load of arbitrary requests.
      *
-     * @param question asks once
+     * @param request sends one request
      */
-    public ClosedLoop(ActorSystem<?> system, Supplier<CompletionStage<Reply>> question, Listener<Reply> listener) {
+    public ClosedLoop(ActorSystem<?> system, Supplier<CompletionStage<Reply>> request, Listener<Reply> listener) {
         this.system = system;
-        this.question = question;
+        this.request = request;
         this.listener = listener;
     }
 
@@ -66,7 +67,10 @@ public final class ClosedLoop<Command, Reply> implements Load {
         start(count, Long.MAX_VALUE);
     }
 
-    /** Begins, with {@code count} commands in flight, and sends {@code total} in all, at least as many. */
+    /**
+     * Starts with {@code count} commands in flight, and sends {@code total} overall, which must be at least
+     * {@code count}.
+     */
     public void start(int count, long total) {
         inFlight.set(count);
         toSend.set(total - count);
@@ -75,7 +79,7 @@ public final class ClosedLoop<Command, Reply> implements Load {
         }
     }
 
-    /** Completes when all that was to be sent is answered or has failed. */
+    /** Completes when all commands have been sent and have completed. */
     public CompletableFuture<Void> drained() {
         return drained;
     }
@@ -88,12 +92,13 @@ public final class ClosedLoop<Command, Reply> implements Load {
 
     private void next() {
         long sentNanos = System.nanoTime();
-        // Without an executor the answer would be handed to a new thread each time where there are two cores or fewer.
-        question.get()
-                .whenCompleteAsync((reply, failure) -> ended(sentNanos, reply, failure), system.executionContext());
+        // On two cores or fewer, the default executor would start a thread for each reply.
+        request.get()
+                .whenCompleteAsync(
+                        (reply, failure) -> onCompleted(sentNanos, reply, failure), system.executionContext());
     }
 
-    private void ended(long sentNanos, @Nullable Reply reply, @Nullable Throwable failure) {
+    private void onCompleted(long sentNanos, @Nullable Reply reply, @Nullable Throwable failure) {
         if (reply != null) {
             listener.onReply(sentNanos, reply);
         } else if (failure != null) {

@@ -2,11 +2,11 @@ package org.uitto.laboratory.cluster;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Commands that one client sends and hears the answers of. Runs once. */
+/** A load generator of one client. Single-use. */
 public interface Load {
-    /** Begins, with {@code inFlight} commands in flight, at least one. */
+    /** Starts with {@code inFlight} commands in flight, at least one. */
     void start(int inFlight);
 
-    /** Sends no more. Completes when all that was sent is answered or has failed. */
+    /** Stops sending. Completes when all commands in flight have completed. */
     CompletableFuture<Void> stop();
 }

@@ -18,18 +18,19 @@ import java.util.stream.Stream;
 import org.uitto.tools.server.LoopbackPorts;
 
 /**
- * Nodes in processes of their own, on free ports of this machine, with the settings of {@code config/cluster.conf} and fresh
- * data in a temporary folder. Processes and folder go with {@link #close}, and also when this process ends. Thread-safe.
+ * A cluster of node processes on free ports of this machine, with the settings of {@code config/cluster.conf} and fresh
+ * data in a temporary directory. The processes and the directory are removed by {@link #close}, or when this process
+ * exits. Thread-safe.
  */
 public final class LocalCluster implements AutoCloseable {
-    /** The ids of the nodes, if nothing else is asked for. */
+    /** The default node ids. */
     public static final List<String> NODES = List.of("a", "b", "c");
 
-    /** Where this process has its program from, and each node that was given nothing else. */
+    /** The class path of this process, which is also the default for nodes. */
     public static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
 
-    /** What the Java of every node gets before its own options, such as those with which it starts with less work. */
-    private static final List<String> OPTIONS_OF_ALL = Stream.of(
+    /** The JVM options that precede every node's own, such as options for faster startup. */
+    private static final List<String> COMMON_JAVA_OPTIONS = Stream.of(
                     System.getProperty("uitto-nodes.java-options", "").split(" "))
             .filter(option -> !option.isEmpty())
             .toList();
@@ -37,16 +38,16 @@ public final class LocalCluster implements AutoCloseable {
     private static final int OUTPUT_LINES = 20;
 
     /**
-     * What may differ from one cluster to another.
+     * The options of a cluster.
      *
-     * @param settings lines of HOCON, for each node
+     * @param settings HOCON to add to each node's configuration
      * @param javaOptions for each node's process
      * @param placement where the nodes run
-     * @param joining the ids of further nodes, which know the others only as contact points and are yet to become members; on
-     *     loopback
+     * @param joining the ids of additional nodes on loopback, which are not yet members and know the others only as
+     *     contact points
      */
     public record Options(String settings, List<String> javaOptions, Placement placement, List<String> joining) {
-        /** Nothing differs. */
+        /** The default options. */
         public static final Options NONE = new Options("", List.of());
 
         public Options {
@@ -54,17 +55,17 @@ public final class LocalCluster implements AutoCloseable {
             joining = List.copyOf(joining);
         }
 
-        /** For nodes on loopback. */
+        /** Creates options for nodes on loopback. */
         public Options(String settings, List<String> javaOptions) {
             this(settings, javaOptions, () -> NODES, List.of());
         }
 
-        /** The same for nodes that run elsewhere. */
+        /** Returns these options with a different placement. */
         public Options at(Placement elsewhere) {
             return new Options(settings, javaOptions, elsewhere, joining);
         }
 
-        /** The same with {@code nodes} that are none of the first members. */
+        /** Returns these options with {@code nodes} that are not initial members. */
         public Options withJoining(List<String> nodes) {
             return new Options(settings, javaOptions, placement, nodes);
         }
@@ -75,13 +76,13 @@ public final class LocalCluster implements AutoCloseable {
     private final Path folder;
     private final Map<String, String> contacts = new LinkedHashMap<>();
     private final Map<String, String> pages = new LinkedHashMap<>();
-    /** Where nodes serve clients of etcd or of Redis, whichever they run. */
+    /** The client address of each node's etcd or Redis server. */
     private final Map<String, String> services = new LinkedHashMap<>();
 
     private final Map<String, NodeProcess> processes = new LinkedHashMap<>();
     private final Map<String, String> classPaths = new HashMap<>();
-    private final Thread hook = new Thread(this::end, "cluster-end");
-    private boolean ended;
+    private final Thread hook = new Thread(this::shutDown, "cluster-end");
+    private boolean closed;
 
     private LocalCluster(List<SampleActor> actors, Options options, Path folder) {
         this.actors = List.copyOf(actors);
@@ -89,17 +90,17 @@ public final class LocalCluster implements AutoCloseable {
         this.folder = folder;
     }
 
-    /** A cluster whose nodes run {@code actor}; no process is started yet. */
+    /** Creates a cluster whose nodes run {@code actor}, without starting it. */
     public static LocalCluster create(SampleActor actor) {
         return create(actor, Options.NONE);
     }
 
-    /** A cluster whose nodes run {@code actor}, with some settings of its own; no process is started yet. */
+    /** Creates a cluster with options whose nodes run {@code actor}, without starting it. */
     public static LocalCluster create(SampleActor actor, Options options) {
         return create(List.of(actor), options);
     }
 
-    /** A cluster whose nodes run all of {@code actors}, with some settings of its own; no process is started yet. */
+    /** Creates a cluster with options whose nodes run all of {@code actors}, without starting it. */
     public static LocalCluster create(List<SampleActor> actors, Options options) {
         String names = actors.stream().map(SampleActor::id).collect(Collectors.joining("-"));
         try {
@@ -108,7 +109,7 @@ public final class LocalCluster implements AutoCloseable {
             cluster.writeSettings();
             return cluster;
         } catch (IOException e) {
-            throw new UncheckedIOException("The settings of a cluster can't be written", e);
+            throw new UncheckedIOException("Cannot write the cluster's configuration files", e);
         }
     }
 
@@ -174,7 +175,7 @@ public final class LocalCluster implements AutoCloseable {
                 clientConfig(), client.formatted(points, options.placement().clientHost()));
     }
 
-    /** The ids of the first members. */
+    /** Returns the ids of the initial members. */
     public List<String> nodes() {
         return options.placement().nodes();
     }
@@ -189,27 +190,27 @@ public final class LocalCluster implements AutoCloseable {
                 .collect(Collectors.joining(", "));
     }
 
-    /** The settings of a client of this cluster. */
+    /** Returns the configuration file for clients. */
     public Path clientConfig() {
         return folder.resolve("client.conf");
     }
 
-    /** The settings of {@code node}. */
+    /** Returns the configuration file of {@code node}. */
     public Path configOf(String node) {
         return folder.resolve("node-" + node + ".conf");
     }
 
-    /** Where {@code node} keeps its log and its snapshots. */
+    /** Returns the directory of the log and snapshots of {@code node}. */
     public Path dataOf(String node) {
         return folder.resolve("data").resolve(node);
     }
 
-    /** Where {@code node} keeps its log, if it is in the embedded journal. */
+    /** Returns the embedded journal's directory of {@code node}. */
     public Path journalOf(String node) {
         return dataOf(node).resolve("journal");
     }
 
-    /** What {@code node} says. */
+    /** Returns the file that receives the output of {@code node}. */
     public Path outputOf(String node) {
         return folder.resolve("node-" + node + ".out");
     }
@@ -219,45 +220,45 @@ public final class LocalCluster implements AutoCloseable {
         return Objects.requireNonNull(contacts.get(node), node);
     }
 
-    /** Where {@code node} serves its pages, such as {@code http://127.0.0.1:7361}. */
+    /** Returns the web URL of {@code node}, such as {@code http://127.0.0.1:7361}. */
     public String pages(String node) {
         return "http://" + Objects.requireNonNull(pages.get(node), node);
     }
 
-    /** Where {@code node} serves etcd's API, as {@code host:port}, if it runs that. */
+    /** Returns the {@code host:port} of the etcd server on {@code node}, if it runs one. */
     public String etcd(String node) {
         return Objects.requireNonNull(services.get(node), node);
     }
 
-    /** Where {@code node} serves Redis' clients, as {@code host:port}, if it runs that. */
+    /** Returns the {@code host:port} of the Redis server on {@code node}, if it runs one. */
     public String redis(String node) {
         return Objects.requireNonNull(services.get(node), node);
     }
 
-    /** Starts all first members that don't run. */
+    /** Starts all initial members that are not running. */
     public synchronized void startAll() {
         nodes().forEach(this::start);
     }
 
-    /** Starts {@code node}, unless it runs or this cluster has ended, and returns without waiting for it. */
+    /** Starts {@code node} without waiting for it, unless it is running or the cluster is closed. */
     public synchronized void start(String node) {
-        if (!ended && !isRunning(node)) {
-            NodeProcess.Surroundings surroundings = new NodeProcess.Surroundings(
+        if (!closed && !isRunning(node)) {
+            NodeProcess.LaunchOptions launchOptions = new NodeProcess.LaunchOptions(
                     options.placement().launcher(node),
                     options.placement().environment(node),
-                    Stream.concat(OPTIONS_OF_ALL.stream(), options.javaOptions().stream())
+                    Stream.concat(COMMON_JAVA_OPTIONS.stream(), options.javaOptions().stream())
                             .toList(),
                     classPaths.getOrDefault(node, OWN_CLASS_PATH));
-            processes.put(node, NodeProcess.start(configOf(node), actors, surroundings, outputOf(node)));
+            processes.put(node, NodeProcess.start(configOf(node), actors, launchOptions, outputOf(node)));
         }
     }
 
-    /** Has {@code node} run the program in {@code classPath} from its next start on, such as the jar of another version. */
+    /** Sets the class path for later starts of {@code node}, for example the jar of another version. */
     public synchronized void runFrom(String node, String classPath) {
         classPaths.put(node, classPath);
     }
 
-    /** Ends {@code node} as kill -9 does, if it runs. */
+    /** Kills {@code node} with SIGKILL, if it is running. */
     public synchronized void kill(String node) {
         NodeProcess process = processes.remove(node);
         if (process != null) {
@@ -265,26 +266,29 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Has {@code node} stand still, if it runs, as SIGSTOP does. */
+    /** Pauses {@code node} with SIGSTOP, if it is running. */
     public synchronized void pause(String node) {
         running(node).ifPresent(process -> process.signal("STOP"));
     }
 
-    /** Has {@code node} go on. */
+    /** Resumes {@code node} with SIGCONT. */
     public synchronized void resume(String node) {
         running(node).ifPresent(process -> process.signal("CONT"));
     }
 
-    /** Says a line to {@code node}, if it runs, see {@link org.uitto.laboratory.faults.InducedFaults}. */
-    public synchronized void tell(String node, String line) {
-        running(node).ifPresent(process -> process.tell(line));
+    /**
+     * Writes a line to the standard input of {@code node}, if it is running; see
+     * {@link org.uitto.laboratory.faults.InducedFaults}.
+     */
+    public synchronized void sendLine(String node, String line) {
+        running(node).ifPresent(process -> process.sendLine(line));
     }
 
     private Optional<NodeProcess> running(String node) {
         return Optional.ofNullable(processes.get(node)).filter(NodeProcess::isAlive);
     }
 
-    /** Asks the node to stop in an orderly way, without waiting for it. */
+    /** Starts a graceful shutdown of the node, without waiting for it. */
     public synchronized void stop(String node) {
         NodeProcess process = processes.get(node);
         if (process != null) {
@@ -292,14 +296,14 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Has the node stop in an orderly way, and waits until it has. */
+    /** Shuts the node down gracefully and waits until it has exited. */
     public void stopAndWait(String node) {
         ProcessHandle process = ProcessHandle.of(pid(node)).orElseThrow();
         stop(node);
         process.onExit().join();
     }
 
-    /** Whether the process of {@code node} is there. */
+    /** Returns whether the process of {@code node} is alive. */
     public synchronized boolean isRunning(String node) {
         NodeProcess process = processes.get(node);
         return process != null && process.isAlive();
@@ -311,16 +315,16 @@ public final class LocalCluster implements AutoCloseable {
         return process == null ? 0 : process.pid();
     }
 
-    /** The processor time that the nodes which run now have used together. */
+    /** Returns the total CPU time of the running nodes. */
     public synchronized Duration cpuTime() {
         return processes.values().stream().map(NodeProcess::cpuTime).reduce(Duration.ZERO, Duration::plus);
     }
 
-    /** The last lines that each node has said, to find out what went wrong. */
-    public String lastWords() {
+    /** Returns the last lines of each node's output, for diagnosing a failure. */
+    public String lastOutput() {
         StringBuilder text = new StringBuilder();
         for (String node : all()) {
-            text.append("--- the last words of node ").append(node).append(System.lineSeparator());
+            text.append("--- last output of node ").append(node).append(System.lineSeparator());
             lastLinesOf(outputOf(node)).forEach(line -> text.append(line).append(System.lineSeparator()));
         }
         return text.toString();
@@ -335,23 +339,23 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Whether it was closed, or this process is ending. */
-    public synchronized boolean hasEnded() {
-        return ended;
+    /** Returns whether the cluster is closed, or this process is exiting. */
+    public synchronized boolean isClosed() {
+        return closed;
     }
 
     @Override
     public void close() {
-        end();
+        shutDown();
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // This process is ending: the hook has run or will.
+            // The JVM is shutting down, so the hook has run or will run.
         }
     }
 
-    private synchronized void end() {
-        ended = true;
+    private synchronized void shutDown() {
+        closed = true;
         processes.values().forEach(NodeProcess::kill);
         processes.clear();
         options.placement().close();
@@ -369,7 +373,7 @@ public final class LocalCluster implements AutoCloseable {
                 Files.deleteIfExists(file);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("The folder " + folder + " can't be deleted", e);
+            throw new UncheckedIOException("Cannot delete the directory " + folder, e);
         }
     }
 }

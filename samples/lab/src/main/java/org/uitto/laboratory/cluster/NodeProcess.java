@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node that runs in a process of its own, with this process's Java. It ends with this process: its standard
- * input is a pipe that nothing is written to.
+ * A node in a child process, on the same Java runtime. It exits with this process, because its standard input is a pipe
+ * that then closes.
  */
 final class NodeProcess {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
@@ -29,16 +29,16 @@ final class NodeProcess {
     }
 
     /**
-     * What a node's process is started in.
+     * The options for launching a node's process.
      *
-     * @param launcher what its command line is put behind
-     * @param environment what its environment has more than that of this process
-     * @param javaOptions of its Java
-     * @param classPath where its program is
+     * @param launcher a prefix for the command line
+     * @param environment additional environment variables
+     * @param javaOptions the JVM options
+     * @param classPath the class path
      */
-    record Surroundings(
+    record LaunchOptions(
             List<String> launcher, Map<String, String> environment, List<String> javaOptions, String classPath) {
-        Surroundings {
+        LaunchOptions {
             launcher = List.copyOf(launcher);
             environment = Map.copyOf(environment);
             javaOptions = List.copyOf(javaOptions);
@@ -48,15 +48,15 @@ final class NodeProcess {
     /**
      * Starts a node.
      *
-     * @param output what the node says is appended here
+     * @param output the file to which its output is appended
      */
-    static NodeProcess start(Path config, List<SampleActor> actors, Surroundings surroundings, Path output) {
-        List<String> command = new ArrayList<>(surroundings.launcher());
+    static NodeProcess start(Path config, List<SampleActor> actors, LaunchOptions options, Path output) {
+        List<String> command = new ArrayList<>(options.launcher());
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(surroundings.javaOptions());
+        command.addAll(options.javaOptions());
         command.addAll(List.of(
                 "-cp",
-                surroundings.classPath(),
+                options.classPath(),
                 MAIN,
                 "node",
                 "--end-with-parent",
@@ -69,10 +69,10 @@ final class NodeProcess {
             ProcessBuilder builder = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(file));
-            builder.environment().putAll(surroundings.environment());
+            builder.environment().putAll(options.environment());
             return new NodeProcess(builder.start());
         } catch (IOException e) {
-            throw new UncheckedIOException("A node can't be started with " + command, e);
+            throw new UncheckedIOException("Cannot start a node with " + command, e);
         }
     }
 
@@ -84,18 +84,18 @@ final class NodeProcess {
         return process.isAlive();
     }
 
-    /** Says {@code line} to the process, on its standard input; to nobody if it is gone. */
-    void tell(String line) {
+    /** Writes {@code line} to the process's standard input; does nothing if it has exited. */
+    void sendLine(String line) {
         try {
             OutputStream input = process.getOutputStream();
             input.write((line + "\n").getBytes(StandardCharsets.UTF_8));
             input.flush();
         } catch (IOException e) {
-            LOG.debug("The process {} does not hear \"{}\"", process.pid(), line, e);
+            LOG.debug("Cannot send process {} the line \"{}\"", process.pid(), line, e);
         }
     }
 
-    /** Has the system send the process a signal, such as {@code STOP}. */
+    /** Sends the process a signal, such as {@code STOP}. */
     void signal(String name) {
         try {
             new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
@@ -105,22 +105,23 @@ final class NodeProcess {
                     .onExit()
                     .join();
         } catch (IOException e) {
-            throw new UncheckedIOException("The command kill can't be run", e);
+            throw new UncheckedIOException("Cannot run the kill command", e);
         }
     }
 
-    /** Asks the process to end, as SIGTERM does. */
+    /** Sends SIGTERM. */
     void stop() {
-        process.toHandle().destroy(); // Of the process itself this would close the pipe too, which ends it at once.
+        process.toHandle()
+                .destroy(); // Process.destroy would also close the pipe, which makes the node exit immediately.
     }
 
-    /** Ends the process as kill -9 does, and waits until it is gone. */
+    /** Sends SIGKILL and waits until the process has exited. */
     void kill() {
         process.destroyForcibly();
         process.onExit().join();
     }
 
-    /** The processor time that the process has used so far; zero if that is not known. */
+    /** Returns the process's CPU time so far; zero if it is unknown. */
     Duration cpuTime() {
         return process.info().totalCpuDuration().orElse(Duration.ZERO);
     }

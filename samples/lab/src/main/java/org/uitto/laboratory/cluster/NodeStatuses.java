@@ -16,10 +16,10 @@ import org.uitto.Raft;
 import org.uitto.node.Contact;
 import org.uitto.replicated.ReplicaStatus;
 
-/** What the nodes of a cluster say of their groups when a client asks them. */
+/** Queries the nodes of a cluster for the status of their groups. */
 public final class NodeStatuses {
-    /** Of a node that is up. It may have just begun, and not hear the question. */
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(2);
+    /** Short, because a node that has just started may miss the request. */
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
 
     private final ActorSystem<?> client;
     private final LocalCluster cluster;
@@ -29,29 +29,29 @@ public final class NodeStatuses {
         this.cluster = cluster;
     }
 
-    /** What {@code node} says of all its groups; empty while it is not up. */
+    /** Returns the status of all groups of {@code node}; empty if it is not up. */
     public Optional<NodeStatus> of(String node) throws InterruptedException {
-        return answer(node, () -> askForAll(node));
+        return query(node, () -> askForAll(node));
     }
 
     private CompletionStage<NodeStatus> askForAll(String node) {
-        return Raft.get(client).operations().statuses(cluster.contact(node), ANSWER_WITHIN);
+        return Raft.get(client).operations().statuses(cluster.contact(node), REPLY_TIMEOUT);
     }
 
-    private <T> Optional<T> answer(String node, Supplier<CompletionStage<T>> question) throws InterruptedException {
+    private <T> Optional<T> query(String node, Supplier<CompletionStage<T>> request) throws InterruptedException {
         if (!isListening(node)) {
             return Optional.empty();
         }
         try {
-            return Optional.of(question.get().toCompletableFuture().get());
+            return Optional.of(request.get().toCompletableFuture().get());
         } catch (ExecutionException e) {
             return Optional.empty();
         }
     }
 
     private boolean isListening(String node) {
-        Contact contact = Contact.parse(cluster.contact(node)).orElseThrow();
-        try (Socket connected = new Socket(contact.host(), contact.port())) {
+        Contact address = Contact.parse(cluster.contact(node)).orElseThrow();
+        try (Socket connected = new Socket(address.host(), address.port())) {
             return connected.isConnected();
         } catch (IOException e) {
             return false;
@@ -59,45 +59,46 @@ public final class NodeStatuses {
     }
 
     /**
-     * Asks {@code node} again and again until it is as it should be.
+     * Polls {@code node} until its status satisfies {@code condition}.
      *
-     * @throws TimeoutException if that takes longer than {@code within}; it has the last words of all nodes
+     * @throws TimeoutException after {@code timeout}, with the last output of all nodes
      */
-    public void await(String node, Duration lookEvery, Duration within, Predicate<NodeStatus> isWell)
+    public void await(String node, Duration pollInterval, Duration timeout, Predicate<NodeStatus> condition)
             throws InterruptedException, TimeoutException {
-        await(node, () -> askForAll(node), lookEvery, within, isWell);
+        await(node, () -> askForAll(node), pollInterval, timeout, condition);
     }
 
     /**
-     * Asks {@code node} again and again until its replica of {@code group} is as it should be.
+     * Polls {@code node} until its replica of {@code group} satisfies {@code condition}.
      *
-     * @throws TimeoutException if that takes longer than {@code within}; it has the last words of all nodes
+     * @throws TimeoutException after {@code timeout}, with the last output of all nodes
      */
-    public void await(String node, String group, Duration lookEvery, Duration within, Predicate<ReplicaStatus> isWell)
+    public void await(
+            String node, String group, Duration pollInterval, Duration timeout, Predicate<ReplicaStatus> condition)
             throws InterruptedException, TimeoutException {
         Raft raft = Raft.get(client);
         await(
                 node,
-                () -> raft.operations().status(group, cluster.contact(node), ANSWER_WITHIN),
-                lookEvery,
-                within,
-                isWell);
+                () -> raft.operations().status(group, cluster.contact(node), REPLY_TIMEOUT),
+                pollInterval,
+                timeout,
+                condition);
     }
 
     private <T> void await(
             String node,
-            Supplier<CompletionStage<T>> question,
-            Duration lookEvery,
-            Duration within,
-            Predicate<T> isWell)
+            Supplier<CompletionStage<T>> request,
+            Duration pollInterval,
+            Duration timeout,
+            Predicate<T> condition)
             throws InterruptedException, TimeoutException {
-        long deadlineNanos = System.nanoTime() + within.toNanos();
-        while (answer(node, question).filter(isWell).isEmpty()) {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        while (query(node, request).filter(condition).isEmpty()) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                throw new TimeoutException("node " + node + " did not get ready within " + within.toSeconds() + " s\n"
-                        + cluster.lastWords());
+                throw new TimeoutException("node " + node + " did not get ready within " + timeout.toSeconds() + " s\n"
+                        + cluster.lastOutput());
             }
-            TimeUnit.NANOSECONDS.sleep(lookEvery.toNanos());
+            TimeUnit.NANOSECONDS.sleep(pollInterval.toNanos());
         }
     }
 }

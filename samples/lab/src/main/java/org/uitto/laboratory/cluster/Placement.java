@@ -3,7 +3,7 @@ package org.uitto.laboratory.cluster;
 import java.util.List;
 import java.util.Map;
 
-/** Where the nodes of a cluster run: on loopback, or on hosts that somebody has made for them on this machine. */
+/** The hosts on which a cluster's nodes run: loopback, or virtual hosts on this machine. */
 public interface Placement {
     /** The address of loopback. */
     String LOOPBACK_HOST = "127.0.0.1";
@@ -16,21 +16,23 @@ public interface Placement {
         return LOOPBACK_HOST;
     }
 
-    /** The address that clients have, for the nodes to answer to. */
+    /** Returns the clients' address, to which the nodes reply. */
     default String clientHost() {
         return LOOPBACK_HOST;
     }
 
-    /** What the command line of {@code node} is put behind: a command that becomes what follows it. */
+    /** Returns a prefix for the command line of {@code node}: a command that execs its arguments. */
     default List<String> launcher(String node) {
         return List.of();
     }
 
-    /** What the environment of {@code node} has more than that of this process. */
+    /** Returns additional environment variables for {@code node}. */
     default Map<String, String> environment(String node) {
         return Map.of();
     }
 
-    /** Takes away what was made. Called once or more when the nodes are gone, before their folders are deleted. */
+    /**
+     * Releases all resources. Called at least once after the nodes have exited, before their directories are deleted.
+     */
     default void close() {}
 }

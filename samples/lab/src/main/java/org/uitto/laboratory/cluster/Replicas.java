@@ -10,52 +10,52 @@ import org.uitto.Raft;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus.Role;
 
-/** How the replicas of a cluster stand, as they said when they were asked together. */
+/** The statuses of a group's replicas, from one round of queries. */
 public final class Replicas {
     private final int nodeCount;
     private final Map<String, ReplicaStatus> statuses;
 
-    /** @param statuses of those that answered */
+    /** @param statuses of the nodes that replied */
     Replicas(int nodeCount, Map<String, ReplicaStatus> statuses) {
         this.nodeCount = nodeCount;
         this.statuses = Map.copyOf(statuses);
     }
 
-    /** Nobody was asked yet. */
+    /** Returns the state before any query. */
     public static Replicas unknown() {
         return new Replicas(1, Map.of());
     }
 
-    /** Asks every node of {@code cluster}; one that does not answer within {@code timeout} is left out. */
+    /** Queries every node of {@code cluster}; a node that does not reply within {@code timeout} is omitted. */
     public static CompletableFuture<Replicas> ask(
             ActorSystem<?> client, LocalCluster cluster, SampleActor actor, Duration timeout) {
-        Map<String, CompletableFuture<ReplicaStatus>> asked = new HashMap<>();
+        Map<String, CompletableFuture<ReplicaStatus>> pending = new HashMap<>();
         for (String node : cluster.nodes()) {
-            asked.put(
+            pending.put(
                     node,
                     Raft.get(client)
                             .operations()
                             .status(actor.id(), cluster.contact(node), timeout)
                             .toCompletableFuture());
         }
-        return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
+        return CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new))
                 .handle((done, failure) -> {
-                    Map<String, ReplicaStatus> answered = new HashMap<>();
-                    asked.forEach((node, answer) -> {
-                        if (!answer.isCompletedExceptionally()) {
-                            answered.put(node, answer.join());
+                    Map<String, ReplicaStatus> replied = new HashMap<>();
+                    pending.forEach((node, reply) -> {
+                        if (!reply.isCompletedExceptionally()) {
+                            replied.put(node, reply.join());
                         }
                     });
-                    return new Replicas(cluster.nodes().size(), answered);
+                    return new Replicas(cluster.nodes().size(), replied);
                 });
     }
 
-    /** What {@code node} said, if it answered. */
+    /** Returns the status of {@code node}, if it replied. */
     public Optional<ReplicaStatus> of(String node) {
         return Optional.ofNullable(statuses.get(node));
     }
 
-    /** The node that leads the highest term that anyone leads. */
+    /** Returns the leader with the highest term. */
     public Optional<String> leader() {
         return statuses.entrySet().stream()
                 .filter(status -> status.getValue().group().role() == Role.LEADER)
@@ -65,14 +65,14 @@ public final class Replicas {
                 .map(Map.Entry::getKey);
     }
 
-    /** How often the disks of all that answered have made something of the group durable, each time with an fsync. */
+    /** Returns the total number of fsyncs for the group on the nodes that replied. */
     public long diskWrites() {
         return statuses.values().stream()
                 .mapToLong(status -> status.group().disk().writeCount())
                 .sum();
     }
 
-    /** Whether all nodes answered, and all agree who leads which term: every one of them can be spared. */
+    /** Returns whether all nodes replied and agree on the leader and term, so that any one of them may be lost. */
     public boolean areComplete() {
         Optional<ReplicaStatus> leader = leader().flatMap(this::of);
         return leader.isPresent()
@@ -85,7 +85,7 @@ public final class Replicas {
                                                 .equals(leader.get().group().leader()));
     }
 
-    /** Whether all nodes answered, and all have applied the same entries. */
+    /** Returns whether all nodes replied and have the same applied index. */
     public boolean haveAppliedTheSame() {
         return statuses.size() == nodeCount
                 && statuses.values().stream()
@@ -95,7 +95,7 @@ public final class Replicas {
                         == 1;
     }
 
-    /** Whether all nodes answered, and their states are the same, by their checksums. */
+    /** Returns whether all nodes replied and have the same state checksum. */
     public boolean haveSameState() {
         return statuses.size() == nodeCount
                 && statuses.values().stream()

@@ -15,21 +15,21 @@ import org.uitto.samples.kv.KeyedStore;
 
 /** The replicated actors that a node of the samples can run. */
 public enum SampleActor {
-    /** A number to add to. */
+    /** A counter. */
     COUNTER(Counter.NAME) {
         @Override
         public void start(Raft raft, Config settings) {
             raft.start(ReplicatedActor.of(Counter.NAME, Counter::new));
         }
     },
-    /** Bytes to count. */
+    /** An append log that counts bytes. */
     LEDGER(AppendLog.NAME) {
         @Override
         public void start(Raft raft, Config settings) {
             raft.start(ReplicatedActor.of(AppendLog.NAME, AppendLog::new));
         }
     },
-    /** As many groups of bytes to count as {@code uitto-ledgers.count} says, {@code ledger-0} and so on. */
+    /** {@code uitto-ledgers.count} append logs, named {@code ledger-0} and so on. */
     LEDGERS(AppendLog.NAME + "-0") {
         @Override
         public void start(Raft raft, Config settings) {
@@ -38,53 +38,53 @@ public enum SampleActor {
             }
         }
     },
-    /** Texts under keys. */
+    /** A key-value store of strings. */
     KV(KeyedStore.NAME) {
         @Override
         public void start(Raft raft, Config settings) {
             raft.start(ReplicatedActor.of(KeyedStore.NAME, KeyedStore::new));
         }
     },
-    /** Bytes to keep: a state as large as one likes. */
+    /** A store of blobs, with an arbitrarily large state. */
     HOARD(LargeStore.NAME) {
         @Override
         public void start(Raft raft, Config settings) {
             raft.start(ReplicatedActor.of(LargeStore.NAME, LargeStore::new));
         }
     },
-    /** Accounts, as many as one likes. */
+    /** Bank accounts, as entities. */
     ACCOUNTS(Account.KEY.group()) {
         @Override
         public void start(ActorSystem<?> system) {
             ClusterSharding.get(system).init(Entity.of(Account.KEY, context -> new Account(context.getEntityId())));
         }
     },
-    /** Bytes to keep, in as many places as one likes. */
+    /** Entities that each store a small payload. */
     LEAVES(TextEntity.KEY.group()) {
         @Override
         public void start(ActorSystem<?> system) {
             ClusterSharding.get(system).init(Entity.of(TextEntity.KEY, context -> new TextEntity()));
         }
     },
-    /** What etcd's clients talk to. */
+    /** The etcd server. */
     ETCD("etcd") {
         @Override
         public void start(ActorSystem<?> system) {
-            // Started together with its API, by whoever serves that.
+            // The etcd server starts the replica.
         }
     },
-    /** What Redis' clients talk to. */
+    /** The Redis server. */
     REDIS("redis") {
         @Override
         public void start(ActorSystem<?> system) {
-            // Started together with what serves them, by whoever does.
+            // The Redis server starts the replicas.
         }
     },
-    /** Rooms to talk in, with their page. */
+    /** Chat rooms, with a web page. */
     CHAT("chat-rooms") {
         @Override
         public void start(Raft raft, Config settings) {
-            // Its actors are started together with its page, by whoever serves that.
+            // The chat's web server starts the replicas.
         }
     };
 
@@ -99,12 +99,12 @@ public enum SampleActor {
         return id;
     }
 
-    /** Runs this node's replica. */
+    /** Starts this node's replica. */
     public void start(ActorSystem<?> system) {
         start(Raft.get(system), system.settings().config());
     }
 
-    /** Runs this node's replica, on a node with these {@code settings}, unless it hosts entities: these need all of their system. */
+    /** Starts this node's replica with {@code settings}. Not supported for entities, which need the actor system. */
     public void start(Raft raft, Config settings) {
         throw new UnsupportedOperationException(id + " is started with its actor system");
     }

@@ -8,11 +8,11 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The options for Java that {@code config/small-machine.options} advises. */
+/** The JVM options recommended in {@code config/small-machine.options}. */
 public final class SmallMachine {
     private SmallMachine() {}
 
-    /** Those, and behind them {@code more}. */
+    /** Returns the recommended options followed by {@code more}. */
     public static List<String> javaOptions(String... more) {
         try {
             Stream<String> advised = Resources.readLines(

@@ -24,21 +24,22 @@ import org.uitto.tools.web.WebAddress;
 /** One run of the demo. */
 final class Demo {
     /**
-     * What to do.
+     * The parameters of a run.
      *
      * @param seconds how long to write
-     * @param killEverySeconds how often to kill the leader; 0 is never
-     * @param inFlight how many commands the client has under way
-     * @param exactly how many additions to make instead of writing for a time, each of which must count once; 0 for none
+     * @param killEverySeconds the interval between leader kills; 0 for none
+     * @param inFlight the number of commands in flight
+     * @param exactly the number of additions to make instead of writing for a fixed time, each of which must count
+     *     once; 0 for none
      * @param stay whether to write until Enter is pressed instead
      */
     record Plan(int seconds, int killEverySeconds, int inFlight, long exactly, boolean stay) {}
 
-    private static final Duration OBSERVE_EVERY = Duration.ofMillis(100);
-    private static final Duration ANSWER_WITHIN = Duration.ofMillis(500);
-    private static final Duration COMMAND_WITHIN = Duration.ofSeconds(30);
-    private static final Duration SETTLE_WITHIN = Duration.ofMinutes(2);
-    private static final Duration AWAY_AT_MOST = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration MAX_DOWNTIME = Duration.ofSeconds(5);
     private static final long SHOW_LIVE_NANOS = Duration.ofMillis(250).toNanos();
     private static final long SHOW_PLAIN_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -47,7 +48,7 @@ final class Demo {
     private final Tally tally = new Tally();
     private long startNanos = System.nanoTime();
 
-    // What the next look at the cluster goes by.
+    // The state that each poll updates.
     private Replicas replicas = Replicas.unknown();
     private Optional<String> victim = Optional.empty();
     private long killedAtNanos;
@@ -60,28 +61,28 @@ final class Demo {
         this.screen = screen;
     }
 
-    /** Whether all went well. */
+    /** Runs the demo and returns whether the verdict is ok. */
     boolean run() throws InterruptedException {
         WebAddress page = new WebAddress("127.0.0.1", LoopbackPorts.one());
         try (LocalCluster cluster = DemoPages.newCluster(page)) {
-            ManualFaults mischief = new ManualFaults(cluster);
+            ManualFaults faults = new ManualFaults(cluster);
             screen.say("Three nodes, each in a process of its own with a log on disk, and a client with "
                     + plan.inFlight() + " commands in flight.");
             cluster.startAll();
             ActorSystem<Void> client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
             try {
-                Verdict verdict = run(cluster, client, mischief, page);
+                Verdict verdict = run(cluster, client, faults, page);
                 if (!verdict.isOk()) {
-                    screen.say(cluster.lastWords());
+                    screen.say(cluster.lastOutput());
                 }
                 screen.say(verdict.toString());
                 return verdict.isOk();
             } catch (TimeoutException e) {
-                if (cluster.hasEnded()) {
+                if (cluster.isClosed()) {
                     screen.say("verdict: none, the demo was interrupted");
                     return false;
                 }
-                screen.say(cluster.lastWords());
+                screen.say(cluster.lastOutput());
                 screen.say("verdict: failed because=\"" + e.getMessage() + "\"");
                 return false;
             } finally {
@@ -90,26 +91,26 @@ final class Demo {
         }
     }
 
-    private Verdict run(LocalCluster cluster, ActorSystem<Void> client, ManualFaults mischief, WebAddress page)
+    private Verdict run(LocalCluster cluster, ActorSystem<Void> client, ManualFaults faults, WebAddress page)
             throws InterruptedException, TimeoutException {
-        await(cluster, client, "the nodes did not find a leader", () -> replicas.areComplete());
+        await(cluster, client, "the nodes did not elect a leader", () -> replicas.areComplete());
         startNanos = System.nanoTime();
         screen.event(0, "ready: " + replicas.leader().orElse("nobody") + " leads");
-        DemoPages.serve(client, page, cluster, mischief);
-        screen.say("The cluster at work, with buttons:  " + page.url() + "/cluster/");
-        screen.say("A chat on the same nodes:           " + cluster.pages("a") + "/chat/");
+        DemoPages.serve(client, page, cluster, faults);
+        screen.say("The cluster page, with fault buttons:  " + page.url() + "/cluster/");
+        screen.say("A chat on the same nodes:              " + cluster.pages("a") + "/chat/");
         if (plan.stay()) {
-            screen.say("Enter ends it.");
+            screen.say("Press Enter to stop.");
         }
         ActorRef<Counter.Command> counter = Raft.get(client).ref(Counter.Command.class, Counter.NAME);
         ClosedLoop<Counter.Command, Counter.Value> writer =
-                new ClosedLoop<>(client, counter, replyTo -> new Counter.Add(1, replyTo), COMMAND_WITHIN, tally);
+                new ClosedLoop<>(client, counter, replyTo -> new Counter.Add(1, replyTo), COMMAND_TIMEOUT, tally);
         writer.start(plan.inFlight(), plan.exactly() > 0 ? plan.exactly() : Long.MAX_VALUE);
-        write(cluster, client, mischief);
-        screen.event(seconds(), "the client stops; what is under way ends");
-        join(writer.stop(), "the client's last commands did not end");
+        write(cluster, client, faults);
+        screen.event(seconds(), "stopping the client; waiting for commands in flight");
+        join(writer.stop(), "the client's last commands did not complete");
         long value = join(
-                        AskPattern.ask(counter, Counter.Get::new, COMMAND_WITHIN, client.scheduler())
+                        AskPattern.ask(counter, Counter.Get::new, COMMAND_TIMEOUT, client.scheduler())
                                 .toCompletableFuture(),
                         "the counter could not be read")
                 .value();
@@ -124,44 +125,48 @@ final class Demo {
                 : Verdict.of(tally, value, replicas.haveSameState());
     }
 
-    /** Lets the client write and the leaders die, until it is time to end and no failover is under way. */
-    private void write(LocalCluster cluster, ActorSystem<Void> client, ManualFaults mischief)
+    /** Kills leaders while the client writes, until the run is over and no failover is in progress. */
+    private void write(LocalCluster cluster, ActorSystem<Void> client, ManualFaults faults)
             throws InterruptedException, TimeoutException {
         long killNanos = startNanos + TimeUnit.SECONDS.toNanos(plan.killEverySeconds());
-        BooleanSupplier isOver = end(cluster);
-        while (!isOver.getAsBoolean()) {
-            look(cluster, client);
-            mischief.news().forEach(news -> screen.event(seconds(), news));
+        BooleanSupplier shouldStop = stopCondition(cluster);
+        while (!shouldStop.getAsBoolean()) {
+            poll(cluster, client);
+            faults.news().forEach(news -> screen.event(seconds(), news));
             if (plan.killEverySeconds() > 0
                     && System.nanoTime() - killNanos >= 0
                     && victim.isEmpty()
-                    && mischief.isMended()
+                    && faults.isMended()
                     && replicas.areComplete()) {
                 kill(cluster, replicas.leader().orElseThrow());
                 killNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(plan.killEverySeconds());
             }
         }
-        mischief.end();
+        faults.end();
         boolean writesOn = plan.exactly() == 0;
         if (writesOn && plan.killEverySeconds() > 0 && killedAtNanos == 0 && System.nanoTime() - killNanos >= 0) {
-            // The first kill is due, and was put off all the time: on a busy machine nodes answer late.
-            await(cluster, client, "the nodes were never well enough to lose one", () -> replicas.areComplete());
+            // The first kill is overdue: on a busy machine, slow status replies can postpone it for the whole run.
+            await(
+                    cluster,
+                    client,
+                    "the cluster never became healthy enough to kill a node",
+                    () -> replicas.areComplete());
             kill(cluster, replicas.leader().orElseThrow());
         }
         await(
                 cluster,
                 client,
-                "the last failover did not end",
+                "the last failover did not complete",
                 () -> !(writesOn && tally.isFailingOver()) && victim.isEmpty());
     }
 
-    /** Whether it is time to end: by Enter, by what was done, or by the clock. */
-    private BooleanSupplier end(LocalCluster cluster) {
+    /** Returns the stop condition: Enter, the number of additions, or the time. */
+    private BooleanSupplier stopCondition(LocalCluster cluster) {
         if (plan.exactly() > 0) {
             return () -> tally.counts().total() >= plan.exactly();
         } else if (plan.stay()) {
             CompletableFuture<Void> entered = Screen.enter();
-            return () -> entered.isDone() || cluster.hasEnded();
+            return () -> entered.isDone() || cluster.isClosed();
         }
         long endNanos = startNanos + TimeUnit.SECONDS.toNanos(plan.seconds());
         return () -> System.nanoTime() - endNanos >= 0;
@@ -177,11 +182,11 @@ final class Demo {
         screen.event(seconds(), "kill -9 " + pid + ": " + leader + ", the leader of term " + term);
     }
 
-    /** Looks at the cluster, shows it, and brings back who was killed once the others have gone on. */
-    private void look(LocalCluster cluster, ActorSystem<Void> client) throws InterruptedException, TimeoutException {
-        CompletableFuture<Replicas> asked = Replicas.ask(client, cluster, SampleActor.COUNTER, ANSWER_WITHIN);
-        TimeUnit.NANOSECONDS.sleep(OBSERVE_EVERY.toNanos());
-        replicas = join(asked, "the nodes could not be asked how they are");
+    /** Polls and displays the cluster, and restarts the killed node once the failover is complete. */
+    private void poll(LocalCluster cluster, ActorSystem<Void> client) throws InterruptedException, TimeoutException {
+        CompletableFuture<Replicas> pending = Replicas.ask(client, cluster, SampleActor.COUNTER, STATUS_TIMEOUT);
+        TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
+        replicas = join(pending, "the status of the nodes could not be queried");
         if (tally.failovers().size() > failoversShown) {
             Duration took = tally.failovers().get(failoversShown++);
             screen.event(
@@ -189,13 +194,13 @@ final class Demo {
                     "failover took " + took.toMillis() + " ms"
                             + replicas.leader().map(id -> ": " + id + " leads").orElse(""));
         }
-        bringBack(cluster);
+        restartVictim(cluster);
         show();
     }
 
-    private void bringBack(LocalCluster cluster) {
-        boolean awayTooLong = System.nanoTime() - killedAtNanos > AWAY_AT_MOST.toNanos();
-        if (victim.isPresent() && (!tally.isFailingOver() || awayTooLong)) {
+    private void restartVictim(LocalCluster cluster) {
+        boolean isDownTooLong = System.nanoTime() - killedAtNanos > MAX_DOWNTIME.toNanos();
+        if (victim.isPresent() && (!tally.isFailingOver() || isDownTooLong)) {
             String node = victim.get();
             cluster.start(node);
             victim = Optional.empty();
@@ -215,31 +220,31 @@ final class Demo {
         }
     }
 
-    private void await(LocalCluster cluster, ActorSystem<Void> client, String otherwise, BooleanSupplier condition)
+    private void await(LocalCluster cluster, ActorSystem<Void> client, String failureMessage, BooleanSupplier condition)
             throws InterruptedException, TimeoutException {
-        long deadlineNanos = System.nanoTime() + SETTLE_WITHIN.toNanos();
+        long deadlineNanos = System.nanoTime() + SETTLE_TIMEOUT.toNanos();
         do {
-            look(cluster, client);
+            poll(cluster, client);
             Optional<String> lost = LocalCluster.NODES.stream()
                     .filter(node -> !cluster.isRunning(node) && !victim.equals(Optional.of(node)))
                     .findFirst();
             if (lost.isPresent()) {
-                throw new TimeoutException("the process of node " + lost.get() + " ended by itself");
+                throw new TimeoutException("the process of node " + lost.get() + " exited unexpectedly");
             } else if (System.nanoTime() - deadlineNanos > 0) {
-                throw new TimeoutException(otherwise + " within " + SETTLE_WITHIN.toSeconds() + " s");
+                throw new TimeoutException(failureMessage + " within " + SETTLE_TIMEOUT.toSeconds() + " s");
             }
         } while (!condition.getAsBoolean());
     }
 
-    private static <T> T join(CompletableFuture<T> future, String otherwise)
+    private static <T> T join(CompletableFuture<T> future, String failureMessage)
             throws InterruptedException, TimeoutException {
         try {
-            return future.get(SETTLE_WITHIN.toSeconds(), TimeUnit.SECONDS);
+            return future.get(SETTLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-            throw (TimeoutException) new TimeoutException(otherwise + ": " + e.getCause()).initCause(e);
+            throw (TimeoutException) new TimeoutException(failureMessage + ": " + e.getCause()).initCause(e);
         } catch (TimeoutException e) {
             throw (TimeoutException)
-                    new TimeoutException(otherwise + " within " + SETTLE_WITHIN.toSeconds() + " s").initCause(e);
+                    new TimeoutException(failureMessage + " within " + SETTLE_TIMEOUT.toSeconds() + " s").initCause(e);
         }
     }
 

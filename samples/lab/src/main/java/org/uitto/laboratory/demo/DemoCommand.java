@@ -15,9 +15,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "demo",
         description =
-                "Starts three nodes with fresh data, keeps a client writing, and kills the leader with -9 again and"
-                        + " again. Serves a page of the cluster, with buttons to kill and cut nodes, and a chat. Ends with a verdict: every addition that was acknowledged must be there, no other than"
-                        + " those whose outcome is unknown may be, and the replicas must be alike.")
+                "Starts three nodes with fresh data, keeps a client writing, and repeatedly kills the leader with -9."
+                        + " Serves a cluster page, with buttons to kill and partition nodes, and a chat. Ends with a verdict: the counter must include every acknowledged addition and no others except"
+                        + " those with an unknown outcome, and the replicas must be identical.")
 public final class DemoCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -29,20 +29,21 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--kill-every",
             defaultValue = "5",
             paramLabel = "SECONDS",
-            description = "How often to kill the leader; put off while a node is missing. 0 is never. Default:"
+            description = "Interval between leader kills, postponed while a node is down; 0 for no kills. Default:"
                     + " ${DEFAULT-VALUE}.")
     private int killEvery = 5;
 
     @Option(
             names = "--in-flight",
             paramLabel = "COUNT",
-            description = "How many commands the client has under way at a time. Default: 64; 1 with --stay.")
+            description = "The number of commands in flight. Default: 64; 1 with --stay.")
     private @Nullable Integer inFlight;
 
     @Option(
             names = "--stay",
-            description = "Goes on until Enter is pressed, or Ctrl-C, and kills nobody by itself: for the page with its"
-                    + " buttons.")
+            description =
+                    "Runs until Enter or Ctrl-C is pressed, without automatic kills, so that you can use the page's"
+                            + " buttons.")
     private boolean stay;
 
     @Option(
@@ -53,28 +54,28 @@ public final class DemoCommand implements Callable<Integer> {
                     + " once.")
     private long exactly;
 
-    @Option(names = "--plain", description = "Plain lines, also in a terminal.")
+    @Option(names = "--plain", description = "Prints plain lines, even in a terminal.")
     private boolean plain;
 
     @Override
     public Integer call() throws InterruptedException {
         atLeast("--seconds", seconds, 1);
         atLeast("--kill-every", killEvery, 0);
-        int underWay = inFlight != null ? inFlight : stay ? 1 : 64;
-        atLeast("--in-flight", underWay, 1);
+        int inFlightCount = inFlight != null ? inFlight : stay ? 1 : 64;
+        atLeast("--in-flight", inFlightCount, 1);
         atLeast("--exactly", exactly, 0);
         if (exactly > 0) {
-            atLeast("--exactly", exactly, underWay);
+            atLeast("--exactly", exactly, inFlightCount);
         }
         Screen screen = new Screen(spec.commandLine().getOut(), !plain && Terminal.isThere(), Colours.inOutput());
-        return new Demo(new Demo.Plan(seconds, stay ? 0 : killEvery, underWay, exactly, stay), screen).run()
+        return new Demo(new Demo.Plan(seconds, stay ? 0 : killEvery, inFlightCount, exactly, stay), screen).run()
                 ? ExitCode.OK
                 : ExitCode.FAILED;
     }
 
-    private void atLeast(String option, long value, long least) {
-        if (value < least) {
-            throw new ParameterException(spec.commandLine(), option + ": " + value + " must be " + least + " or more.");
+    private void atLeast(String option, long value, long min) {
+        if (value < min) {
+            throw new ParameterException(spec.commandLine(), option + ": " + value + " must be " + min + " or more.");
         }
     }
 }

@@ -17,26 +17,29 @@ import org.uitto.tools.web.WebAddress;
 import org.uitto.tools.web.WebFiles;
 import org.uitto.tools.web.WebServer;
 
-/** The page of the cluster with its buttons, which the demo itself serves: it remains when a node is gone. On loopback only. */
+/**
+ * The cluster page with its fault buttons. The demo serves it itself, on loopback only, so it stays available when a
+ * node is down.
+ */
 final class DemoPages {
     private DemoPages() {}
 
-    /** A cluster that runs a counter and a chat, lets the page at {@code own} in, and can be harmed. */
+    /** Creates a cluster that runs a counter and a chat, allows the origin {@code own}, and accepts injected faults. */
     static LocalCluster newCluster(WebAddress own) {
         String settings = InducedFaults.SETTINGS + "uitto-web.origins = [\"" + own + "\"]\n";
         return LocalCluster.create(
                 List.of(SampleActor.COUNTER, SampleActor.CHAT), new LocalCluster.Options(settings, List.of()));
     }
 
-    /** Serves them at {@code own} until {@code system} ends. */
-    static void serve(ActorSystem<?> system, WebAddress own, LocalCluster cluster, ManualFaults mischief) {
+    /** Serves the page at {@code own} until {@code system} terminates. */
+    static void serve(ActorSystem<?> system, WebAddress own, LocalCluster cluster, ManualFaults faults) {
         Map<String, WebAddress> nodes = new TreeMap<>();
         cluster.nodes()
                 .forEach(node -> nodes.put(
                         node,
                         WebAddress.parse(cluster.pages(node).substring("http://".length()))
                                 .orElseThrow()));
-        ClusterPage page = ClusterPage.elsewhere(nodes, mischief);
+        ClusterPage page = ClusterPage.elsewhere(nodes, faults);
         List<WebAddress> pages =
                 Stream.concat(nodes.values().stream(), Stream.of(own)).toList();
         WebServer.serve(

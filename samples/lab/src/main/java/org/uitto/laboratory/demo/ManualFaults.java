@@ -177,12 +177,12 @@ final class ManualFaults implements PageActions {
                 return "Node " + target + " is connected again.";
             }
             case "slow" -> {
-                cluster.tell(target, InducedFaults.slow(SLOW_BY));
+                cluster.sendLine(target, InducedFaults.slow(SLOW_BY));
                 slow.add(target);
                 return "The disk of node " + target + " is slow.";
             }
             case "fast" -> {
-                cluster.tell(target, InducedFaults.slow(Duration.ZERO));
+                cluster.sendLine(target, InducedFaults.slow(Duration.ZERO));
                 slow.remove(target);
                 return "The disk of node " + target + " is as before.";
             }
@@ -217,7 +217,7 @@ final class ManualFaults implements PageActions {
     private void tell(String node, String link, boolean isCut) {
         String other = ends(link).get(ends(link).get(0).equals(node) ? 1 : 0);
         String contact = cluster.contact(other);
-        cluster.tell(node, isCut ? InducedFaults.cut(contact) : InducedFaults.mend(contact));
+        cluster.sendLine(node, isCut ? InducedFaults.cut(contact) : InducedFaults.mend(contact));
     }
 
     /** What was done since this was asked last. */

@@ -136,7 +136,7 @@ public final class Testbed implements AutoCloseable {
     void awaitPart(String node, Duration quiet) throws InterruptedException {
         TimeUnit.NANOSECONDS.sleep(quiet.toNanos());
         long deadlineNanos = System.nanoTime() + TAKES_PART_WITHIN.toNanos();
-        while (!takesPart(node) && System.nanoTime() - deadlineNanos < 0 && !cluster.hasEnded()) {
+        while (!takesPart(node) && System.nanoTime() - deadlineNanos < 0 && !cluster.isClosed()) {
             TimeUnit.NANOSECONDS.sleep(LOOK_EVERY.toNanos());
         }
     }

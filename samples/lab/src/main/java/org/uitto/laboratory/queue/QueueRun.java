@@ -85,7 +85,7 @@ final class QueueRun implements AutoCloseable {
             Collections.sort(failovers);
             return new Outcome(clients.finish(), witness, failovers);
         } catch (TimeoutException e) {
-            out.accept(cluster.lastWords());
+            out.accept(cluster.lastOutput());
             throw e;
         }
     }

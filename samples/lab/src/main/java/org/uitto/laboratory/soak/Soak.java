@@ -152,7 +152,7 @@ final class Soak implements AutoCloseable {
 
     /** What the nodes have said last. */
     String lastWords() {
-        return cluster.lastWords();
+        return cluster.lastOutput();
     }
 
     @Override

@@ -16,7 +16,7 @@ class BrokenRulesTest {
     private Path folder;
 
     private Optional<String> saidBy(String node, String... lines) throws IOException {
-        return InvariantViolations.saidBy(node, Files.write(folder.resolve(node + ".out"), List.of(lines)));
+        return InvariantViolations.loggedBy(node, Files.write(folder.resolve(node + ".out"), List.of(lines)));
     }
 
     @Test
@@ -41,6 +41,6 @@ class BrokenRulesTest {
         assertEquals(
                 Optional.empty(),
                 saidBy("a", "ERROR RoleContext: Node a halted its replica of group kv: its log can't be written: EIO"));
-        assertEquals(Optional.empty(), InvariantViolations.saidBy("b", folder.resolve("b.out")));
+        assertEquals(Optional.empty(), InvariantViolations.loggedBy("b", folder.resolve("b.out")));
     }
 }

@@ -16,10 +16,10 @@ import org.uitto.testkit.Operation.Outcome;
 
 /** The checks find what is wrong, and nothing else. */
 class ChecksTest {
-    private final List<Operation<StoreInput, StoreAnswer>> store = new ArrayList<>();
+    private final List<Operation<StoreInput, StoreReply>> store = new ArrayList<>();
     private final List<Operation<Input, Long>> counter = new ArrayList<>();
 
-    private void ok(int at, Verb verb, String key, String value, StoreAnswer answer) {
+    private void ok(int at, Verb verb, String key, String value, StoreReply answer) {
         store.add(new Operation<>(
                 "1", new StoreInput(verb, key, value, verb == Verb.CAS ? "old" : ""), at, at + 1, Outcome.OK, answer));
     }
@@ -28,8 +28,8 @@ class ChecksTest {
         store.add(new Operation<>("2", new StoreInput(verb, key, value, ""), at, at + 1, Outcome.UNKNOWN, null));
     }
 
-    private static StoreAnswer found(String value) {
-        return StoreAnswer.found(Optional.of(value));
+    private static StoreReply found(String value) {
+        return StoreReply.found(Optional.of(value));
     }
 
     private void counted(int call, int end, Input input, long value) {
@@ -38,17 +38,17 @@ class ChecksTest {
 
     @Test
     void theModelDoesWhatTheStoreDoes() {
-        ok(0, Verb.GET, "k", "", StoreAnswer.found(Optional.empty()));
-        ok(10, Verb.APPEND, "k", "a", StoreAnswer.DONE);
-        ok(20, Verb.APPEND, "k", "b", StoreAnswer.DONE);
+        ok(0, Verb.GET, "k", "", StoreReply.found(Optional.empty()));
+        ok(10, Verb.APPEND, "k", "a", StoreReply.DONE);
+        ok(20, Verb.APPEND, "k", "b", StoreReply.DONE);
         ok(30, Verb.GET, "k", "", found("ab"));
-        ok(40, Verb.CAS, "k", "new", StoreAnswer.NOT_SWAPPED);
-        ok(50, Verb.PUT, "k", "old", StoreAnswer.DONE);
-        ok(60, Verb.CAS, "k", "new", StoreAnswer.DONE);
+        ok(40, Verb.CAS, "k", "new", StoreReply.NOT_SWAPPED);
+        ok(50, Verb.PUT, "k", "old", StoreReply.DONE);
+        ok(60, Verb.CAS, "k", "new", StoreReply.DONE);
         ok(70, Verb.GET, "k", "", found("new"));
-        ok(80, Verb.DELETE, "k", "", StoreAnswer.DONE);
-        ok(90, Verb.GET, "k", "", StoreAnswer.found(Optional.empty()));
-        ok(100, Verb.CAS, "k", "new", StoreAnswer.NOT_SWAPPED);
+        ok(80, Verb.DELETE, "k", "", StoreReply.DONE);
+        ok(90, Verb.GET, "k", "", StoreReply.found(Optional.empty()));
+        ok(100, Verb.CAS, "k", "new", StoreReply.NOT_SWAPPED);
 
         Check check = Checks.linearizable(store);
 
@@ -58,8 +58,8 @@ class ChecksTest {
 
     @Test
     void aStaleReadIsNoLinearizableOne() {
-        ok(0, Verb.PUT, "k", "one", StoreAnswer.DONE);
-        ok(10, Verb.PUT, "k", "two", StoreAnswer.DONE);
+        ok(0, Verb.PUT, "k", "one", StoreReply.DONE);
+        ok(10, Verb.PUT, "k", "two", StoreReply.DONE);
         ok(20, Verb.GET, "k", "", found("one"));
 
         assertFalse(Checks.linearizable(store).isOk());
@@ -67,7 +67,7 @@ class ChecksTest {
 
     @Test
     void anUnknownWriteMayShowLater() {
-        ok(0, Verb.PUT, "k", "one", StoreAnswer.DONE);
+        ok(0, Verb.PUT, "k", "one", StoreReply.DONE);
         unknown(10, Verb.PUT, "k", "two");
         ok(20, Verb.GET, "k", "", found("one"));
         ok(30, Verb.GET, "k", "", found("two"));
@@ -77,32 +77,32 @@ class ChecksTest {
 
     @Test
     void findsALostAppend() {
-        ok(0, Verb.APPEND, "log0.0", "a;", StoreAnswer.DONE);
-        ok(10, Verb.APPEND, "log0.0", "b;", StoreAnswer.DONE);
+        ok(0, Verb.APPEND, "log0.0", "a;", StoreReply.DONE);
+        ok(10, Verb.APPEND, "log0.0", "b;", StoreReply.DONE);
         ok(20, Verb.GET, "log0.0", "", found("b;"));
 
         assertEquals(
-                "log0.0 has lost a;", Checks.acknowledgedWritesAreThere(store).detail());
+                "log0.0 has lost a;", Checks.noAcknowledgedWriteIsLost(store).detail());
     }
 
     @Test
     void findsAnAppendThatWasMadeTwice() {
-        ok(0, Verb.APPEND, "log0.0", "a;", StoreAnswer.DONE);
+        ok(0, Verb.APPEND, "log0.0", "a;", StoreReply.DONE);
         unknown(10, Verb.APPEND, "log0.0", "b;");
         ok(20, Verb.GET, "log0.0", "", found("a;b;b;"));
 
         assertEquals(
-                "log0.0 has twice b;", Checks.acknowledgedWritesAreThere(store).detail());
+                "log0.0 has twice b;", Checks.noAcknowledgedWriteIsLost(store).detail());
     }
 
     @Test
     void anUnknownAppendMayBeThereOrNot() {
-        ok(0, Verb.APPEND, "log0.0", "a;", StoreAnswer.DONE);
+        ok(0, Verb.APPEND, "log0.0", "a;", StoreReply.DONE);
         unknown(10, Verb.APPEND, "log0.0", "b;");
         unknown(20, Verb.APPEND, "log0.0", "c;");
         ok(30, Verb.GET, "log0.0", "", found("a;c;"));
 
-        Check check = Checks.acknowledgedWritesAreThere(store);
+        Check check = Checks.noAcknowledgedWriteIsLost(store);
 
         assertTrue(check.isOk(), check::detail);
     }
@@ -146,7 +146,7 @@ class ChecksTest {
         assertEquals(
                 "{\"client\":1,\"op\":\"cas\",\"key\":\"k\",\"value\":\"v\",\"expect\":\"old\",\"ok\":true,\"call\":12,\"ret\":345,\"status\":\"ok\"}",
                 StoreHistory.line(new Operation<>(
-                        "1", new StoreInput(Verb.CAS, "k", "v", "old"), 12, 345, Outcome.OK, StoreAnswer.DONE)));
+                        "1", new StoreInput(Verb.CAS, "k", "v", "old"), 12, 345, Outcome.OK, StoreReply.DONE)));
         assertEquals(
                 "{\"client\":1,\"op\":\"get\",\"key\":\"k\",\"found\":true,\"value\":\"v\",\"call\":12,\"ret\":345,\"status\":\"ok\"}",
                 StoreHistory.line(

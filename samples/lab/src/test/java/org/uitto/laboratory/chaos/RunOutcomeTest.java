@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.uitto.laboratory.chaos.Observer.Part;
-import org.uitto.laboratory.chaos.Observer.Seen;
+import org.uitto.laboratory.chaos.ClusterObserver.NodeState;
+import org.uitto.laboratory.chaos.ClusterObserver.Observation;
 import org.uitto.laboratory.chaos.StoreInput.Verb;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.nemesis.Nemesis;
@@ -21,8 +21,8 @@ import org.uitto.testkit.Operation.Outcome;
 class RunOutcomeTest {
     private static final long SECOND = 1_000_000_000L;
 
-    private static Operation<StoreInput, StoreAnswer> get(long atSecond, Outcome outcome) {
-        StoreAnswer answer = outcome == Outcome.OK ? StoreAnswer.found(Optional.empty()) : null;
+    private static Operation<StoreInput, StoreReply> get(long atSecond, Outcome outcome) {
+        StoreReply answer = outcome == Outcome.OK ? StoreReply.found(Optional.empty()) : null;
         return new Operation<>(
                 "1",
                 new StoreInput(Verb.GET, "k", "", ""),
@@ -42,7 +42,9 @@ class RunOutcomeTest {
                 List.of(new FaultRecord(
                         Nemesis.KILL, "kill -9 a <the leader>", List.of("a"), 5 * SECOND, 8 * SECOND, 9 * SECOND)),
                 Map.of(Nemesis.FULL_DISK, "not root"),
-                List.of(new Seen(SECOND, "a", Part.LEADER, 3), new Seen(6 * SECOND, "a", Part.DOWN, 0)),
+                List.of(
+                        new Observation(SECOND, "a", NodeState.LEADER, 3),
+                        new Observation(6 * SECOND, "a", NodeState.DOWN, 0)),
                 List.of(checks));
     }
 

@@ -9,40 +9,40 @@ import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Free ports on loopback, from below the range that systems take the ports of outgoing connections from: one of those could
- * occupy the port of a node while it is down.
+ * Finds free loopback ports below the ephemeral range, so that an outgoing connection cannot take the port of a node
+ * that is down.
  */
 public final class LoopbackPorts {
     private static final int FIRST = 10_000;
-    private static final int BEHIND_LAST = 32_000;
+    private static final int END = 32_000;
 
-    /** Each process draws from a part of its own: two that draw at once, and listen later, don't get in each other's way. */
-    private static final int PART = 1_000;
+    /** Each process picks from its own subrange, so that two that pick concurrently and bind later do not collide. */
+    private static final int RANGE_SIZE = 1_000;
 
-    private static final int FIRST_OF_PART =
-            FIRST + PART * (int) (ProcessHandle.current().pid() % ((BEHIND_LAST - FIRST) / PART));
+    private static final int RANGE_START =
+            FIRST + RANGE_SIZE * (int) (ProcessHandle.current().pid() % ((END - FIRST) / RANGE_SIZE));
 
-    /** None is given out twice: whoever has one may listen there later. */
-    private static final Set<Integer> GIVEN = new HashSet<>();
+    /** A port is not returned twice, because its recipient may bind it later. */
+    private static final Set<Integer> ALLOCATED = new HashSet<>();
 
     private LoopbackPorts() {}
 
-    /** One. */
+    /** Returns one free port. */
     public static int one() {
         return free(1).iterator().next();
     }
 
-    /** As many different ones as asked for, in no particular order. */
+    /** Returns {@code count} distinct free ports. */
     public static synchronized Set<Integer> free(int count) {
         Set<Integer> ports = new TreeSet<>();
-        if (GIVEN.size() + count > PART / 2) {
-            GIVEN.clear(); // Those of long ago.
+        if (ALLOCATED.size() + count > RANGE_SIZE / 2) {
+            ALLOCATED.clear(); // Forget old allocations.
         }
         while (ports.size() < count) {
-            int port = ThreadLocalRandom.current().nextInt(FIRST_OF_PART, FIRST_OF_PART + PART);
-            if (!GIVEN.contains(port) && isFree(port)) {
+            int port = ThreadLocalRandom.current().nextInt(RANGE_START, RANGE_START + RANGE_SIZE);
+            if (!ALLOCATED.contains(port) && isFree(port)) {
                 ports.add(port);
-                GIVEN.add(port);
+                ALLOCATED.add(port);
             }
         }
         return ports;

@@ -7,38 +7,38 @@ import java.util.stream.Stream;
 import org.uitto.testkit.Operation;
 
 /**
- * The operations of a run, by equal parts of its time: those that ended in it.
+ * The operations of a run, grouped by completion time into intervals of equal length.
  *
- * @param bucketNanos how long each part is
+ * @param bucketNanos the length of each interval
  */
-record Buckets(long bucketNanos, List<Bucket> all) {
-    private static final int MOST = 1800;
+record TimeBuckets(long bucketNanos, List<Bucket> all) {
+    private static final int MAX_BUCKETS = 1800;
     private static final long SECOND_NANOS = 1_000_000_000L;
 
     /**
-     * One part of the time.
+     * One interval.
      *
-     * @param latencies of the operations that were answered in it, in nanoseconds, sorted
-     * @param failed how many had no effect
-     * @param unknown of how many nobody knows
+     * @param latencies the sorted latencies of its successful operations, in nanoseconds
+     * @param failed the number of operations that had no effect
+     * @param unknown the number of operations with an unknown outcome
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Bucket(long[] latencies, int failed, int unknown) {
-        int answered() {
+        int succeeded() {
             return latencies.length;
         }
 
-        /** The latency that {@code percent} of a hundred answers had at most; 0 without answers. */
+        /** Returns a latency percentile; 0 if no operation succeeded. */
         long latency(double percent) {
             int rank = (int) Math.ceil(latencies.length * percent / 100);
             return latencies.length == 0 ? 0 : latencies[Math.max(0, rank - 1)];
         }
     }
 
-    /** Parts of a second, or of more in a long run. */
-    static Buckets of(RunOutcome outcome) {
+    /** Uses intervals of one second, or longer ones for a long run. */
+    static TimeBuckets of(RunOutcome outcome) {
         long seconds = outcome.endNanos() / SECOND_NANOS + 1;
-        long bucketNanos = SECOND_NANOS * ((seconds + MOST - 1) / MOST);
+        long bucketNanos = SECOND_NANOS * ((seconds + MAX_BUCKETS - 1) / MAX_BUCKETS);
         int count = (int) (outcome.endNanos() / bucketNanos) + 1;
         List<List<Long>> latencies = new ArrayList<>();
         int[] failed = new int[count];
@@ -64,6 +64,6 @@ record Buckets(long bucketNanos, List<Bucket> all) {
             Arrays.sort(sorted);
             all.add(new Bucket(sorted, failed[i], unknown[i]));
         }
-        return new Buckets(bucketNanos, all);
+        return new TimeBuckets(bucketNanos, all);
     }
 }

@@ -52,7 +52,7 @@ import org.uitto.replicated.internal.proxy.Proxy.ProxySetup;
 import org.uitto.replicated.internal.proxy.ProxySettings;
 import org.uitto.replicated.internal.proxy.ReplicaLocator;
 import org.uitto.replicated.internal.replica.Replica;
-import org.uitto.replicated.internal.replica.Replica.ReplicaSetup;
+import org.uitto.replicated.internal.replica.ReplicaSetup;
 import org.uitto.replicated.internal.state.ReplicaSettings;
 import org.uitto.role.internal.AgreedVersion;
 import org.uitto.role.internal.HistoryCheck;

@@ -187,7 +187,7 @@ class EntityHostTest {
                 IllegalStateException.class,
                 () -> host.handle(host.emptyState(), new ShardingEnvelope<>("anna", new Purse.Lose())));
 
-        assertTrue(String.valueOf(failure.getMessage()).contains("Purse has no state after"), failure::getMessage);
+        assertTrue(String.valueOf(failure.getMessage()).contains("Purse returned null for"), failure::getMessage);
     }
 
     @Test

@@ -66,7 +66,7 @@ import org.uitto.replicated.internal.events.LocalFirstEventPages.PagesSetup;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.proxy.KnownContacts;
 import org.uitto.replicated.internal.replica.Replica;
-import org.uitto.replicated.internal.replica.Replica.ReplicaSetup;
+import org.uitto.replicated.internal.replica.ReplicaSetup;
 import org.uitto.role.internal.AgreedVersion;
 import org.uitto.role.internal.HistoryCheck;
 import org.uitto.role.internal.RaftInput;

@@ -15,7 +15,6 @@ import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.replicated.internal.behavior.HostingBehavior;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ContinueClockCorrection;
-import org.uitto.replicated.internal.replica.Replica.ReplicaSetup;
 import org.uitto.replicated.internal.state.Leadership;
 
 /**

@@ -21,7 +21,6 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.OpenSession;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
 import org.uitto.replicated.internal.protocol.ReplicaInput.WhoLeads;
-import org.uitto.replicated.internal.replica.Replica.ReplicaSetup;
 import org.uitto.replicated.internal.session.ReplyBatcher;
 import org.uitto.replicated.internal.state.Leadership;
 import org.uitto.replicated.internal.state.ValueLimits;

@@ -1,17 +1,11 @@
 package org.uitto.replicated.internal.replica;
 
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -21,7 +15,6 @@ import org.uitto.failure.internal.UserFailures;
 import org.uitto.kryo.Omission;
 import org.uitto.log.Lineage;
 import org.uitto.log.LogPosition;
-import org.uitto.log.NodeId;
 import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.pieces.LargeMessages;
@@ -37,11 +30,9 @@ import org.uitto.replicated.internal.behavior.StateGuard;
 import org.uitto.replicated.internal.behavior.WatchedBehavior;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.divergence.StateComparison;
 import org.uitto.replicated.internal.divergence.StateComparison.ComparisonSetup;
 import org.uitto.replicated.internal.divergence.StateRepair;
-import org.uitto.replicated.internal.events.EventRetention;
 import org.uitto.replicated.internal.protocol.ComparisonMessage;
 import org.uitto.replicated.internal.protocol.Overloads;
 import org.uitto.replicated.internal.protocol.ProxyInput.Answers;
@@ -72,12 +63,10 @@ import org.uitto.replicated.internal.session.SpeculativeState;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.replicated.internal.state.Leadership;
 import org.uitto.replicated.internal.state.Leadership.LeadershipSetup;
-import org.uitto.replicated.internal.state.ReplicaSettings;
 import org.uitto.replicated.internal.state.SnapshotTaking;
 import org.uitto.replicated.internal.state.ValueLimits;
 import org.uitto.replicated.internal.tracing.CommandTracing;
 import org.uitto.role.GroupStatus;
-import org.uitto.role.internal.AgreedVersion;
 import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.GetStatus;
@@ -103,58 +92,6 @@ import org.uitto.tls.internal.operator.OperatorAccess;
  */
 public final class Replica<Command, Event, State> extends AbstractBehavior<ReplicaInput>
         implements RaftNotice.Handler<Behavior<ReplicaInput>> {
-    /**
-     * What a replica is given.
-     *
-     * @param self this node
-     * @param contactOf the contact of a node of the group
-     * @param contacts those of the group's members
-     * @param raft the actor that takes part in the group on behalf of the state machine it is given
-     * @param raftProps how to run that actor
-     * @param clock milliseconds since 1970
-     * @param comparing how it compares its state with the others'
-     * @param keeping whether events outlive the log
-     * @param version the protocol version that the group has agreed on; must observe {@code raft}
-     * @param isLeftOut whether this node is no member, or none any more: then its state says nothing
-     */
-    public record ReplicaSetup(
-            NodeId self,
-            ReplicaSettings settings,
-            Function<NodeId, Optional<String>> contactOf,
-            Supplier<List<String>> contacts,
-            Function<ActorRef<RaftNotice>, Behavior<RaftInput>> raft,
-            Props raftProps,
-            LongSupplier clock,
-            ConsistencyCheckSetup comparing,
-            EventRetention keeping,
-            AgreedVersion version,
-            BooleanSupplier isLeftOut) {
-        /** Creates the setup for a member of a group that stays at the first protocol version. */
-        public ReplicaSetup(
-                NodeId self,
-                ReplicaSettings settings,
-                Function<NodeId, Optional<String>> contactOf,
-                Supplier<List<String>> contacts,
-                Function<ActorRef<RaftNotice>, Behavior<RaftInput>> raft,
-                Props raftProps,
-                LongSupplier clock,
-                ConsistencyCheckSetup comparing,
-                EventRetention keeping) {
-            this(
-                    self,
-                    settings,
-                    contactOf,
-                    contacts,
-                    raft,
-                    raftProps,
-                    clock,
-                    comparing,
-                    keeping,
-                    new AgreedVersion(),
-                    () -> false);
-        }
-    }
-
     private final ReplicaSetup setup;
     private final Runnable leaves;
     private final ReplicatedBehavior<Command, Event, State> behavior;
@@ -193,50 +130,74 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         this.applied = new CommittedState<>(
                 Inside.emptyState(behavior), Inside.eventHandler(behavior), codec, this::tellOmission);
         if (behavior instanceof HostingBehavior host) {
-            host.goBy(setup.clock());
-            host.useVersion(setup.version());
-            applied.announceTo(host, setup.version());
-            if (!(behavior instanceof WatchedBehavior)) { // The testkit reports the failure of an entity instead.
-                host.failures().ifPresent(HostingBehavior.Failures::isolate);
-            }
+            connect(host);
         }
         this.timers = new RunningTimers<>(
                 state -> Inside.timers(behavior, state), scheduler, setup.clock(), context.getLog());
         this.signals = new Signals<>(Inside.signalHandler(behavior), timers, applied, context.getLog());
+
         Runnable overloaded = Overloads.of(context, setup.comparing().group().value());
         this.limits = new ValueLimits(setup.settings(), LargeMessages.get(context.getSystem()));
-        this.answers = new ReplyBatcher(
-                setup.settings().maxAnswerBytes(),
-                gathered -> new Answers(gathered, applied.index()),
-                overloaded,
-                limits);
+        this.answers = newReplyBatcher(overloaded);
+
         ActorRef<RaftNotice> notices = context.messageAdapter(RaftNotice.class, FromRaft::new);
         ActorRef<GroupStatus> raftStatus = context.messageAdapter(GroupStatus.class, FromRaftStatus::new);
         this.raft = context.spawn(setup.raft().apply(notices), PeerTransport.RAFT, setup.raftProps());
+
         CommandTracing tracing = CommandTracing.of(context.getSystem());
         this.door = new CommandEndpoint<>(setup, raft, codec, answers, this::holdsCommands, tracing, limits);
-        this.clockCorrection = new ClockCorrection<>(
-                setup,
-                behavior instanceof HostingBehavior host ? host : null,
-                door,
-                this::holdsCommands,
-                context,
-                scheduler);
+        this.clockCorrection = newClockCorrection(context, scheduler);
+
         this.lineage = new ReplicaLineage(applied, setup.version(), this::giveLineage);
         this.events = new EventEndpoint(context, raft, applied, setup.keeping(), setup.clock(), lineage);
         this.snapshots = new SnapshotTaking(
                 setup.self(), setup.settings(), applied, context, events::kept, raft::tell, setup.clock());
+
         this.requests =
                 new LeaderRequests(setup.self(), context.getSelf(), raft, OperatorAccess.get(context.getSystem()));
         this.givingWay = new OutdatedLeaderTransfer(setup.self(), applied, raft, context);
-        this.repair = new StateRepair(
+        this.repair = newStateRepair(context);
+        this.reads = newReadEndpoint(overloaded);
+
+        Runnable askRaft = () -> raft.tell(new GetStatus(raftStatus));
+        this.statuses = new StatusAnswers<>(context, askRaft, applied, snapshots, repair, givingWay);
+        this.comparison = new StateComparison(setup.self(), comparisonSetup(own, askRaft), applied, context);
+
+        ActorRef<ReplicaInput> self = context.getSelf();
+        setup.version().whenAtLeast(ProtocolVersion.SECOND, () -> self.tell(new PiecesAgreed()));
+        context.watch(raft); // Without it this replica is of no use: let it end too.
+    }
+
+    /** Gives the host of entities the clock and the protocol version of this replica. */
+    private void connect(HostingBehavior host) {
+        host.goBy(setup.clock());
+        host.useVersion(setup.version());
+        applied.announceTo(host, setup.version());
+        if (!(behavior instanceof WatchedBehavior)) { // The testkit reports the failure of an entity instead.
+            host.failures().ifPresent(HostingBehavior.Failures::isolate);
+        }
+    }
+
+    private ReplyBatcher newReplyBatcher(Runnable overloaded) {
+        return new ReplyBatcher(
+                setup.settings().maxAnswerBytes(),
+                gathered -> new Answers(gathered, applied.index()),
+                overloaded,
+                limits);
+    }
+
+    private StateRepair newStateRepair(ActorContext<ReplicaInput> context) {
+        return new StateRepair(
                 new ComparisonMessage.Whereabouts(
                         setup.self(), setup.comparing().contact()),
                 setup.comparing(),
                 snapshots,
                 context,
                 raft::tell);
-        this.reads = new ReadEndpoint<>(
+    }
+
+    private ReadEndpoint<Command, Event, State> newReadEndpoint(Runnable overloaded) {
+        return new ReadEndpoint<>(
                 new WaitingReads<>(
                         applied,
                         Inside.commandHandler(behavior),
@@ -250,19 +211,27 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 setup.isLeftOut(),
                 repair,
                 raft);
-        Runnable askRaft = () -> raft.tell(new GetStatus(raftStatus));
-        this.statuses = new StatusAnswers<>(context, askRaft, applied, snapshots, repair, givingWay);
-        ComparisonSetup parts = new ComparisonSetup(
+    }
+
+    private ClockCorrection<Command> newClockCorrection(
+            ActorContext<ReplicaInput> context, TimerScheduler<ReplicaInput> scheduler) {
+        return new ClockCorrection<>(
+                setup,
+                behavior instanceof HostingBehavior host ? host : null,
+                door,
+                this::holdsCommands,
+                context,
+                scheduler);
+    }
+
+    private ComparisonSetup comparisonSetup(ReplicatedBehavior<Command, Event, State> own, Runnable askRaft) {
+        return new ComparisonSetup(
                 setup.comparing(),
                 new HandlerClasses(own, applied.state())::checksum,
                 askRaft,
                 door::proposeInternal,
                 this::onComparison,
                 repair.verification());
-        this.comparison = new StateComparison(setup.self(), parts, applied, context);
-        ActorRef<ReplicaInput> self = context.getSelf();
-        setup.version().whenAtLeast(ProtocolVersion.SECOND, () -> self.tell(new PiecesAgreed()));
-        context.watch(raft); // Without it this replica is of no use: let it end too.
     }
 
     /** The actor that runs {@code behavior}, made anew for each start. */

@@ -40,7 +40,6 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.WhoLeads;
-import org.uitto.replicated.internal.replica.Replica.ReplicaSetup;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.Origin;
 import org.uitto.replicated.internal.session.SessionOpening;

@@ -28,7 +28,7 @@ final class ActiveSegmentScan {
      *
      * @throws JournalDamagedException if acknowledged data is corrupt or missing
      */
-    Segment run(DataFile file, long number, SegmentHeader.Begun begun, Optional<SyncCheckpoint> checkpoint)
+    Segment run(DataFile file, long number, SegmentHeader.Valid begun, Optional<SyncCheckpoint> checkpoint)
             throws IOException {
         Segment segment = new Segment(number, begun.header().sizeBytes());
         scan = new SegmentScan(segment, streams);
@@ -42,7 +42,7 @@ final class ActiveSegmentScan {
         segment.end = scanner.end();
         segment.chain = scanner.chain();
         if (!checkpointReached) {
-            throw scan.damaged(
+            throw scan.corruption(
                     directory,
                     file,
                     segment.end,
@@ -55,7 +55,7 @@ final class ActiveSegmentScan {
         try {
             new Tail(directory, file, number).cut(segment.end, scanner.group(), checkpoint, warnings);
         } catch (JournalDamagedException e) {
-            throw scan.damaged(
+            throw scan.corruption(
                     directory, file, segment.end, "no complete record is there, but later groups of records exist");
         }
         return segment;

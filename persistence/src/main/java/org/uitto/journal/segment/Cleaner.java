@@ -32,7 +32,7 @@ final class Cleaner {
     private final Directory directory;
     private final GroupWriter writer;
     private final BackgroundTasks background;
-    private final SegmentSupply supply;
+    private final SegmentAllocator allocator;
     private final Consumer<String> warnings;
     private final long slackBytes;
     private final List<Segment> removed = new ArrayList<>();
@@ -43,13 +43,13 @@ final class Cleaner {
             Directory directory,
             GroupWriter writer,
             BackgroundTasks background,
-            SegmentSupply supply,
+            SegmentAllocator allocator,
             Consumer<String> warnings,
             int segmentSizeBytes) {
         this.directory = directory;
         this.writer = writer;
         this.background = background;
-        this.supply = supply;
+        this.allocator = allocator;
         this.warnings = warnings;
         this.slackBytes = (long) SLACK_SEGMENTS * segmentSizeBytes;
     }
@@ -84,12 +84,12 @@ final class Cleaner {
             paused = true;
         } catch (IOException | OutOfMemoryError e) {
             warnings.accept("Segment " + current.segment.number + " cannot be compacted now: " + e);
-            current.segment.spared = writer.active().number;
+            current.segment.compactionFailedAt = writer.active().number;
             compaction = null;
         } catch (JournalDamagedException e) {
             warnings.accept("Segment " + current.segment.number + " is kept although most of it is deleted, because its"
                     + " remaining records cannot be read: " + e.getMessage());
-            current.segment.pinned = true;
+            current.segment.isCorrupt = true;
             compaction = null;
         }
         return false;
@@ -98,11 +98,11 @@ final class Cleaner {
     /** Deletes the compacted segments, now that their staged removal is durable. */
     void afterFlush() {
         for (Segment segment : removed) {
-            segment.runs.forEach(slice -> slice.stream.drop(slice));
+            segment.slices.forEach(slice -> slice.stream.drop(slice));
             writer.segments().remove(segment.number);
             background.add("remove segment " + segment.number, () -> {
                 directory.delete(FileNames.index(segment.number));
-                supply.takeBack(segment);
+                allocator.recycle(segment);
                 directory.force();
             });
         }
@@ -139,7 +139,7 @@ final class Cleaner {
      * next segment starts.
      */
     private boolean isSkipped(Segment segment) {
-        return segment.pinned || segment.spared == writer.active().number;
+        return segment.isCorrupt || segment.compactionFailedAt == writer.active().number;
     }
 
     /** The progress of compacting one segment. */
@@ -155,11 +155,11 @@ final class Cleaner {
         /** Copies some live records. Returns true once none are left. */
         boolean step() throws IOException {
             int left = STEP_BYTES;
-            while (slice < segment.runs.size()) {
+            while (slice < segment.slices.size()) {
                 if (left <= 0) {
                     return false;
                 }
-                SegmentSlice from = segment.runs.get(slice);
+                SegmentSlice from = segment.slices.get(slice);
                 left -= copyState(from);
                 left = copyEvents(from, left);
             }

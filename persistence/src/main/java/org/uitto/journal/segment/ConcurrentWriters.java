@@ -43,7 +43,7 @@ final class ConcurrentWriters {
         }
         ByteBuffer header = ByteBuffer.allocate(SegmentHeader.BYTES);
         file.read(header, 0);
-        if (!(SegmentHeader.read(header.flip()) instanceof SegmentHeader.Begun begun)) {
+        if (!(SegmentHeader.read(header.flip()) instanceof SegmentHeader.Valid begun)) {
             return false;
         }
         RecordScanner scanner = new RecordScanner(file, segment, checkpoint.end(), begun.checksum());

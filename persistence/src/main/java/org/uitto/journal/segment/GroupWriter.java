@@ -23,7 +23,7 @@ final class GroupWriter {
     private final Directory directory;
     private final UUID journalId;
     private final BackgroundTasks background;
-    private final SegmentSupply supply;
+    private final SegmentAllocator allocator;
     private final SyncCheckpointFile checkpointFile;
     private final TreeMap<Long, Segment> segments;
     private final GroupBuffer group = new GroupBuffer(this::writeIfOwner);
@@ -42,12 +42,13 @@ final class GroupWriter {
      */
     private record Staged(RecordType type, SegmentSlice slice, long a, long b, int offset, int length) {}
 
-    GroupWriter(Directory directory, BackgroundTasks background, SegmentSupply supply, RecoveredJournal recovered) {
+    GroupWriter(
+            Directory directory, BackgroundTasks background, SegmentAllocator allocator, RecoveredJournal recovered) {
         this.directory = directory;
         this.journalId = recovered.identity().journalId();
         this.background = background;
-        this.supply = supply;
-        this.checkpointFile = recovered.markFile();
+        this.allocator = allocator;
+        this.checkpointFile = recovered.checkpointFile();
         this.segments = recovered.segments();
         this.active = recovered.active();
         this.activeFile = recovered.activeFile();
@@ -103,7 +104,7 @@ final class GroupWriter {
 
     /** Stages an atomic write whose {@code payload} has {@code payloadBytes} bytes. */
     void putEvents(EventStream stream, long first, long last, Payload payload, int payloadBytes, boolean urgent) {
-        int bodyBytes = RecordType.EVENTS.leastBodyBytes() + payloadBytes;
+        int bodyBytes = RecordType.EVENTS.minBodyBytes() + payloadBytes;
         SegmentSlice slice = sliceFor(stream, bodyBytes, urgent);
         put(slice, first, last, RecordType.EVENTS, bodyBytes, body -> {
             body.putLong(first).putInt((int) (last - first));
@@ -113,21 +114,21 @@ final class GroupWriter {
 
     /** Stages the STATE record of a stream whose events are deleted up to {@code deletedTo}. */
     void putState(EventStream stream, long highest, long deletedTo) {
-        SegmentSlice slice = sliceFor(stream, RecordType.STATE.leastBodyBytes(), true);
+        SegmentSlice slice = sliceFor(stream, RecordType.STATE.minBodyBytes(), true);
         put(
                 slice,
                 highest,
                 deletedTo,
                 RecordType.STATE,
-                RecordType.STATE.leastBodyBytes(),
+                RecordType.STATE.minBodyBytes(),
                 body -> body.putLong(highest).putLong(deletedTo));
         stream.stagedDeletedTo = deletedTo;
     }
 
     /** Stages the removal of {@code segment} from the journal. */
     void putRemoved(Segment segment) {
-        ensureSpace(RecordFormat.OVERHEAD_BYTES + RecordType.REMOVED.leastBodyBytes(), 0, true);
-        putRecord(RecordType.REMOVED, 0, RecordType.REMOVED.leastBodyBytes(), body -> body.putLong(segment.number));
+        ensureSpace(RecordFormat.OVERHEAD_BYTES + RecordType.REMOVED.minBodyBytes(), 0, true);
+        putRecord(RecordType.REMOVED, 0, RecordType.REMOVED.minBodyBytes(), body -> body.putLong(segment.number));
         segment.isRemoved = true;
     }
 
@@ -162,7 +163,7 @@ final class GroupWriter {
             return slice;
         }
         byte[] name = stream.persistenceId.getBytes(StandardCharsets.UTF_8);
-        slice = active.newRun(stream);
+        slice = active.newSlice(stream);
         stream.activeSlice = slice;
         putRecord(RecordType.DEFINE, slice.number, name.length, body -> body.put(name));
         active.overheadBytes += RecordFormat.OVERHEAD_BYTES + name.length;
@@ -199,7 +200,7 @@ final class GroupWriter {
         int overheadBytes = SegmentHeader.BYTES + RecordFormat.OVERHEAD_BYTES + rosterBytes;
         try {
             checkpointFile.checkAlone(); // The next file name may already belong to another process.
-            DataFile file = supply.take(number, overheadBytes, bytes, urgent);
+            DataFile file = allocator.take(number, overheadBytes, bytes, urgent);
             int sizeBytes = Math.toIntExact(file.sizeBytes());
             closeSealed();
             activeFile = file;
@@ -221,7 +222,7 @@ final class GroupWriter {
         deadSpaceGrew = true;
         background.add(
                 "write the index of segment " + sealed.number, () -> SegmentIndex.write(directory, journalId, sealed));
-        supply.order(number + 1);
+        allocator.preallocate(number + 1);
     }
 
     private void closeSealed() {

@@ -30,7 +30,7 @@ final class IndexedEvents {
             return Optional.empty();
         }
         List<RecordTable> tables = new ArrayList<>();
-        for (SegmentSlice slice : segment.runs) {
+        for (SegmentSlice slice : segment.slices) {
             Optional<RecordTable> table = SegmentIndex.readTable(directory, slice);
             if (table.isEmpty()) {
                 return Optional.empty();
@@ -41,9 +41,9 @@ final class IndexedEvents {
     }
 
     /** Returns the events of the records that start in the range, with adjacent ones merged. */
-    List<JournalFinding.Range> within(SegmentVerifier.Stretch range) {
+    List<JournalFinding.Range> within(SegmentVerifier.ByteRange range) {
         List<JournalFinding.Range> ranges = new ArrayList<>();
-        for (SegmentSlice slice : segment.runs) {
+        for (SegmentSlice slice : segment.slices) {
             RecordTable table = tables.get(slice.number);
             long first = 0;
             long last = 0;
@@ -67,10 +67,10 @@ final class IndexedEvents {
 
     /** Returns whether the index matches the records that {@code verifier} has read from the segment. */
     boolean agreesWith(SegmentVerifier verifier) {
-        if (verifier.names.size() != segment.runs.size()) {
+        if (verifier.names.size() != segment.slices.size()) {
             return false;
         }
-        for (SegmentSlice slice : segment.runs) {
+        for (SegmentSlice slice : segment.slices) {
             RecordTable found = verifier.tables.getOrDefault(slice.number, new RecordTable());
             boolean isSame = slice.stream.persistenceId.equals(verifier.names.get(slice.number))
                     && Arrays.equals(bytes(found.part(0, Long.MAX_VALUE)), bytes(tables.get(slice.number)));
@@ -82,7 +82,7 @@ final class IndexedEvents {
     }
 
     private static byte[] bytes(RecordTable table) {
-        ByteBuffer bytes = ByteBuffer.allocate(table.boundBytes());
+        ByteBuffer bytes = ByteBuffer.allocate(table.maxEncodedBytes());
         table.put(bytes);
         return Arrays.copyOf(bytes.array(), bytes.position());
     }

@@ -59,8 +59,8 @@ final class JournalInitializer {
             ByteBuffer header = ByteBuffer.allocate(SegmentHeader.BYTES);
             if (others.size() == 1 && number == 1 && file.sizeBytes() >= SegmentHeader.BYTES) {
                 file.read(header, 0);
-                SegmentHeader.Reading result = SegmentHeader.read(header.flip());
-                if (result instanceof SegmentHeader.Begun begun) {
+                SegmentHeader.Parsed result = SegmentHeader.read(header.flip());
+                if (result instanceof SegmentHeader.Valid begun) {
                     SegmentScan scan = new SegmentScan(new Segment(1, 0), new HashMap<>());
                     scan.run(new RecordScanner(file, 1, (int) file.sizeBytes(), begun.checksum()));
                     if (scan.isEmpty()) {

@@ -36,7 +36,7 @@ import org.uitto.journal.segment.JournalFinding.Severity;
 public final class JournalRepair implements Closeable {
     private final Path folder;
     private final Directory directory;
-    private final Salvage salvage;
+    private final SalvagedJournal salvage;
 
     /** The kind of repair that is needed. */
     public enum Kind {
@@ -73,7 +73,7 @@ public final class JournalRepair implements Closeable {
         }
     }
 
-    private JournalRepair(Path folder, Directory directory, Salvage salvage) {
+    private JournalRepair(Path folder, Directory directory, SalvagedJournal salvage) {
         this.folder = folder;
         this.directory = directory;
         this.salvage = salvage;
@@ -101,7 +101,7 @@ public final class JournalRepair implements Closeable {
                 RepairSwap.resume(folder);
                 RepairSwap.removeLeftovers(folder);
             }
-            return new JournalRepair(folder, directory, new Salvage(directory));
+            return new JournalRepair(folder, directory, new SalvagedJournal(directory));
         } catch (IOException | RuntimeException e) {
             directory.close();
             throw e;
@@ -110,7 +110,7 @@ public final class JournalRepair implements Closeable {
 
     /** Plans a repair that discards the persistence ids in {@code discard}. */
     public Plan plan(Set<String> discard) {
-        JournalVerifier verifier = salvage.survey;
+        JournalVerifier verifier = salvage.verifier;
         boolean isDamaged = verifier.findings.stream().anyMatch(found -> found.severity() == Severity.DAMAGE);
         Kind kind = verifier.findings.isEmpty() ? Kind.NONE : Kind.MEND;
         LostEvents lost = salvage.lost(discard);
@@ -169,8 +169,8 @@ public final class JournalRepair implements Closeable {
     }
 
     private StoreSettings settings(UUID journalId) {
-        String owner = salvage.survey.identity.map(Identity::owner).orElse("");
-        int size = salvage.survey.segmentSizeBytes;
+        String owner = salvage.verifier.identity.map(Identity::owner).orElse("");
+        int size = salvage.verifier.segmentSizeBytes;
         boolean isValid = size >= StoreSettings.LEAST_SEGMENT_BYTES && size <= StoreSettings.MOST_SEGMENT_BYTES;
         return new StoreSettings(owner, journalId, isValid ? size : 64 << 20, 0);
     }
@@ -180,7 +180,7 @@ public final class JournalRepair implements Closeable {
         try (SegmentStore store =
                 SegmentStore.open(new FileDirectory(target), settings(journalId), Runnable::run, warning -> {})) {
             if (!lost.isNone()) {
-                store.noteLost(lost);
+                store.recordLost(lost);
             }
             for (EventStream stream : salvage.streams.values()) {
                 if (!discard.contains(stream.persistenceId)) {

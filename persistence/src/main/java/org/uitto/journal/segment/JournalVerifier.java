@@ -41,7 +41,7 @@ final class JournalVerifier {
     int segmentSizeBytes;
 
     /** The header of a segment file, and the length of the file. */
-    private record Head(SegmentHeader.Reading reading, long fileBytes) {}
+    private record Head(SegmentHeader.Parsed reading, long fileBytes) {}
 
     JournalVerifier(Directory directory, SegmentVerifier.Visitor visitor) {
         this.directory = directory;
@@ -128,7 +128,7 @@ final class JournalVerifier {
         journalId = identity.map(Identity::journalId).orElse(journalId);
         for (long number : numbers) {
             try (DataFile file = directory.open(FileNames.segment(number))) {
-                SegmentHeader.Reading reading = new SegmentHeader.Invalid();
+                SegmentHeader.Parsed reading = new SegmentHeader.Invalid();
                 if (file.sizeBytes() >= SegmentHeader.BYTES) {
                     ByteBuffer bytes = ByteBuffer.allocate(SegmentHeader.BYTES);
                     file.read(bytes, 0);
@@ -139,7 +139,7 @@ final class JournalVerifier {
                             + newer.version() + ", but this version of Uitto reads up to "
                             + SegmentHeader.FORMAT_VERSION + ". Use the version that wrote it.");
                 }
-                if (reading instanceof SegmentHeader.Begun begun) {
+                if (reading instanceof SegmentHeader.Valid begun) {
                     segmentSizeBytes = Math.max(segmentSizeBytes, begun.header().sizeBytes());
                     if (identity.isEmpty()) {
                         journalId = begun.header().journalId();
@@ -153,12 +153,12 @@ final class JournalVerifier {
     private boolean isOurs(long number) {
         Head head = heads.get(number);
         return head != null
-                && (!(head.reading instanceof SegmentHeader.Begun begun)
+                && (!(head.reading instanceof SegmentHeader.Valid begun)
                         || (begun.header().journalId().equals(journalId)
                                 && begun.header().number() == number));
     }
 
-    private SegmentHeader.Reading reading(long number) {
+    private SegmentHeader.Parsed reading(long number) {
         Head head = heads.get(number);
         return head == null ? new SegmentHeader.Invalid() : head.reading;
     }
@@ -178,8 +178,8 @@ final class JournalVerifier {
             }
             try (DataFile file = directory.open(name)) {
                 SegmentVerifier verifier = new SegmentVerifier(directory, file, number, record -> {});
-                verifier.readOn(Integer.MAX_VALUE, (end, chain) -> {});
-                boolean isStarted = reading(number) instanceof SegmentHeader.Begun && verifier.roster.isPresent();
+                verifier.readIntact(Integer.MAX_VALUE, (end, chain) -> {});
+                boolean isStarted = reading(number) instanceof SegmentHeader.Valid && verifier.roster.isPresent();
                 boolean isProven = checkpoint.isPresent() && checkpoint.get().segment() >= number;
                 if (isStarted || isProven || verifier.laterGroup(0).isPresent()) {
                     return number;
@@ -220,7 +220,7 @@ final class JournalVerifier {
         for (Segment segment : byNumber.values()) {
             boolean isPresent = isOurs(segment.number) && !isTruncated(segment.number);
             if (!isPresent) {
-                verifier.missing(segment, heads.containsKey(segment.number));
+                verifier.reportMissing(segment, heads.containsKey(segment.number));
             } else {
                 checkHeader(segment.number, byNumber.get(segment.number - 1));
                 verifier.run(segment, reading(segment.number));
@@ -254,7 +254,7 @@ final class JournalVerifier {
     private List<Segment> roster(long active) throws IOException {
         try (DataFile file = directory.open(FileNames.segment(active))) {
             SegmentVerifier verifier = new SegmentVerifier(directory, file, active, record -> {});
-            verifier.readOver(verifier.endOfRecords(SegmentHeader.BYTES), (end, chain) -> {});
+            verifier.readSkippingCorrupt(verifier.endOfRecords(SegmentHeader.BYTES), (end, chain) -> {});
             if (verifier.roster.isPresent()) {
                 return verifier.roster.get().stream()
                         .filter(member -> !verifier.removed.contains(member.number))
@@ -271,7 +271,7 @@ final class JournalVerifier {
     private void checkHeader(long number, @Nullable Segment before) {
         String name = FileNames.segment(number);
         Head head = heads.get(number);
-        if (head == null || !(head.reading instanceof SegmentHeader.Begun begun)) {
+        if (head == null || !(head.reading instanceof SegmentHeader.Valid begun)) {
             report(Severity.DAMAGE, name, 0, "the header of the segment is corrupt");
             return;
         }
@@ -292,14 +292,14 @@ final class JournalVerifier {
             boolean[] isCheckpointReached = {
                 checkpoint.isEmpty() || checkpoint.get().segment() != active
             };
-            SegmentVerifier.Boundary boundary = (end, chain) -> isCheckpointReached[0] |= checkpoint.isPresent()
+            SegmentVerifier.BoundaryListener boundary = (end, chain) -> isCheckpointReached[0] |= checkpoint.isPresent()
                     && checkpoint.get().end() == end
                     && checkpoint.get().chain() == chain;
             Head head = heads.get(active);
             boolean isHeaderIntact = head != null
-                    && head.reading instanceof SegmentHeader.Begun begun
+                    && head.reading instanceof SegmentHeader.Valid begun
                     && begun.header().sizeBytes() == head.fileBytes;
-            verifier.readOn(Integer.MAX_VALUE, boundary);
+            verifier.readIntact(Integer.MAX_VALUE, boundary);
             int torn = verifier.end;
             int syncedEnd = isCheckpointReached[0]
                     ? 0
@@ -317,9 +317,11 @@ final class JournalVerifier {
                                     + " bytes that was never acknowledged; truncated when the journal is opened");
                 }
             } else {
-                verifier.readOver(Math.max(verifier.endOfRecords(torn), syncedEnd), boundary);
+                verifier.readSkippingCorrupt(Math.max(verifier.endOfRecords(torn), syncedEnd), boundary);
                 reportActive(verifier, name, syncedEnd);
-                if (head != null && verifier.damaged.isEmpty() && reading(active) instanceof SegmentHeader.Begun) {
+                if (head != null
+                        && verifier.corruptRanges.isEmpty()
+                        && reading(active) instanceof SegmentHeader.Valid) {
                     unattributed(name, head.fileBytes, "the missing part of the file may have contained records");
                 }
             }
@@ -329,17 +331,17 @@ final class JournalVerifier {
     }
 
     private void reportActive(SegmentVerifier verifier, String name, int syncedEnd) throws IOException {
-        for (SegmentVerifier.Stretch stretch : verifier.damaged) {
+        for (SegmentVerifier.ByteRange stretch : verifier.corruptRanges) {
             String what = "no complete record is there, up to offset " + stretch.to()
                     + (syncedEnd >= stretch.to()
                             ? ", but everything up to offset " + syncedEnd + " was acknowledged"
                             : "")
-                    + verifier.guess(stretch.from())
+                    + verifier.guessEvents(stretch.from())
                             .map(range -> "; it looks like " + range)
                             .orElse("");
             unattributed(name, stretch.from(), what);
         }
-        if (verifier.damaged.isEmpty() && syncedEnd > 0) {
+        if (verifier.corruptRanges.isEmpty() && syncedEnd > 0) {
             unattributed(name, verifier.end, "the records differ from those that were acknowledged");
         }
     }

@@ -13,23 +13,23 @@ import org.uitto.folder.FolderInUseException;
 import org.uitto.folder.FolderLock;
 
 /**
- * A folder of a local file system for {@link JournalInspection}: opened to be read only, so that nothing in it can be
- * changed, whatever is asked for. Its lock is shared by all who only read and excludes a running journal.
+ * A read-only {@link Directory} on a local file system, for {@link JournalInspection}. Every modification fails. Its
+ * lock is shared with other readers and excludes a running journal.
  */
 public final class ReadOnlyDirectory implements Directory {
     private final Path folder;
     private @Nullable FolderLock lock;
 
     /**
-     * The folder must be there; it is not made.
+     * Opens an existing folder.
      *
-     * @throws JournalRefusedException if it is not
+     * @throws JournalRefusedException if the folder does not exist
      */
     public ReadOnlyDirectory(Path folder) {
         this.folder = folder.toAbsolutePath().normalize();
         if (!Files.isDirectory(this.folder)) {
-            throw new JournalRefusedException(
-                    this.folder + " is no folder. Name the folder that `uitto.journal.directory` of the node says.");
+            throw new JournalRefusedException(this.folder
+                    + " is not a folder. Specify the folder that the node's `uitto.journal.directory` names.");
         }
     }
 
@@ -38,7 +38,7 @@ public final class ReadOnlyDirectory implements Directory {
         return folder.toString();
     }
 
-    /** Without a lock file no journal has the folder open, and none is made. */
+    /** Takes a shared lock. A missing lock file means that no journal has the folder open, and is not created. */
     @Override
     public synchronized void lock() throws IOException {
         try {
@@ -82,7 +82,7 @@ public final class ReadOnlyDirectory implements Directory {
     }
 
     private UnsupportedOperationException readOnly(String name) {
-        return new UnsupportedOperationException(folder + "/" + name + " is open to be read only");
+        return new UnsupportedOperationException(folder + "/" + name + " is read-only");
     }
 
     @Override

@@ -4,13 +4,13 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The layout of a record: length in bytes with everything (4 bytes), {@link RecordType#code()} (1), zero (1), the offset
- * in this segment up to which all was synced before the record was written (4), number of the persistence id within the
- * segment (4), body, checksum (4). Big endian.
+ * The layout of a record: total length (4 bytes), {@link RecordType#code()} (1), zero (1), the offset up to which the
+ * segment was synced before the record was written (4), number of the persistence id within the segment (4), body,
+ * checksum (4). Big endian.
  *
- * <p>The checksum is the CRC-32C of the four bytes before the record, which are the checksum of the record before it or of
- * the segment's header, of the segment's number and the record's offset, and of the record itself. So a record is valid
- * in its place only, and any record can be verified alone, with the four bytes before it.
+ * <p>The checksum is the CRC-32C of the four bytes before the record (the checksum of the previous record or of the
+ * segment header), the segment number, the record's offset and the record itself. So a record is valid only at its own
+ * position, and any record can be verified with just the four bytes before it.
  */
 final class RecordFormat {
     static final int LENGTH = 0;
@@ -26,15 +26,15 @@ final class RecordFormat {
     static final int ROSTER_ENTRY_BYTES = Long.BYTES + 2 * Integer.BYTES;
 
     private final CRC32C crc = new CRC32C();
-    private final ByteBuffer place = ByteBuffer.allocate(2 * Integer.BYTES + Long.BYTES);
+    private final ByteBuffer position = ByteBuffer.allocate(2 * Integer.BYTES + Long.BYTES);
 
     /**
-     * The checksum that {@code record} must carry.
+     * Computes the expected checksum of {@code record}.
      *
      * @param previous the checksum before the record
      * @param segment the number of its segment
-     * @param offset where in the segment it begins
-     * @param record from its position, the record's {@code length} bytes, checksum included; left as it is
+     * @param offset its offset in the segment
+     * @param record the record's {@code length} bytes from the buffer's position, including the checksum; not modified
      */
     int checksum(int previous, long segment, int offset, ByteBuffer record, int length) {
         beginChecksum(previous, segment, offset);
@@ -42,23 +42,26 @@ final class RecordFormat {
         return endChecksum();
     }
 
-    /** Begins the checksum of a record that comes in pieces. */
+    /** Starts the checksum of a record that is passed in chunks. */
     void beginChecksum(int previous, long segment, int offset) {
         crc.reset();
-        crc.update(
-                place.clear().putInt(previous).putLong(segment).putInt(offset).flip());
+        crc.update(position.clear()
+                .putInt(previous)
+                .putLong(segment)
+                .putInt(offset)
+                .flip());
     }
 
-    /** Takes the next piece in, to its limit; in all, the record but for the checksum itself. */
-    void addToChecksum(ByteBuffer piece) {
-        crc.update(piece);
+    /** Adds the remaining bytes of {@code chunk}. Together, the chunks must be the record without its checksum. */
+    void addToChecksum(ByteBuffer chunk) {
+        crc.update(chunk);
     }
 
     int endChecksum() {
         return (int) crc.getValue();
     }
 
-    /** The CRC-32C of all that remains in {@code bytes}, whose position stays. */
+    /** Returns the CRC-32C of the remaining bytes, without changing the position. */
     static int crc32c(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.duplicate());
@@ -66,15 +69,15 @@ final class RecordFormat {
     }
 
     /**
-     * Whether type and length at {@code at} in {@code bytes} could be those of a record with {@code room} bytes from there
-     * to the end of the segment; cheap, and true of every valid record.
+     * Returns whether the type and length at {@code at} could be those of a record with {@code available} bytes left in
+     * the segment. A cheap check that every valid record passes.
      */
-    static boolean plausible(ByteBuffer bytes, int at, int room) {
+    static boolean isPlausible(ByteBuffer bytes, int at, int available) {
         RecordType type = RecordType.of(bytes.get(at + TYPE));
         if (type == null || bytes.get(at + ZERO) != 0) {
             return false;
         }
         int length = bytes.getInt(at + LENGTH);
-        return length >= OVERHEAD_BYTES + type.leastBodyBytes() && length <= Math.min(room, MAX_RECORD_BYTES);
+        return length >= OVERHEAD_BYTES + type.minBodyBytes() && length <= Math.min(available, MAX_RECORD_BYTES);
     }
 }

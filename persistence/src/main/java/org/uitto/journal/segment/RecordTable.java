@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.Comparator;
 
 /**
- * Where the records of one persistence id are in one segment, by sequence number. Three longs a record: first sequence
- * number; offset and length; last sequence number.
+ * The locations of one persistence id's records in one segment, ordered by sequence number. Three longs per record:
+ * first sequence number; offset and length; last sequence number.
  */
 final class RecordTable {
     private static final int STRIDE = 3;
@@ -44,7 +44,7 @@ final class RecordTable {
         return (int) cells[record * STRIDE + 1];
     }
 
-    /** Adds a record; in order, but for what was copied from an older segment. */
+    /** Adds a record. Records arrive in order, except those that compaction has copied from an older segment. */
     void add(long first, long last, int offset, int length) {
         if ((count + 1) * STRIDE > cells.length) {
             cells = Arrays.copyOf(cells, Math.max(4 * STRIDE, cells.length * 2));
@@ -56,7 +56,7 @@ final class RecordTable {
         count++;
     }
 
-    /** Puts the records in order; of two with the same events, the one further back in the segment remains. */
+    /** Sorts the records. Of two with the same events, the one with the higher offset is kept. */
     private void sort() {
         if (isSorted) {
             return;
@@ -77,7 +77,7 @@ final class RecordTable {
         isSorted = true;
     }
 
-    private int firstReaching(long sequenceNr) {
+    private int firstRowReaching(long sequenceNr) {
         int low = 0;
         int high = count;
         while (low < high) {
@@ -91,10 +91,10 @@ final class RecordTable {
         return low;
     }
 
-    /** A copy of the records that touch {@code from} to {@code to}, both inclusive. */
+    /** Returns a copy of the records that overlap {@code from} to {@code to}, both inclusive. */
     RecordTable part(long from, long to) {
         sort();
-        int begin = firstReaching(from);
+        int begin = firstRowReaching(from);
         int end = begin;
         while (end < count && first(end) <= to) {
             end++;
@@ -102,12 +102,12 @@ final class RecordTable {
         return new RecordTable(Arrays.copyOfRange(cells, begin * STRIDE, end * STRIDE), end - begin);
     }
 
-    /** The most bytes that {@link #put} may write. */
-    int boundBytes() {
+    /** Returns the maximum number of bytes that {@link #put} writes. */
+    int maxEncodedBytes() {
         return count * 4 * 10;
     }
 
-    /** Writes the table: four variable-length numbers a record, most of them small. */
+    /** Writes the table as four varints per record, most of them small. */
     void put(ByteBuffer target) {
         long lastBefore = 0;
         long endBefore = 0;

@@ -2,38 +2,45 @@ package org.uitto.journal.segment;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a record of the journal says. The code is part of the durable format and never changes its meaning. */
+/** The type of a journal record. Its code is part of the storage format and never changes. */
 public enum RecordType {
-    /** One atomic write: first sequence number (8 bytes), how many more follow it (4), then the events, opaque. */
+    /**
+     * One atomic write: the first sequence number (8 bytes), the number of further events (4), then the opaque events.
+     */
     EVENTS(1, 12),
-    /** Highest sequence number (8 bytes) and the one up to which all is deleted (8) of a persistence id. */
+    /**
+     * The highest sequence number of a persistence id (8 bytes), and the one up to which its events are deleted (8).
+     */
     STATE(2, 16),
-    /** The persistence id, in UTF-8, that goes by a number in the rest of this segment. */
+    /** Assigns a persistence id, in UTF-8, the number that stands for it in the rest of this segment. */
     DEFINE(3, 0),
-    /** The sealed segments the journal consists of, at the start of each segment: number (8), end (4), chain (4). */
+    /**
+     * The list of the journal's sealed segments, at the start of each segment: number (8), end (4) and chain (4) of
+     * each.
+     */
     ROSTER(4, 0),
-    /** The number (8 bytes) of a segment that the journal no longer consists of. */
+    /** The number (8 bytes) of a segment that was removed from the journal. */
     REMOVED(5, 8);
 
     private static final RecordType[] BY_CODE = {null, EVENTS, STATE, DEFINE, ROSTER, REMOVED};
 
     private final byte code;
-    private final int leastBodyBytes;
+    private final int minBodyBytes;
 
-    RecordType(int code, int leastBodyBytes) {
+    RecordType(int code, int minBodyBytes) {
         this.code = (byte) code;
-        this.leastBodyBytes = leastBodyBytes;
+        this.minBodyBytes = minBodyBytes;
     }
 
     byte code() {
         return code;
     }
 
-    int leastBodyBytes() {
-        return leastBodyBytes;
+    int minBodyBytes() {
+        return minBodyBytes;
     }
 
-    /** The type of {@code code}, or null if there is none. */
+    /** Returns the type with {@code code}, or null if there is none. */
     static @Nullable RecordType of(byte code) {
         return code > 0 && code < BY_CODE.length ? BY_CODE[code] : null;
     }

@@ -5,15 +5,15 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A journal as it was found, mended and ready to be written to.
+ * A journal after recovery, ready for writing.
  *
- * @param identity whose it is
+ * @param identity its id and owner
  * @param streams by persistence id
- * @param segments by number, the active one among them
- * @param active the segment that is written to next
- * @param activeFile its file
- * @param markFile the file of the {@link SyncCheckpoint}
- * @param spare the file made ahead for the segment after the active one, if there is one
+ * @param segments by number, including the active one
+ * @param active the segment that is written next
+ * @param activeFile the file of that segment
+ * @param checkpointFile the file of the {@link SyncCheckpoint}
+ * @param spare the preallocated file for the segment after the active one, if any
  */
 record RecoveredJournal(
         Identity identity,
@@ -21,5 +21,5 @@ record RecoveredJournal(
         TreeMap<Long, Segment> segments,
         Segment active,
         DataFile activeFile,
-        SyncCheckpointFile markFile,
+        SyncCheckpointFile checkpointFile,
         Optional<DataFile> spare) {}

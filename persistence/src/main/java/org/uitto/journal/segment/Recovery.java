@@ -17,19 +17,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.journal.segment.JournalDamagedException.Location;
 
-/** Finds out what a directory holds, refuses what must not be opened, and mends what the last run left half written. */
+/**
+ * Recovers a journal when it is opened: reads the directory, refuses what must not be opened, and cleans up incomplete
+ * writes of the last run.
+ */
 final class Recovery {
     private final Directory directory;
     private final StoreSettings settings;
-    private final BackgroundTasks chores;
+    private final BackgroundTasks background;
     private final Consumer<String> warnings;
     private final ConcurrentHashMap<String, EventStream> streams = new ConcurrentHashMap<>();
     private final TreeMap<Long, Segment> segments = new TreeMap<>();
 
-    Recovery(Directory directory, StoreSettings settings, BackgroundTasks chores, Consumer<String> warnings) {
+    Recovery(Directory directory, StoreSettings settings, BackgroundTasks background, Consumer<String> warnings) {
         this.directory = directory;
         this.settings = settings;
-        this.chores = chores;
+        this.background = background;
         this.warnings = warnings;
     }
 
@@ -50,44 +53,51 @@ final class Recovery {
         Identity identity = found.isPresent()
                 ? found.get().claimedBy(directory, settings.owner())
                 : new JournalInitializer(directory, settings).create();
-        DataFile markFile = openMark();
-        Optional<SyncCheckpoint> mark = readMark(markFile);
-        NavigableMap<Long, SegmentHeader.Begun> unread = new TreeMap<>();
-        Optional<DataFile> spare = findNewest(unread, mark);
-        Map.Entry<Long, SegmentHeader.Begun> newest = unread.firstEntry();
+        DataFile checkpointData = openCheckpoint();
+        Optional<SyncCheckpoint> checkpoint = readCheckpoint(checkpointData);
+        NavigableMap<Long, SegmentHeader.Valid> unread = new TreeMap<>();
+        Optional<DataFile> spare = findNewest(unread, checkpoint);
+        Map.Entry<Long, SegmentHeader.Valid> newest = unread.firstEntry();
         if (newest == null) {
             throw new JournalDamagedException(
                     new Location(
                             directory.path() + "/"
-                                    + FileNames.segment(
-                                            mark.map(SyncCheckpoint::segment).orElse(1L)),
+                                    + FileNames.segment(checkpoint
+                                            .map(SyncCheckpoint::segment)
+                                            .orElse(1L)),
                             0),
-                    "no segment of the journal is there");
+                    "the journal has no segments");
         }
-        checkNoneMissing(newest.getKey(), mark);
+        checkNoneMissing(newest.getKey(), checkpoint);
         DataFile activeFile = openSegment(newest.getKey(), identity);
         ActiveSegmentScan scan = new ActiveSegmentScan(directory, streams, warnings);
-        Segment active = scan.run(activeFile, newest.getKey(), newest.getValue(), mark);
+        Segment active = scan.run(activeFile, newest.getKey(), newest.getValue(), checkpoint);
         loadSealed(scan, newest.getValue(), identity);
         segments.put(active.number, active);
         deleteLeftovers(active.number);
         scan.publish();
-        settle(active);
-        scan.makeDurable(activeFile, active, mark);
-        SyncCheckpointFile ownMark = new SyncCheckpointFile(markFile, runId());
-        ownMark.write(new SyncCheckpoint(active.number, active.end, active.chain));
-        ownMark.force();
-        boolean isSpareGood = spare.isPresent() && suits(spare.get());
+        computeLiveData(active);
+        scan.makeDurable(activeFile, active, checkpoint);
+        SyncCheckpointFile checkpointFile = new SyncCheckpointFile(checkpointData, runId());
+        checkpointFile.write(new SyncCheckpoint(active.number, active.end, active.chain));
+        checkpointFile.force();
+        boolean isSpareReusable = spare.isPresent() && isReusable(spare.get());
         return new RecoveredJournal(
-                identity, streams, segments, active, activeFile, ownMark, isSpareGood ? spare : Optional.empty());
+                identity,
+                streams,
+                segments,
+                active,
+                activeFile,
+                checkpointFile,
+                isSpareReusable ? spare : Optional.empty());
     }
 
-    /** Tells this opening of the journal from others, in this process and in others. */
+    /** Returns an id that distinguishes this opening of the journal from others, in any process. */
     private int runId() {
         return Objects.hash(settings.newJournalId(), ProcessHandle.current().pid(), System.identityHashCode(this)) | 1;
     }
 
-    private DataFile openMark() throws IOException {
+    private DataFile openCheckpoint() throws IOException {
         try {
             DataFile file = directory.open(FileNames.SYNCED);
             if (file.sizeBytes() >= SyncCheckpoint.BYTES) {
@@ -95,42 +105,42 @@ final class Recovery {
             }
             file.close();
         } catch (NoSuchFileException e) {
-            // Made anew below, as if it were damaged.
+            // Recreated below, as if it were corrupt.
         }
         DataFile file = directory.create(FileNames.SYNCED, SyncCheckpoint.BYTES);
         directory.force();
         return file;
     }
 
-    private Optional<SyncCheckpoint> readMark(DataFile file) throws IOException {
+    private Optional<SyncCheckpoint> readCheckpoint(DataFile file) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(SyncCheckpoint.BYTES);
         file.read(bytes, 0);
-        Optional<SyncCheckpoint> mark = SyncCheckpoint.read(bytes.flip());
-        if (mark.isEmpty()) {
-            warnings.accept(directory.path() + "/" + file.name() + " is missing or not whole, so the end of the journal"
-                    + " is judged by its records alone. It was made anew.");
+        Optional<SyncCheckpoint> checkpoint = SyncCheckpoint.read(bytes.flip());
+        if (checkpoint.isEmpty()) {
+            warnings.accept(directory.path() + "/" + file.name() + " is missing or corrupt, so the end of the journal"
+                    + " is determined from its records alone. The file was recreated.");
         }
-        return mark;
+        return checkpoint;
     }
 
     /**
-     * Goes down from the highest segment to the first that was begun, and puts that one into {@code newest}.
+     * Finds the highest segment in use and puts it into {@code newest}.
      *
-     * @return the file behind it that was made ahead of need
+     * @return the preallocated file that follows it, if any
      */
-    private Optional<DataFile> findNewest(NavigableMap<Long, SegmentHeader.Begun> newest, Optional<SyncCheckpoint> mark)
-            throws IOException {
+    private Optional<DataFile> findNewest(
+            NavigableMap<Long, SegmentHeader.Valid> newest, Optional<SyncCheckpoint> checkpoint) throws IOException {
         List<Long> numbers = FileNames.segmentNumbers(directory.list());
         DataFile spare = null;
         for (int i = numbers.size() - 1; i >= 0 && newest.isEmpty(); i--) {
             long number = numbers.get(i);
             DataFile file = directory.open(FileNames.segment(number));
-            if (readHeader(file) instanceof SegmentHeader.Begun begun && hasRoster(file, begun)) {
+            if (readHeader(file) instanceof SegmentHeader.Valid begun && hasRoster(file, begun)) {
                 file.close();
                 newest.put(number, begun);
                 continue;
             }
-            new Tail(directory, file, number).cut(0, 0, mark, warnings);
+            new Tail(directory, file, number).cut(0, 0, checkpoint, warnings);
             if (spare != null) {
                 spare.close();
             }
@@ -139,26 +149,29 @@ final class Recovery {
         return Optional.ofNullable(spare);
     }
 
-    /** The segment behind the newest was made before any that is further on, and would still be there. */
-    private void checkNoneMissing(long newest, Optional<SyncCheckpoint> mark) throws IOException {
+    /** Detects a missing segment after the newest: it was created before any later one, so it must still exist. */
+    private void checkNoneMissing(long newest, Optional<SyncCheckpoint> checkpoint) throws IOException {
         List<Long> numbers = FileNames.segmentNumbers(directory.list());
-        boolean isBegun = mark.isPresent() && mark.get().segment() > newest;
+        boolean isStarted = checkpoint.isPresent() && checkpoint.get().segment() > newest;
         boolean isSkipped = numbers.get(numbers.size() - 1) > newest && !numbers.contains(newest + 1);
-        if (isBegun || isSkipped) {
+        if (isStarted || isSkipped) {
             throw new JournalDamagedException(
                     new Location(directory.path() + "/" + FileNames.segment(newest + 1), 0), "the segment is missing");
         }
     }
 
-    /** Whether the first record is whole too; a segment is begun with both, and without the roster it is of no use. */
-    private static boolean hasRoster(DataFile file, SegmentHeader.Begun begun) throws IOException {
+    /**
+     * Returns whether the first record is valid too. A segment starts with its header and the roster, and is useless
+     * without either.
+     */
+    private static boolean hasRoster(DataFile file, SegmentHeader.Valid begun) throws IOException {
         int sizeBytes = (int) Math.min(file.sizeBytes(), begun.header().sizeBytes());
         RecordScanner scanner = new RecordScanner(file, begun.header().number(), sizeBytes, begun.checksum());
         return scanner.next() && scanner.type() == RecordType.ROSTER;
     }
 
-    /** Whether a file made ahead is what would be made now; if not, it is replaced when it is needed. */
-    private boolean suits(DataFile spare) throws IOException {
+    /** Returns whether a preallocated file has the configured size. If not, it is closed, and replaced when needed. */
+    private boolean isReusable(DataFile spare) throws IOException {
         if (spare.sizeBytes() == settings.segmentSizeBytes()) {
             return true;
         }
@@ -166,22 +179,22 @@ final class Recovery {
         return false;
     }
 
-    private SegmentHeader.Reading readHeader(DataFile file) throws IOException {
+    private SegmentHeader.Parsed readHeader(DataFile file) throws IOException {
         if (file.sizeBytes() < SegmentHeader.BYTES) {
-            throw new JournalDamagedException(new Location(path(file), 0), "the file is cut off within its header");
+            throw new JournalDamagedException(new Location(path(file), 0), "the file is truncated within its header");
         }
         ByteBuffer bytes = ByteBuffer.allocate(SegmentHeader.BYTES);
         file.read(bytes, 0);
-        SegmentHeader.Reading reading = SegmentHeader.read(bytes.flip());
+        SegmentHeader.Parsed reading = SegmentHeader.read(bytes.flip());
         if (reading instanceof SegmentHeader.Newer newer) {
-            throw new JournalRefusedException(path(file) + " is of format version " + newer.version()
-                    + ", and this version of Uitto reads up to " + SegmentHeader.FORMAT_VERSION
-                    + ". Update this node.");
+            throw new JournalRefusedException(
+                    path(file) + " has format version " + newer.version() + ", but this version of Uitto reads up to "
+                            + SegmentHeader.FORMAT_VERSION + ". Update this node.");
         }
         return reading;
     }
 
-    /** Opens a segment that must be one of this journal. */
+    /** Opens a segment and verifies that it belongs to this journal. */
     private DataFile openSegment(long number, Identity identity) throws IOException {
         DataFile file;
         try {
@@ -191,8 +204,8 @@ final class Recovery {
                     new Location(directory.path() + "/" + FileNames.segment(number), 0),
                     "the segment is missing, and events in it were acknowledged");
         }
-        if (!(readHeader(file) instanceof SegmentHeader.Begun begun)) {
-            throw new JournalDamagedException(new Location(path(file), 0), "the header of the segment is damaged");
+        if (!(readHeader(file) instanceof SegmentHeader.Valid begun)) {
+            throw new JournalDamagedException(new Location(path(file), 0), "the header of the segment is corrupt");
         }
         SegmentHeader header = begun.header();
         if (!header.journalId().equals(identity.journalId()) || header.number() != number) {
@@ -204,16 +217,16 @@ final class Recovery {
         if (file.sizeBytes() != header.sizeBytes()) {
             throw new JournalDamagedException(
                     new Location(path(file), file.sizeBytes()),
-                    "the file has " + file.sizeBytes() + " bytes and was made with " + header.sizeBytes());
+                    "the file has " + file.sizeBytes() + " bytes, but was created with " + header.sizeBytes());
         }
         return file;
     }
 
-    private void loadSealed(ActiveSegmentScan scan, SegmentHeader.Begun newest, Identity identity) throws IOException {
+    private void loadSealed(ActiveSegmentScan scan, SegmentHeader.Valid newest, Identity identity) throws IOException {
         Segment before = null;
         for (Segment sealed : scan.roster()) {
             try (DataFile file = openSegment(sealed.number, identity)) {
-                if (readHeader(file) instanceof SegmentHeader.Begun begun) {
+                if (readHeader(file) instanceof SegmentHeader.Valid begun) {
                     checkSealed(file, sealed, begun, before);
                     load(file, sealed, begun, identity);
                 }
@@ -226,7 +239,7 @@ final class Recovery {
         }
     }
 
-    private void checkSealed(DataFile file, Segment sealed, SegmentHeader.Begun begun, @Nullable Segment before)
+    private void checkSealed(DataFile file, Segment sealed, SegmentHeader.Valid begun, @Nullable Segment before)
             throws IOException {
         if (before != null && before.number == sealed.number - 1) {
             checkSeed(before, begun.header());
@@ -248,28 +261,28 @@ final class Recovery {
         }
     }
 
-    private void load(DataFile file, Segment sealed, SegmentHeader.Begun begun, Identity identity) throws IOException {
+    private void load(DataFile file, Segment sealed, SegmentHeader.Valid begun, Identity identity) throws IOException {
         if (SegmentIndex.readSummary(
                 directory, identity.journalId(), sealed, name -> streams.computeIfAbsent(name, EventStream::new))) {
-            sealed.runs.forEach(run -> run.stream.adopt(run));
+            sealed.slices.forEach(run -> run.stream.adopt(run));
             return;
         }
-        sealed.runs.clear();
+        sealed.slices.clear();
         sealed.overheadBytes = 0;
-        warnings.accept("The index of " + path(file) + " is missing or not whole. It is made anew from the segment.");
+        warnings.accept("The index of " + path(file) + " is missing or corrupt. It is rebuilt from the segment.");
         SegmentScan scan = new SegmentScan(sealed, streams);
         RecordScanner scanner = new RecordScanner(file, sealed.number, sealed.end, begun.checksum());
         scan.run(scanner);
         if (scanner.end() != sealed.end || scanner.chain() != sealed.chain) {
-            throw scan.damaged(directory, file, scanner.end(), "the record there is damaged");
+            throw scan.corruption(directory, file, scanner.end(), "the record there is corrupt");
         }
         scan.publish();
-        chores.add(
+        background.add(
                 "write the index of segment " + sealed.number,
                 () -> SegmentIndex.write(directory, identity.journalId(), sealed));
     }
 
-    /** Removes what the journal's own records say is no part of it any more. */
+    /** Deletes the files that, according to the records, are no longer part of the journal. */
     private void deleteLeftovers(long active) throws IOException {
         List<String> names = directory.list();
         Set<Long> ours = segments.keySet();
@@ -286,10 +299,10 @@ final class Recovery {
         }
     }
 
-    /** Works out, now that all is known, what is live and where. */
-    private void settle(Segment active) {
+    /** Computes the live bytes and slices, once all segments are loaded. */
+    private void computeLiveData(Segment active) {
         for (Segment segment : segments.values()) {
-            for (SegmentSlice run : segment.runs) {
+            for (SegmentSlice run : segment.slices) {
                 EventStream stream = run.stream;
                 if (run.stateDeletedTo > 0 && run.stateDeletedTo == stream.deletedTo()) {
                     stream.stateSlice = run;

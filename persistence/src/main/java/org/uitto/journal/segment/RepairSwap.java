@@ -13,12 +13,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Puts a new journal in the place of an old one, file by file, and keeps the old. While it is under way a file says so and
- * keeps the journal from being opened; after an interruption it can be gone on with.
+ * Replaces a journal with its repaired copy, file by file, and keeps the old files. A marker file prevents opening the
+ * journal meanwhile, and an interrupted swap can be resumed.
  */
 final class RepairSwap {
     private static final String PREPARED = "repair-";
-    private static final Pattern PREPARED_FORM = Pattern.compile(PREPARED + "(\\d{8}-\\d{6})");
+    private static final Pattern PREPARED_PATTERN = Pattern.compile(PREPARED + "(\\d{8}-\\d{6})");
     private static final String OLD = "damaged-";
 
     private final Path folder;
@@ -33,25 +33,26 @@ final class RepairSwap {
         this.old = folder.resolve(OLD + stamp);
     }
 
-    /** Where the new journal is to be made. */
+    /** The folder in which to create the new journal. */
     Path prepared() {
         return prepared;
     }
 
-    /** Goes on with what was interrupted, if anything was. */
+    /** Resumes an interrupted swap, if there is one. */
     static void resume(Path folder) throws IOException {
-        Path guard = folder.resolve(FileNames.REPAIRING);
-        if (Files.exists(guard)) {
-            List<String> lines = Files.readAllLines(guard);
+        Path marker = folder.resolve(FileNames.REPAIRING);
+        if (Files.exists(marker)) {
+            List<String> lines = Files.readAllLines(marker);
             new RepairSwap(folder, lines.get(0)).move(Integer.parseInt(lines.get(1)));
         }
     }
 
-    /** Removes what repairs had prepared that were stopped before they changed anything. */
+    /** Deletes the prepared files of repairs that were stopped before their swap. */
     static void removeLeftovers(Path folder) throws IOException {
         List<String> stamps;
         try (Stream<Path> files = Files.list(folder)) {
-            stamps = files.map(file -> PREPARED_FORM.matcher(file.getFileName().toString()))
+            stamps = files.map(
+                            file -> PREPARED_PATTERN.matcher(file.getFileName().toString()))
                     .filter(Matcher::matches)
                     .map(name -> name.group(1))
                     .toList();
@@ -61,7 +62,7 @@ final class RepairSwap {
         }
     }
 
-    /** Removes what was prepared. */
+    /** Deletes the prepared files. */
     void abandon() throws IOException {
         if (Files.isDirectory(prepared)) {
             for (Path file : filesOf(prepared)) {
@@ -72,20 +73,20 @@ final class RepairSwap {
         }
     }
 
-    /** Exchanges the files and returns the folder with the old ones. */
+    /** Swaps the files and returns the folder with the old ones. */
     Path run() throws IOException {
         Files.createDirectory(old);
         int count = filesOf(prepared).size();
-        Path aside = folder.resolve(FileNames.REPAIRING + FileNames.PREPARING);
-        Files.writeString(aside, stamp + "\n" + count + "\n");
-        force(aside, StandardOpenOption.WRITE);
-        Files.move(aside, folder.resolve(FileNames.REPAIRING), StandardCopyOption.ATOMIC_MOVE);
+        Path temporary = folder.resolve(FileNames.REPAIRING + FileNames.PREPARING);
+        Files.writeString(temporary, stamp + "\n" + count + "\n");
+        force(temporary, StandardOpenOption.WRITE);
+        Files.move(temporary, folder.resolve(FileNames.REPAIRING), StandardCopyOption.ATOMIC_MOVE);
         force(folder, StandardOpenOption.READ);
         move(count);
         return old;
     }
 
-    /** No new file is moved in before all old ones are out: so it can be seen how far it had come. */
+    /** Moves all old files out before any new file in, so that the progress can be determined after an interruption. */
     private void move(int count) throws IOException {
         if (filesOf(prepared).size() == count) {
             for (Path file : filesOf(folder)) {
@@ -103,7 +104,7 @@ final class RepairSwap {
         abandon();
     }
 
-    /** Moves just these files aside. */
+    /** Moves only the named files to the folder of old files. */
     Path moveAside(Collection<String> names) throws IOException {
         Files.createDirectory(old);
         for (String name : names) {
@@ -114,7 +115,7 @@ final class RepairSwap {
         return old;
     }
 
-    /** The files of a journal in a folder, but for the lock and the note that they are being exchanged. */
+    /** Lists the journal files in a folder, without the lock and the marker file. */
     private static List<Path> filesOf(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             return List.of();

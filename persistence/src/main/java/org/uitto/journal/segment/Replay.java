@@ -9,16 +9,16 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a range of one persistence id's events, in order of sequence number, beside a writer that goes on. For one thread.
+ * Reads a range of one persistence id's events in sequence number order, concurrently with the writer. Not thread-safe.
  *
- * <p>A stream's events are in several runs, each sorted. Their ranges overlap where events were copied out of a segment
- * that is mostly dead, so this is a merge; of a record met twice, the newer copy is taken.
+ * <p>The events are in several sorted slices, one per segment. Their ranges overlap where compaction has copied events,
+ * so this is a merge; of two copies of a record, the newer is used.
  */
 public final class Replay implements Closeable {
     private final Directory directory;
     private final @Nullable EventStream stream;
     private final long to;
-    /** All up to here, inclusive, has been handed out or is not wanted. */
+    /** The sequence number up to which events have been returned or skipped, inclusive. */
     private long done;
 
     private final PriorityQueue<Cursor> cursors = new PriorityQueue<>(Comparator.comparingLong(Cursor::nextSequenceNr)
@@ -29,14 +29,14 @@ public final class Replay implements Closeable {
         this.stream = stream;
         this.to = to;
         this.done = from - 1;
-        collect();
+        createCursors();
     }
 
     /**
-     * The next atomic write that has events in the range. It may begin before it, or before what is deleted, and end
-     * behind it.
+     * Returns the next atomic write that has events in the range. It may also contain deleted events and events outside
+     * the range.
      *
-     * @throws JournalDamagedException if it cannot be read as it was written
+     * @throws JournalDamagedException if the write is corrupt
      */
     public Optional<StoredEvents> next() throws IOException {
         while (true) {
@@ -47,14 +47,14 @@ public final class Replay implements Closeable {
             try {
                 cursor.open();
             } catch (NoSuchFileException e) {
-                collectAfterRemoval(cursor);
+                onSegmentRemoved(cursor);
                 continue;
             }
             cursors.poll();
             cursor.skipTo(done + 1);
             if (cursor.isAtEnd()) {
                 cursor.close();
-            } else if (isBehind(cursor)) {
+            } else if (comesAfterNext(cursor)) {
                 cursors.add(cursor);
             } else {
                 StoredEvents events = cursor.take();
@@ -65,13 +65,13 @@ public final class Replay implements Closeable {
         }
     }
 
-    /** Whether another cursor comes first now that this one's place is known exactly. */
-    private boolean isBehind(Cursor cursor) {
+    /** Returns whether another cursor comes first, now that this one's exact position is known. */
+    private boolean comesAfterNext(Cursor cursor) {
         Cursor other = cursors.peek();
         return other != null && cursors.comparator().compare(other, cursor) < 0;
     }
 
-    private void collect() {
+    private void createCursors() {
         if (stream == null) {
             return;
         }
@@ -84,20 +84,20 @@ public final class Replay implements Closeable {
         }
     }
 
-    /** The segment is gone: its events were copied or deleted before it went, so they are sought anew. */
-    private void collectAfterRemoval(Cursor gone) throws IOException {
-        EventStream of = gone.run.stream;
-        if (of.liveSlices().contains(gone.run)) {
+    /** Recreates the cursors after a segment was removed; its events were copied or deleted before that. */
+    private void onSegmentRemoved(Cursor gone) throws IOException {
+        EventStream owner = gone.run.stream;
+        if (owner.liveSlices().contains(gone.run)) {
             throw new JournalDamagedException(
                     new JournalDamagedException.Location(
                             directory.path() + "/" + FileNames.segment(gone.segmentNumber()),
                             0,
-                            of.persistenceId,
+                            owner.persistenceId,
                             Math.max(done + 1, gone.firstSequenceNr)),
                     "the segment is missing");
         }
         close();
-        collect();
+        createCursors();
     }
 
     @Override
@@ -108,7 +108,7 @@ public final class Replay implements Closeable {
         cursors.clear();
     }
 
-    /** A place in one run. */
+    /** A position in one slice. */
     private final class Cursor {
         private final SegmentSlice run;
         private final long firstSequenceNr;

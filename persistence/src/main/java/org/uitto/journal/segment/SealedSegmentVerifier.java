@@ -8,7 +8,7 @@ import java.util.UUID;
 import org.uitto.journal.segment.JournalFinding.Range;
 import org.uitto.journal.segment.JournalFinding.Severity;
 
-/** The part of a {@link JournalVerifier} that is about sealed segments, of which an index may tell what is lost. */
+/** The part of {@link JournalVerifier} for sealed segments, whose indexes can show which events are lost. */
 final class SealedSegmentVerifier {
     private final Directory directory;
     private final JournalVerifier journal;
@@ -24,48 +24,51 @@ final class SealedSegmentVerifier {
     }
 
     /** Reports a segment that cannot be used at all. */
-    void missing(Segment sealed, boolean isOther) throws IOException {
+    void reportMissing(Segment sealed, boolean isOther) throws IOException {
         String name = FileNames.segment(sealed.number);
         String what = isOther
-                ? "another file is in the place of the segment, or it is cut off"
+                ? "the segment was replaced by another file, or is truncated"
                 : "the segment is missing, and events in it were acknowledged";
-        report(name, new SegmentVerifier.Stretch(0, Integer.MAX_VALUE), what, index(sealed), Optional.empty());
+        report(name, new SegmentVerifier.ByteRange(0, Integer.MAX_VALUE), what, index(sealed), Optional.empty());
     }
 
     /**
-     * Reads a segment.
+     * Verifies a segment.
      *
-     * @param sealed its number, and its end and the checksum there; 0 if they are not known
+     * @param sealed its number, and its end and last checksum, which are 0 if unknown
      */
-    void run(Segment sealed, SegmentHeader.Reading reading) throws IOException {
+    void run(Segment sealed, SegmentHeader.Parsed reading) throws IOException {
         String name = FileNames.segment(sealed.number);
         try (DataFile file = directory.open(name)) {
-            if (sealed.end > 0 && isAnother(file, sealed)) {
-                missing(sealed, true);
+            if (sealed.end > 0 && isDifferentSegment(file, sealed)) {
+                reportMissing(sealed, true);
                 return;
             }
             Optional<IndexedEvents> index = index(sealed);
-            SegmentVerifier survey = new SegmentVerifier(directory, file, sealed.number, visitor);
-            index.ifPresent(
-                    known -> known.segment.runs.forEach(run -> survey.names.put(run.number, run.stream.persistenceId)));
-            int limit = sealed.end > 0 ? sealed.end : survey.endOfRecords(SegmentHeader.BYTES);
-            survey.readOver(limit, (end, chain) -> {});
+            SegmentVerifier verifier = new SegmentVerifier(directory, file, sealed.number, visitor);
+            index.ifPresent(known ->
+                    known.segment.slices.forEach(run -> verifier.names.put(run.number, run.stream.persistenceId)));
+            int limit = sealed.end > 0 ? sealed.end : verifier.endOfRecords(SegmentHeader.BYTES);
+            verifier.readSkippingCorrupt(limit, (end, chain) -> {});
             journal.segmentCount++;
-            journal.readBytes += survey.end;
-            for (SegmentVerifier.Stretch stretch : survey.damaged) {
-                String what = "no whole record is there, up to offset " + stretch.to();
-                report(name, stretch, what, index, survey.guess(stretch.from()));
+            journal.readBytes += verifier.end;
+            for (SegmentVerifier.ByteRange bytes : verifier.corruptRanges) {
+                String what = "no complete record is there, up to offset " + bytes.to();
+                report(name, bytes, what, index, verifier.guessEvents(bytes.from()));
             }
-            boolean isRead = survey.damaged.isEmpty() && reading instanceof SegmentHeader.Begun;
-            if (isRead && index.isPresent() && !index.get().agreesWith(survey)) {
+            boolean isRead = verifier.corruptRanges.isEmpty() && reading instanceof SegmentHeader.Valid;
+            if (isRead && index.isPresent() && !index.get().agreesWith(verifier)) {
                 journal.report(
-                        Severity.DAMAGE, FileNames.index(sealed.number), 0, "it does not say what the segment holds");
+                        Severity.DAMAGE, FileNames.index(sealed.number), 0, "the index does not match the segment");
             }
         }
     }
 
-    /** Whether all records of the file continue each other to the very end, and another end than was sealed. */
-    private boolean isAnother(DataFile file, Segment sealed) throws IOException {
+    /**
+     * Returns whether the file is a different segment: its records are valid up to the end, but the last checksum is
+     * not the sealed one.
+     */
+    private boolean isDifferentSegment(DataFile file, Segment sealed) throws IOException {
         if (file.sizeBytes() < sealed.end) {
             return false;
         }
@@ -74,9 +77,9 @@ final class SealedSegmentVerifier {
         if (chain.getInt(0) == sealed.chain) {
             return false;
         }
-        SegmentVerifier survey = new SegmentVerifier(directory, file, sealed.number, record -> {});
-        survey.readOn(sealed.end, (end, seen) -> {});
-        return survey.end == sealed.end;
+        SegmentVerifier verifier = new SegmentVerifier(directory, file, sealed.number, record -> {});
+        verifier.readIntact(sealed.end, (end, seen) -> {});
+        return verifier.end == sealed.end;
     }
 
     private Optional<IndexedEvents> index(Segment sealed) throws IOException {
@@ -84,38 +87,38 @@ final class SealedSegmentVerifier {
         Optional<IndexedEvents> index =
                 sealed.end > 0 ? IndexedEvents.read(directory, journalId, sealed) : Optional.empty();
         if (index.isEmpty()) {
-            boolean isThere = directory.list().contains(name);
+            boolean exists = directory.list().contains(name);
             journal.report(
-                    isThere ? Severity.HARMLESS : Severity.NOTE,
+                    exists ? Severity.HARMLESS : Severity.NOTE,
                     name,
                     0,
-                    (isThere ? "not whole" : "missing") + "; made again from its segment when the journal is opened");
+                    (exists ? "corrupt" : "missing") + "; rebuilt from its segment when the journal is opened");
         }
         return index;
     }
 
     private void report(
             String name,
-            SegmentVerifier.Stretch stretch,
+            SegmentVerifier.ByteRange bytes,
             String what,
             Optional<IndexedEvents> index,
             Optional<Range> guess) {
         if (index.isEmpty()) {
             journal.unattributed(
                     name,
-                    stretch.from(),
+                    bytes.from(),
                     what + guess.map(range -> "; it looks like " + range).orElse(""));
             return;
         }
-        List<Range> ranges = index.get().within(stretch);
+        List<Range> ranges = index.get().within(bytes);
         for (Range range : ranges) {
-            journal.findings.add(JournalFinding.damage(name, stretch.from(), range, what));
+            journal.findings.add(JournalFinding.damage(name, bytes.from(), range, what));
         }
         if (ranges.isEmpty()) {
-            journal.report(Severity.DAMAGE, name, stretch.from(), what + "; there were no events");
+            journal.report(Severity.DAMAGE, name, bytes.from(), what + "; there were no events");
         }
         journal.lost.addAll(ranges);
-        for (SegmentSlice run : index.get().segment.runs) {
+        for (SegmentSlice run : index.get().segment.slices) {
             if (run.stateHighest > 0) {
                 journal.states.add(new JournalRecord(
                         run.segment.number,

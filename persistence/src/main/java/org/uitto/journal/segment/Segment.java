@@ -3,62 +3,65 @@ package org.uitto.journal.segment;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A segment that has been begun. Written by the store's one writer. */
+/** The in-memory state of a segment that is in use. Modified only by the writer thread. */
 final class Segment {
     final long number;
     final int sizeBytes;
-    final List<SegmentSlice> runs = new ArrayList<>();
+    final List<SegmentSlice> slices = new ArrayList<>();
 
-    /** The offset behind the last synced record. */
+    /** The offset after the last synced record. */
     int end;
-    /** The checksum that ends it, and that the next record continues. */
+    /** The checksum of the last synced record, which the next record continues. */
     int chain;
-    /** About how many of its bytes cannot be thrown away. */
+    /** The approximate number of bytes that are still needed. */
     long liveBytes;
-    /** How many of its bytes are the header, the roster and definitions; copying its events would not regain them. */
+    /** The size of the header, the roster and the definitions, which compaction would not reclaim. */
     int overheadBytes;
-    /** Whether the record is staged that says the journal no longer consists of it. */
+    /** Whether its REMOVED record is staged. */
     boolean isRemoved;
-    /** Whether a damaged record was met that keeps its events from being copied out of it. */
-    boolean pinned;
-    /** The segment that was written to when this one could not be emptied for another reason; 0 if that never was. */
-    long spared;
-    /** How many have its file open to read it. */
+    /** Whether a corrupt record prevents its compaction. */
+    boolean isCorrupt;
+    /**
+     * The number of the segment that was active when this one's compaction failed for another reason; 0 if it never
+     * has.
+     */
+    long compactionFailedAt;
+    /** The number of readers that have the file open. */
     private int readers;
-    /** Whether its file may hold another segment by now. */
-    private boolean isWrittenOver;
+    /** Whether the file may have been reused for another segment. */
+    private boolean isRecycled;
 
     Segment(long number, int sizeBytes) {
         this.number = number;
         this.sizeBytes = sizeBytes;
     }
 
-    /** About how many of its bytes belong to what is deleted. */
+    /** Returns the approximate size of the deleted records. */
     long deadBytes() {
         return Math.max(0, end - liveBytes - overheadBytes);
     }
 
-    /** Keeps the file from being written over until {@link #endReading}; false if it is too late. */
+    /** Prevents reuse of the file until {@link #endReading}. Returns false if it has already been released. */
     synchronized boolean beginReading() {
-        if (!isWrittenOver) {
+        if (!isRecycled) {
             readers++;
         }
-        return !isWrittenOver;
+        return !isRecycled;
     }
 
     synchronized void endReading() {
         readers--;
     }
 
-    /** Gives the file up to be written over, and whoever wants to read it finds it gone; false if it is being read. */
-    synchronized boolean giveUpFile() {
-        isWrittenOver = readers == 0;
-        return isWrittenOver;
+    /** Releases the file for reuse, after which readers treat it as missing. Returns false if it is being read. */
+    synchronized boolean releaseFile() {
+        isRecycled = readers == 0;
+        return isRecycled;
     }
 
-    SegmentSlice newRun(EventStream stream) {
-        SegmentSlice run = new SegmentSlice(stream, this, runs.size());
-        runs.add(run);
+    SegmentSlice newSlice(EventStream stream) {
+        SegmentSlice run = new SegmentSlice(stream, this, slices.size());
+        slices.add(run);
         return run;
     }
 }

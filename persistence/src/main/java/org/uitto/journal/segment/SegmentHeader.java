@@ -4,13 +4,13 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /**
- * The first bytes of a segment: magic (8 bytes), format version (4), zero (4), segment number (8), size of the file (8),
- * id of the journal (16), checksum at the end of the segment before it (4), zeros, checksum of all this (4).
+ * The header of a segment: magic (8 bytes), format version (4), zero (4), segment number (8), file size (8), journal id
+ * (16), last checksum of the previous segment (4), zeros, checksum of the header (4).
  *
- * @param number 1 for the first segment of a journal, then counting up
- * @param sizeBytes the length of the file; it is preallocated and never changes
- * @param journalId which journal the segment belongs to
- * @param seed the checksum that ends the segment before; 0 in the first
+ * @param number 1 for the first segment of a journal, then consecutive
+ * @param sizeBytes the length of the file, which is preallocated and never changes
+ * @param journalId the journal that the segment belongs to
+ * @param seed the last checksum of the previous segment; 0 in the first
  */
 record SegmentHeader(long number, int sizeBytes, UUID journalId, int seed) {
     static final int BYTES = 64;
@@ -18,7 +18,7 @@ record SegmentHeader(long number, int sizeBytes, UUID journalId, int seed) {
     private static final long MAGIC = 0x554954544F534547L; // "UITTOSEG"
     private static final int CHECKSUM = BYTES - Integer.BYTES;
 
-    /** Writes the header at the buffer's position and returns its checksum, where the chain of records begins. */
+    /** Writes the header at the buffer's position and returns its checksum, which starts the checksum chain. */
     int put(ByteBuffer target) {
         int start = target.position();
         target.putLong(MAGIC).putInt(FORMAT_VERSION).putInt(0).putLong(number).putLong(sizeBytes);
@@ -32,10 +32,10 @@ record SegmentHeader(long number, int sizeBytes, UUID journalId, int seed) {
         return checksum;
     }
 
-    /** What the first {@link #BYTES} bytes of a file are. */
-    static Reading read(ByteBuffer bytes) {
+    /** Parses the first {@link #BYTES} bytes of a file. */
+    static Parsed read(ByteBuffer bytes) {
         if (isZero(bytes)) {
-            return new Unbegun();
+            return new Unused();
         }
         long magic = bytes.getLong(0);
         int version = bytes.getInt(Long.BYTES);
@@ -46,7 +46,7 @@ record SegmentHeader(long number, int sizeBytes, UUID journalId, int seed) {
         if (magic != MAGIC || version != FORMAT_VERSION || checksum != RecordFormat.crc32c(bytes.slice(0, CHECKSUM))) {
             return new Invalid();
         }
-        return new Begun(
+        return new Valid(
                 new SegmentHeader(
                         bytes.getLong(16),
                         Math.toIntExact(bytes.getLong(24)),
@@ -64,18 +64,18 @@ record SegmentHeader(long number, int sizeBytes, UUID journalId, int seed) {
         return true;
     }
 
-    /** What stands where a header should. */
-    sealed interface Reading {}
+    /** The result of parsing a header. */
+    sealed interface Parsed {}
 
-    /** A header; {@code checksum} is where the chain begins. */
-    record Begun(SegmentHeader header, int checksum) implements Reading {}
+    /** A valid header, whose {@code checksum} starts the checksum chain. */
+    record Valid(SegmentHeader header, int checksum) implements Parsed {}
 
-    /** Zeros: the segment was made ahead of need. */
-    record Unbegun() implements Reading {}
+    /** Zeros: the segment is preallocated and unused. */
+    record Unused() implements Parsed {}
 
-    /** A header of a later version of this format. */
-    record Newer(int version) implements Reading {}
+    /** A header with a later format version. */
+    record Newer(int version) implements Parsed {}
 
-    /** Neither: torn or damaged. */
-    record Invalid() implements Reading {}
+    /** A torn or corrupt header. */
+    record Invalid() implements Parsed {}
 }

@@ -13,9 +13,9 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /**
- * The file beside a sealed segment that says what is in it, so that opening a journal reads no events: the tables of its
- * runs, then a summary of each run, then where the summary begins (4 bytes) and the checksum of summary and that (4).
- * Only a shortcut: one that is missing or not whole is made again from the segment.
+ * The index file of a sealed segment, which lets the journal open without reading events. Layout: the tables of the
+ * slices, a summary of each slice, the offset of the summary (4 bytes), and the checksum of summary and offset (4). A
+ * missing or corrupt index is rebuilt from the segment.
  */
 final class SegmentIndex {
     private static final int MAGIC = 0x55494458; // "UIDX"
@@ -24,17 +24,18 @@ final class SegmentIndex {
 
     private SegmentIndex() {}
 
-    /** Writes the index of a sealed segment and then lets go of the tables in memory. */
+    /** Writes the index of a sealed segment and then releases the in-memory tables. */
     static void write(Directory directory, UUID journalId, Segment segment) throws IOException {
         List<RecordTable> tables = new ArrayList<>();
-        long boundBytes = SegmentHeader.BYTES + TRAILER_BYTES;
-        for (SegmentSlice run : segment.runs) {
+        long maxBytes = SegmentHeader.BYTES + TRAILER_BYTES;
+        for (SegmentSlice run : segment.slices) {
             RecordTable table = run.stream.tablePart(run, 0, Long.MAX_VALUE);
             tables.add(table == null ? new RecordTable() : table);
-            boundBytes +=
-                    tables.get(tables.size() - 1).boundBytes() + ENTRY_BYTES + 3L * run.stream.persistenceId.length();
+            maxBytes += tables.get(tables.size() - 1).maxEncodedBytes()
+                    + ENTRY_BYTES
+                    + 3L * run.stream.persistenceId.length();
         }
-        ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(boundBytes));
+        ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(maxBytes));
         List<SegmentSlice.Block> blocks = new ArrayList<>();
         for (RecordTable table : tables) {
             int start = bytes.position();
@@ -49,7 +50,7 @@ final class SegmentIndex {
             file.force();
         }
         for (int i = 0; i < blocks.size(); i++) {
-            SegmentSlice run = segment.runs.get(i);
+            SegmentSlice run = segment.slices.get(i);
             run.stream.onTableIndexed(run, blocks.get(i), tables.get(i).count());
         }
     }
@@ -64,9 +65,9 @@ final class SegmentIndex {
         bytes.putInt(MAGIC).putInt(SegmentHeader.FORMAT_VERSION);
         bytes.putLong(journalId.getMostSignificantBits()).putLong(journalId.getLeastSignificantBits());
         bytes.putLong(segment.number).putInt(segment.end).putInt(segment.chain);
-        bytes.putInt(segment.overheadBytes).putInt(segment.runs.size());
+        bytes.putInt(segment.overheadBytes).putInt(segment.slices.size());
         for (int i = 0; i < blocks.size(); i++) {
-            SegmentSlice run = segment.runs.get(i);
+            SegmentSlice run = segment.slices.get(i);
             SegmentSlice.Block block = blocks.get(i);
             byte[] name = run.stream.persistenceId.getBytes(StandardCharsets.UTF_8);
             bytes.putInt(name.length).put(name);
@@ -79,9 +80,9 @@ final class SegmentIndex {
     }
 
     /**
-     * Fills {@code segment}, of which number, end and chain are known, with its runs.
+     * Loads the slices of {@code segment}, whose number, end and chain must be known.
      *
-     * @return whether there is a whole index of just this segment
+     * @return whether there is a valid index of exactly this segment
      */
     static boolean readSummary(
             Directory directory, UUID journalId, Segment segment, Function<String, EventStream> streams)
@@ -111,20 +112,20 @@ final class SegmentIndex {
 
     private static boolean parse(
             ByteBuffer summary, UUID journalId, Segment segment, Function<String, EventStream> streams) {
-        boolean fits = summary.getInt() == MAGIC
+        boolean matches = summary.getInt() == MAGIC
                 && summary.getInt() == SegmentHeader.FORMAT_VERSION
                 && new UUID(summary.getLong(), summary.getLong()).equals(journalId)
                 && summary.getLong() == segment.number
                 && summary.getInt() == segment.end
                 && summary.getInt() == segment.chain;
-        if (!fits) {
+        if (!matches) {
             return false;
         }
         segment.overheadBytes = summary.getInt();
         for (int left = summary.getInt(); left > 0; left--) {
             byte[] name = new byte[summary.getInt()];
             summary.get(name);
-            SegmentSlice run = segment.newRun(streams.apply(new String(name, StandardCharsets.UTF_8)));
+            SegmentSlice run = segment.newSlice(streams.apply(new String(name, StandardCharsets.UTF_8)));
             run.firstSequenceNr = summary.getLong();
             run.lastSequenceNr = summary.getLong();
             run.recordBytes = summary.getLong();
@@ -136,7 +137,7 @@ final class SegmentIndex {
         return true;
     }
 
-    /** The table of a run, or empty if the index does not have it whole. */
+    /** Reads the table of a slice; empty if it is missing or corrupt. */
     static Optional<RecordTable> readTable(Directory directory, SegmentSlice run) throws IOException {
         SegmentSlice.Block block = run.stream.block(run);
         if (block == null) {

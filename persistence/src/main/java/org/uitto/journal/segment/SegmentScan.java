@@ -9,22 +9,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.uitto.journal.segment.JournalDamagedException.Location;
 
-/** Learns what a segment holds from its records. Nothing is visible before {@link #publish}. */
+/** Reconstructs the contents of a segment from its records. Nothing is visible before {@link #publish}. */
 final class SegmentScan {
     private final Segment segment;
     private final Map<String, EventStream> streams;
-    private final List<Found> events = new ArrayList<>();
+    private final List<EventsRecord> events = new ArrayList<>();
     private final List<Long> removed = new ArrayList<>();
     private final List<Segment> roster = new ArrayList<>();
 
-    private record Found(SegmentSlice run, long first, long last, int offset, int length) {}
+    private record EventsRecord(SegmentSlice run, long first, long last, int offset, int length) {}
 
     SegmentScan(Segment segment, Map<String, EventStream> streams) {
         this.segment = segment;
         this.streams = streams;
     }
 
-    /** Takes in the next record; false if there is none. */
+    /** Processes the next record. Returns false if there is none. */
     boolean step(RecordScanner scanner) throws IOException {
         if (!scanner.next()) {
             return false;
@@ -32,19 +32,19 @@ final class SegmentScan {
         switch (scanner.type()) {
             case DEFINE -> {
                 segment.overheadBytes += scanner.length();
-                segment.newRun(streams.computeIfAbsent(
+                segment.newSlice(streams.computeIfAbsent(
                         StandardCharsets.UTF_8.decode(scanner.body()).toString(), EventStream::new));
             }
             case EVENTS ->
-                events.add(new Found(
-                        segment.runs.get(scanner.number()),
+                events.add(new EventsRecord(
+                        segment.slices.get(scanner.number()),
                         scanner.firstSequenceNr(),
                         scanner.lastSequenceNr(),
                         scanner.offset(),
                         scanner.length()));
             case STATE -> {
                 ByteBuffer body = scanner.body();
-                SegmentSlice run = segment.runs.get(scanner.number());
+                SegmentSlice run = segment.slices.get(scanner.number());
                 run.stateHighest = Math.max(run.stateHighest, body.getLong());
                 run.stateDeletedTo = Math.max(run.stateDeletedTo, body.getLong());
             }
@@ -63,7 +63,7 @@ final class SegmentScan {
         return true;
     }
 
-    /** Takes in all records up to the first that is none. */
+    /** Processes all records up to the first invalid one. */
     void run(RecordScanner scanner) throws IOException {
         boolean more = true;
         while (more) {
@@ -71,28 +71,31 @@ final class SegmentScan {
         }
     }
 
-    /** Lets the streams know of the events and deletions that were found. */
+    /** Adds the events and deletions that were found to the streams. */
     void publish() {
-        for (Found found : events) {
+        for (EventsRecord found : events) {
             found.run.stream.add(found.run, found.first, found.last, found.offset, found.length);
         }
-        for (SegmentSlice run : segment.runs) {
+        for (SegmentSlice run : segment.slices) {
             run.stream.raise(run.stateHighest, run.stateDeletedTo);
         }
     }
 
-    /** Whether nothing but a roster was found. */
+    /** Returns whether the segment has only a roster. */
     boolean isEmpty() {
-        return segment.runs.isEmpty();
+        return segment.slices.isEmpty();
     }
 
-    /** The sealed segments the journal consists of, by number. */
+    /** Returns the sealed segments of the journal, ordered by number. */
     List<Segment> roster() {
         return roster.stream().filter(older -> !removed.contains(older.number)).toList();
     }
 
-    /** The error for a record at {@code offset} that is not whole, with what its own header and its place say. */
-    JournalDamagedException damaged(Directory directory, DataFile file, int offset, String what) throws IOException {
+    /**
+     * Creates the exception for an invalid record at {@code offset}, with the details that its header and its
+     * predecessor provide.
+     */
+    JournalDamagedException corruption(Directory directory, DataFile file, int offset, String what) throws IOException {
         String path = directory.path() + "/" + file.name();
         String persistenceId = null;
         long sequenceNr = 0;
@@ -102,19 +105,20 @@ final class SegmentScan {
             int number = head.getInt(RecordFormat.NUMBER);
             if (head.get(RecordFormat.TYPE) == RecordType.EVENTS.code()
                     && number >= 0
-                    && number < segment.runs.size()) {
-                persistenceId = segment.runs.get(number).stream.persistenceId;
+                    && number < segment.slices.size()) {
+                persistenceId = segment.slices.get(number).stream.persistenceId;
                 sequenceNr = head.getLong(RecordFormat.BODY);
             }
         }
-        return new JournalDamagedException(new Location(path, offset, persistenceId, sequenceNr), what + after());
+        return new JournalDamagedException(
+                new Location(path, offset, persistenceId, sequenceNr), what + describePredecessor());
     }
 
-    private String after() {
-        @Nullable Found last = events.isEmpty() ? null : events.get(events.size() - 1);
+    private String describePredecessor() {
+        @Nullable EventsRecord last = events.isEmpty() ? null : events.get(events.size() - 1);
         return last == null
                 ? ""
-                : "; the last whole record before it is sequence number " + last.last + " of \""
+                : "; the last intact record before it is sequence number " + last.last + " of \""
                         + last.run.stream.persistenceId + "\"";
     }
 }

@@ -3,28 +3,28 @@ package org.uitto.journal.segment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one segment holds of one persistence id. Its records' places are in memory while the segment is written to, and in
- * the segment's index afterwards. Guarded by its stream, apart from the final fields.
+ * The records of one persistence id in one segment. Their locations are in memory while the segment is active, and in
+ * its index afterwards. The mutable fields are guarded by the stream.
  */
 final class SegmentSlice {
     final EventStream stream;
     final Segment segment;
-    /** How records of the segment name the stream. */
+    /** The number that stands for the persistence id in the segment's records. */
     final int number;
 
-    /** The events in it; none while {@code records} is 0. Between them there may be gaps. */
+    /** The range of the events, which may have gaps; undefined while {@code records} is 0. */
     long firstSequenceNr = Long.MAX_VALUE;
 
     long lastSequenceNr;
     int records;
     long recordBytes;
 
-    /** What the newest STATE record in it says; 0 if there is none. */
+    /** The values of the newest STATE record; 0 if there is none. */
     long stateHighest;
 
     long stateDeletedTo;
 
-    /** Null once the index of the segment is durable: then {@code block} says where in it the table is. */
+    /** Null once the segment's index is durable; then {@code block} locates the table in it. */
     @Nullable
     RecordTable table;
 
@@ -50,12 +50,12 @@ final class SegmentSlice {
         recordBytes += length;
     }
 
-    /** Whether it has events beyond {@code deletedTo}. */
+    /** Returns whether the slice has events after {@code deletedTo}. */
     boolean isLive(long deletedTo) {
         return records > 0 && lastSequenceNr > deletedTo;
     }
 
-    /** About how many of its bytes belong to events beyond {@code deletedTo}; exact if all or none do. */
+    /** Estimates the size of the events after {@code deletedTo}; exact if all or none are live. */
     long liveBytes(long deletedTo) {
         if (!isLive(deletedTo)) {
             return 0;
@@ -67,8 +67,8 @@ final class SegmentSlice {
         return Math.max(1, (long) (recordBytes * part));
     }
 
-    /** What it costs to keep the stream's STATE record, and the definition it needs. */
+    /** Returns the size of the stream's STATE record and the definition that it needs. */
     int stateBytes() {
-        return 2 * RecordFormat.OVERHEAD_BYTES + RecordType.STATE.leastBodyBytes() + stream.persistenceId.length();
+        return 2 * RecordFormat.OVERHEAD_BYTES + RecordType.STATE.minBodyBytes() + stream.persistenceId.length();
     }
 }

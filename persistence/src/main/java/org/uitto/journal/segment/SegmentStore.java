@@ -11,17 +11,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A journal of events in the segment files of one directory. Synchronous: {@link #append}, {@link #delete}, {@link
- * #commit}, {@link #clean} and {@link #close} belong to one thread, the writer; {@link #highestSequenceNr} and {@link
- * #replay} are for any thread and see what is committed.
+ * A journal of events in the segment files of one directory. All operations are synchronous. {@link #append},
+ * {@link #delete}, {@link #commit}, {@link #clean} and {@link #close} must be called by a single writer thread;
+ * {@link #highestSequenceNr} and {@link #replay} may be called by any thread and see committed data.
  *
- * <p>What is appended or deleted is durable when {@link #commit} returns, and may be before.
+ * <p>Appends and deletions are durable when {@link #commit} returns, and possibly earlier.
  */
 public final class SegmentStore implements Closeable {
     private final Directory directory;
     private final ConcurrentHashMap<String, EventStream> streams;
-    private final BackgroundTasks chores;
-    private final SegmentSupply supply;
+    private final BackgroundTasks background;
+    private final SegmentAllocator allocator;
     private final GroupWriter writer;
     private final Cleaner cleaner;
     private LostEvents lost = LostEvents.NONE;
@@ -29,34 +29,34 @@ public final class SegmentStore implements Closeable {
     private SegmentStore(
             Directory directory,
             StoreSettings settings,
-            BackgroundTasks chores,
+            BackgroundTasks background,
             Consumer<String> warnings,
             RecoveredJournal recovered) {
         this.directory = directory;
         this.streams = recovered.streams();
-        this.chores = chores;
-        this.supply = new SegmentSupply(directory, settings, chores, warnings);
-        this.writer = new GroupWriter(directory, chores, supply, recovered);
-        this.cleaner = new Cleaner(directory, writer, chores, supply, warnings, settings.segmentSizeBytes());
-        recovered.spare().ifPresentOrElse(supply::found, () -> supply.order(recovered.active().number + 1));
+        this.background = background;
+        this.allocator = new SegmentAllocator(directory, settings, background, warnings);
+        this.writer = new GroupWriter(directory, background, allocator, recovered);
+        this.cleaner = new Cleaner(directory, writer, background, allocator, warnings, settings.segmentSizeBytes());
+        recovered
+                .spare()
+                .ifPresentOrElse(allocator::useSpare, () -> allocator.preallocate(recovered.active().number + 1));
     }
 
     /**
-     * Opens the journal in {@code directory}, and makes one if there is none. Cuts off what the last run left half
-     * written, which was never acknowledged.
+     * Opens the journal in {@code directory}, or creates one. Truncates a torn tail, which was never acknowledged.
      *
-     * @param chores does the work that no write waits for; pieces of it are never given to it at once
-     * @param warnings told of what was found and mended, and of the journal becoming full and getting room again, in
-     *     sentences
-     * @throws JournalRefusedException if the directory is in use, another owner's or of a newer format
-     * @throws JournalDamagedException if acknowledged data is not as it was written
+     * @param background runs the tasks that no write waits for; it is given one task at a time
+     * @param warnings receives messages about recovery, and about the disk becoming full or having space again
+     * @throws JournalRefusedException if the directory is in use, belongs to another owner or has a newer format
+     * @throws JournalDamagedException if acknowledged data is corrupt or missing
      */
     public static SegmentStore open(
-            Directory directory, StoreSettings settings, Executor chores, Consumer<String> warnings)
+            Directory directory, StoreSettings settings, Executor background, Consumer<String> warnings)
             throws IOException {
         directory.lock();
         try {
-            BackgroundTasks queue = new BackgroundTasks(chores, warnings);
+            BackgroundTasks queue = new BackgroundTasks(background, warnings);
             RecoveredJournal recovered = new Recovery(directory, settings, queue, warnings).run();
             SegmentStore store = new SegmentStore(directory, settings, queue, warnings, recovered);
             store.readLost();
@@ -68,10 +68,12 @@ public final class SegmentStore implements Closeable {
     }
 
     /**
-     * Takes the directory, which the caller gives free again, and looks whether it is one for a journal. Reads no events.
+     * Locks the directory and checks that it can hold a journal, without reading events. The caller must close the
+     * directory.
      *
-     * @throws JournalRefusedException if the directory is in use, holds something else, or a journal of a newer format
-     * @throws JournalDamagedException if that can be told at once
+     * @throws JournalRefusedException if the directory is in use, or holds something else or a journal of a newer
+     *     format
+     * @throws JournalDamagedException if corruption is evident without reading events
      */
     public static void check(Directory directory) throws IOException {
         directory.lock();
@@ -88,20 +90,20 @@ public final class SegmentStore implements Closeable {
 
     private void readLost() throws IOException {
         try (Replay replay = new Replay(directory, streams.get(LostEvents.PERSISTENCE_ID), 1, Long.MAX_VALUE)) {
-            Optional<StoredEvents> noted = replay.next();
-            lost = noted.isPresent() ? LostEvents.fromBytes(noted.get().payload()) : LostEvents.NONE;
+            Optional<StoredEvents> recorded = replay.next();
+            lost = recorded.isPresent() ? LostEvents.fromBytes(recorded.get().payload()) : LostEvents.NONE;
         }
     }
 
     /**
      * Stages an atomic write for the next {@link #commit}.
      *
-     * @return why it was refused and will not be written, or empty
+     * @return the reason if the write is refused; otherwise empty
      * @throws JournalLatchedException if this or an earlier write to the disk failed
      */
     public Optional<JournalException> append(EventWrite write) {
         if (write.persistenceId().equals(LostEvents.PERSISTENCE_ID)) {
-            return Optional.of(new JournalRefusedException("A persistence id does not begin with a NUL character"));
+            return Optional.of(new JournalRefusedException("A persistence id must not begin with a NUL character"));
         }
         Optional<JournalException> refusal = refusal(write.persistenceId());
         return refusal.isPresent() ? refusal : stage(write);
@@ -110,19 +112,20 @@ public final class SegmentStore implements Closeable {
     private Optional<JournalException> refusal(String persistenceId) {
         if (!streams.containsKey(persistenceId)
                 && !StandardCharsets.UTF_8.newEncoder().canEncode(persistenceId)) {
-            return Optional.of(new JournalRefusedException("Persistence id \"" + persistenceId + "\" has half of a"
-                    + " character in it, as String.substring can leave it, and its events would not be found again after"
-                    + " a restart. Give the actor an id of whole characters."));
+            return Optional.of(
+                    new JournalRefusedException("Persistence id \"" + persistenceId + "\" contains an unpaired"
+                            + " surrogate, as String.substring can leave one, so its events would not be found after"
+                            + " a restart. Give the actor an id that is valid Unicode."));
         }
         return lost.isNone() ? Optional.empty() : lost.refusal(directory, persistenceId, deletedTo(persistenceId));
     }
 
-    /** Stages what is lost of the journal that this one is made of; once, when it is made. */
-    void noteLost(LostEvents noted) throws IOException {
-        stage(new EventWrite(LostEvents.PERSISTENCE_ID, 1, 1, List.of(noted.toBytes())));
+    /** Stages the record of lost events. Called once, when a repair creates this journal. */
+    void recordLost(LostEvents recorded) throws IOException {
+        stage(new EventWrite(LostEvents.PERSISTENCE_ID, 1, 1, List.of(recorded.toBytes())));
     }
 
-    /** Stages events of the journal that this one is made of; they were refused or not, and stay so. */
+    /** Stages events that a repair copies, even if their persistence id is refused. */
     void copyIn(EventWrite write) {
         Optional<JournalException> refused = stage(write);
         if (refused.isPresent()) {
@@ -130,7 +133,7 @@ public final class SegmentStore implements Closeable {
         }
     }
 
-    /** Stages what is known of a persistence id besides the events that were appended, when the journal is made. */
+    /** Stages the sequence numbers of a persistence id when a repair creates this journal. */
     void restore(String persistenceId, long highest, long deletedTo) {
         writer.putState(streams.computeIfAbsent(persistenceId, EventStream::new), highest, deletedTo);
     }
@@ -152,8 +155,8 @@ public final class SegmentStore implements Closeable {
                     write.firstSequenceNr(),
                     write.lastSequenceNr(),
                     target -> {
-                        for (byte[] piece : write.payload()) {
-                            target.put(piece);
+                        for (byte[] chunk : write.payload()) {
+                            target.put(chunk);
                         }
                     },
                     (int) payloadBytes,
@@ -175,17 +178,17 @@ public final class SegmentStore implements Closeable {
         }
         if (stream.refusedFrom > 0 && write.firstSequenceNr() > stream.refusedFrom) {
             return Optional.of(new SequenceConflictException("Sequence number " + write.firstSequenceNr()
-                    + " of persistence id \"" + stream.persistenceId + "\" would leave a gap, for "
+                    + " of persistence id \"" + stream.persistenceId + "\" would leave a gap, because "
                     + stream.refusedFrom + " was refused. The actor must recover before it persists again."));
         }
         return Optional.empty();
     }
 
     /**
-     * Stages the deletion of a persistence id's events up to {@code toSequenceNr}, inclusive; beyond the highest one means
-     * all there are. Its highest sequence number remains.
+     * Stages the deletion of a persistence id's events up to {@code toSequenceNr}, inclusive, or of all if that is
+     * beyond the highest. The highest sequence number is kept.
      *
-     * @return why it was refused, or empty
+     * @return the reason if the deletion is refused; otherwise empty
      * @throws JournalLatchedException if this or an earlier write to the disk failed
      */
     public Optional<JournalException> delete(String persistenceId, long toSequenceNr) {
@@ -207,11 +210,11 @@ public final class SegmentStore implements Closeable {
     }
 
     /**
-     * Makes what was staged durable and visible, with one write and one fsync if it fits into one group. Does a little
-     * cleaning with it when there is much dead space.
+     * Makes the staged operations durable and visible, with one write and one fsync if they fit into one group.
+     * Includes a step of compaction when there is much dead space.
      *
-     * @throws JournalLatchedException if this or an earlier write to the disk failed: it is unknown what of the staged
-     *     writes is stored
+     * @throws JournalLatchedException if this or an earlier write to the disk failed; it is then unknown which staged
+     *     operations are stored
      */
     public void commit() {
         cleaner.stageStep();
@@ -220,44 +223,45 @@ public final class SegmentStore implements Closeable {
     }
 
     /**
-     * Whether the journal is latched shut by something that says nothing against what is on the disk, such as a write that
-     * was refused before anything was forced: opened again, it goes on from all that is durable.
+     * Returns whether the journal has stopped writing for a reason that casts no doubt on the disk's contents, such as
+     * a write that failed before its fsync. After reopening, it continues from the durable state.
      */
     public boolean isReopenable() {
         return writer.isReopenable();
     }
 
     /**
-     * Whether the journal writes nothing more until the process is restarted: a write or an fsync has failed. Not where another process has
-     * taken it: if that one were restarted for it too, they would take it from each other in turns.
+     * Returns whether the journal is read-only until the process is restarted, because a write or an fsync failed
+     * (fail-stop). False if another process has taken it over: if both were restarted for that, they would take it from
+     * each other in turn.
      */
     public boolean isShut() {
         return writer.hasFailed() && !writer.isReopenable() && !writer.isTakenOver();
     }
 
-    /** Latches the journal shut after something has failed, such as for want of memory, with a group half staged. */
+    /** Stops writing after a failure, such as an OutOfMemoryError, that left a group partly staged. */
     public void abandon(Throwable cause) {
         writer.abandon(cause);
     }
 
-    /** Whether {@link #clean} would give space back to the disk, when there is time for it. */
+    /** Returns whether {@link #clean} would reclaim disk space. */
     public boolean isCleaningDue() {
         return !writer.hasFailed() && cleaner.isDue();
     }
 
-    /** Does one bounded step of giving the space of deleted events back. Commits what is staged. */
+    /** Performs one bounded step of compaction, and commits the staged operations. */
     public void clean() {
         commit();
     }
 
     /**
-     * The highest sequence number ever stored for a persistence id, 0 if there is none.
+     * Returns the highest sequence number ever stored for a persistence id; 0 if there is none.
      *
-     * @throws JournalRefusedException if it has half of a character in it
-     * @throws JournalDamagedException if acknowledged events of it were lost before the journal was repaired
+     * @throws JournalRefusedException if the persistence id contains an unpaired surrogate
+     * @throws JournalDamagedException if it lost acknowledged events before the journal was repaired
      */
     public long highestSequenceNr(String persistenceId) {
-        refuse(persistenceId);
+        failIfRefused(persistenceId);
         EventStream stream = streams.get(persistenceId);
         return stream == null ? 0 : stream.highest();
     }
@@ -268,7 +272,7 @@ public final class SegmentStore implements Closeable {
         return stream == null ? 0 : stream.deletedTo();
     }
 
-    private void refuse(String persistenceId) {
+    private void failIfRefused(String persistenceId) {
         Optional<JournalException> refusal = refusal(persistenceId);
         if (refusal.isPresent()) {
             throw refusal.get();
@@ -276,17 +280,17 @@ public final class SegmentStore implements Closeable {
     }
 
     /**
-     * Reads the events {@code from} to {@code to}, both inclusive, of those that are not deleted.
+     * Reads the events {@code from} to {@code to}, both inclusive, that are not deleted.
      *
-     * @throws JournalDamagedException if acknowledged events of it were lost before the journal was repaired
+     * @throws JournalDamagedException if the persistence id lost acknowledged events before the journal was repaired
      */
     public Replay replay(String persistenceId, long from, long to) {
-        refuse(persistenceId);
+        failIfRefused(persistenceId);
         @Nullable EventStream stream = streams.get(persistenceId);
         return new Replay(directory, stream, Math.max(1, from), to);
     }
 
-    /** All persistence ids that were ever written, in order. */
+    /** Returns all persistence ids that were ever written, sorted. */
     public List<String> persistenceIds() {
         return streams.values().stream()
                 .filter(stream -> stream.highest() > 0 && !stream.persistenceId.equals(LostEvents.PERSISTENCE_ID))
@@ -295,19 +299,19 @@ public final class SegmentStore implements Closeable {
                 .toList();
     }
 
-    /** The bytes of all segments that have been begun, up to their ends. For the writer's thread. */
+    /** Returns the used bytes of all segments. Must be called by the writer thread. */
     public long sizeBytes() {
         return writer.segments().values().stream()
                 .mapToLong(segment -> segment.end)
                 .sum();
     }
 
-    /** Writes what is staged and gives the directory free. */
+    /** Writes the staged operations and unlocks the directory. */
     @Override
     public void close() throws IOException {
         try (directory;
-                supply) {
-            chores.await();
+                allocator) {
+            background.await();
             writer.close();
         }
     }

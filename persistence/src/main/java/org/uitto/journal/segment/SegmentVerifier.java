@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Reads one segment from its header to its end, over whatever is damaged in it: a record carries the checksum before it,
- * so the next whole one behind a damaged stretch is found by looking for it at every offset. Changes nothing.
+ * Reads one segment from its header to its end, skipping corrupt ranges. A record can be verified with just the
+ * checksum before it, so the next intact record is found by trying every offset. Changes nothing.
  */
 final class SegmentVerifier {
     private final DataFile file;
@@ -23,32 +23,34 @@ final class SegmentVerifier {
     private final Tail tail;
     private final Visitor visitor;
 
-    /** The persistence ids by the numbers that the segment has for them, as far as they are known. */
+    /** The known persistence ids, by their numbers in the segment. */
     final Map<Integer, String> names = new TreeMap<>();
-    /** The places of the whole records with events, by the number of their persistence id. */
+    /** The locations of the intact event records, by the number of their persistence id. */
     final Map<Integer, RecordTable> tables = new TreeMap<>();
-    /** What holds no whole record, though one was there. */
-    final List<Stretch> damaged = new ArrayList<>();
-    /** The sealed segments of the journal, if the record that says so is whole. */
+    /** The ranges that should contain records but have no intact one. */
+    final List<ByteRange> corruptRanges = new ArrayList<>();
+    /** The sealed segments of the journal, if the ROSTER record is intact. */
     Optional<List<Segment>> roster = Optional.empty();
 
     final Set<Long> removed = new HashSet<>();
-    /** The offset behind the last whole record that was read. */
+    /** The offset after the last intact record that was read. */
     int end;
-    /** The checksum that ends it. */
+    /** The checksum of that record. */
     int chain;
-    /** The offset at which its group begins. */
+    /** The offset of that record's group. */
     private int group;
 
-    /** A part of a file, {@code from} inclusive and {@code to} exclusive. */
-    record Stretch(int from, int to) {}
+    /** A range of a file, from {@code from} inclusive to {@code to} exclusive. */
+    record ByteRange(int from, int to) {}
 
-    /** Told of each whole record, in the order of the file. */
+    /** Receives each intact record, in file order. */
     interface Visitor {
         void visit(JournalRecord record) throws IOException;
     }
 
-    /** A survey of the segment {@code number} in {@code file}, which has room for a header at least. */
+    /**
+     * Creates a verifier for the segment {@code number} in {@code file}, which must be at least as long as a header.
+     */
     SegmentVerifier(Directory directory, DataFile file, long number, Visitor visitor) throws IOException {
         this.file = file;
         this.number = number;
@@ -59,12 +61,12 @@ final class SegmentVerifier {
         this.chain = chainBefore(SegmentHeader.BYTES);
     }
 
-    /** Reads to the first place that holds no whole record; {@link #end} says where that is. */
-    void readOn(int limit, Boundary boundary) throws IOException {
+    /** Reads up to the first invalid record, whose offset is then {@link #end}. */
+    void readIntact(int limit, BoundaryListener boundary) throws IOException {
         RecordScanner scanner = new RecordScanner(file, number, Math.min(limit, sizeBytes), end, chain);
         boundary.at(end, chain);
         while (scanner.next()) {
-            take(scanner);
+            process(scanner);
             end = scanner.end();
             chain = scanner.chain();
             group = scanner.group();
@@ -72,30 +74,32 @@ final class SegmentVerifier {
         }
     }
 
-    /** Reads what whole records there are up to {@code limit}, and notes the stretches between them. */
-    void readOver(int limit, Boundary boundary) throws IOException {
-        readOn(limit, boundary);
+    /** Reads all intact records up to {@code limit}, and records the corrupt ranges between them. */
+    void readSkippingCorrupt(int limit, BoundaryListener boundary) throws IOException {
+        readIntact(limit, boundary);
         while (end < Math.min(limit, sizeBytes)) {
             OptionalInt next = tail.nextWhole(end + 1, Math.min(limit, sizeBytes));
             if (next.isEmpty()) {
                 break;
             }
-            damaged.add(new Stretch(end, next.getAsInt()));
+            corruptRanges.add(new ByteRange(end, next.getAsInt()));
             end = next.getAsInt();
             chain = chainBefore(end);
-            readOn(limit, boundary);
+            readIntact(limit, boundary);
         }
         if (end < limit) {
-            damaged.add(new Stretch(end, limit));
+            corruptRanges.add(new ByteRange(end, limit));
         }
     }
 
-    /** Told of each place where a record ends or the first begins, and of the checksum there. */
-    interface Boundary {
+    /** Receives the offset and checksum at each record boundary. */
+    interface BoundaryListener {
         void at(int end, int chain);
     }
 
-    /** The offset behind the last whole record that begins at {@code from} or behind it, or {@code from}. */
+    /**
+     * Returns the end of the last intact record that starts at or after {@code from}; {@code from} if there is none.
+     */
     int endOfRecords(int from) throws IOException {
         int found = from;
         OptionalInt next = tail.nextWhole(found, sizeBytes);
@@ -110,12 +114,12 @@ final class SegmentVerifier {
         return found;
     }
 
-    /** The offset up to which a torn group can reach that begins at {@code from}; {@code from} if there seems to be none. */
+    /** Returns how far a torn group that starts at {@code from} can reach; {@code from} if there seems to be none. */
     int endOfTorn(int from) throws IOException {
         return tail.isTorn(from, group) ? tail.endOfUse(from) : from;
     }
 
-    /** Where a record is that says all up to {@code from} had been synced, and more. */
+    /** Returns the offset of a record that proves that data beyond {@code from} had been synced. */
     OptionalInt laterGroup(int from) throws IOException {
         return tail.laterGroup(from);
     }
@@ -126,7 +130,7 @@ final class SegmentVerifier {
         return bytes.getInt(0);
     }
 
-    private void take(RecordScanner scanner) throws IOException {
+    private void process(RecordScanner scanner) throws IOException {
         ByteBuffer body = scanner.body();
         String owner = names.get(scanner.number());
         long first = 0;
@@ -147,7 +151,7 @@ final class SegmentVerifier {
                 last = body.getLong();
                 deletedTo = body.getLong();
             }
-            case ROSTER -> takeRoster(body.duplicate());
+            case ROSTER -> readRoster(body.duplicate());
             case REMOVED -> removed.add(body.getLong(0));
         }
         boolean isOwned = scanner.type() != RecordType.ROSTER && scanner.type() != RecordType.REMOVED;
@@ -163,7 +167,7 @@ final class SegmentVerifier {
                 body));
     }
 
-    private void takeRoster(ByteBuffer body) {
+    private void readRoster(ByteBuffer body) {
         List<Segment> members = new ArrayList<>();
         while (body.hasRemaining()) {
             Segment member = new Segment(body.getLong(), 0);
@@ -174,8 +178,8 @@ final class SegmentVerifier {
         roster = Optional.of(members);
     }
 
-    /** What the bytes at {@code offset} say of their owner, damaged as they may be. */
-    Optional<JournalFinding.Range> guess(int offset) throws IOException {
+    /** Guesses the events of the possibly corrupt record at {@code offset} from its header. */
+    Optional<JournalFinding.Range> guessEvents(int offset) throws IOException {
         if (sizeBytes < offset + RecordFormat.EVENTS_PAYLOAD) {
             return Optional.empty();
         }

@@ -1,8 +1,8 @@
 package org.uitto.journal.segment;
 
 /**
- * A write does not follow what is stored for its persistence id: two writers use it at once, or an earlier write of the
- * same writer was refused. Nothing was written.
+ * Thrown when a write does not continue the stored sequence numbers of its persistence id: two writers use the id at
+ * once, or an earlier write of the same writer was refused. Nothing was written.
  */
 public final class SequenceConflictException extends JournalException {
     private static final long serialVersionUID = 1L;

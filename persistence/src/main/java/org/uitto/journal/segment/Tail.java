@@ -101,11 +101,11 @@ final class Tail {
         boolean isHead = false;
         if (end == 0) {
             ByteBuffer header = window.at(0, SegmentHeader.BYTES, sizeBytes);
-            isHead = !(SegmentHeader.read(header) instanceof SegmentHeader.Unbegun);
+            isHead = !(SegmentHeader.read(header) instanceof SegmentHeader.Unused);
         } else if (sizeBytes - end >= RecordFormat.OVERHEAD_BYTES) {
             ByteBuffer head = window.at(end, RecordFormat.BODY, sizeBytes);
             int synced = head.getInt(RecordFormat.SYNCED);
-            isHead = synced == end || synced == group || RecordFormat.plausible(head, 0, sizeBytes - end);
+            isHead = synced == end || synced == group || RecordFormat.isPlausible(head, 0, sizeBytes - end);
         }
         return isHead || nextWhole(end + 1, reach(end)).isPresent();
     }
@@ -126,7 +126,7 @@ final class Tail {
         for (int offset = Math.max(from, SegmentHeader.BYTES); offset <= last; offset++) {
             ByteBuffer head = window.at(offset, RecordFormat.BODY, sizeBytes);
             int synced = head.getInt(RecordFormat.SYNCED);
-            if (synced >= leastSynced && synced <= offset && RecordFormat.plausible(head, 0, sizeBytes - offset)) {
+            if (synced >= leastSynced && synced <= offset && RecordFormat.isPlausible(head, 0, sizeBytes - offset)) {
                 int length = head.getInt(RecordFormat.LENGTH);
                 if (isWhole(offset, length)) {
                     return OptionalInt.of(offset);

@@ -90,7 +90,7 @@ final class CrashTest {
                         assertThrows(JournalLatchedException.class, () -> store.append(Script.write("a", 1000, 1000)));
                 assertThrows(JournalLatchedException.class, () -> store.delete("a", 1));
 
-                assertTrue(later.getMessage().contains("latched shut"), later.getMessage());
+                assertTrue(later.getMessage().contains("has stopped writing"), later.getMessage());
                 assertTrue(later.getMessage().contains("Simulated: IO_ERROR"), later.getMessage());
                 assertEquals(stepsBefore, disk.steps(), "nothing is tried again");
                 script.check(store);

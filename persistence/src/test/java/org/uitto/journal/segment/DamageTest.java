@@ -83,7 +83,7 @@ final class DamageTest {
     private int startOfLastGroup(String name) throws IOException {
         DataFile file = disk.open(name);
         ByteBuffer bytes = ByteBuffer.wrap(disk.get(name));
-        if (SegmentHeader.read(bytes) instanceof SegmentHeader.Begun begun) {
+        if (SegmentHeader.read(bytes) instanceof SegmentHeader.Valid begun) {
             RecordScanner scanner =
                     new RecordScanner(file, begun.header().number(), Script.SEGMENT_BYTES, begun.checksum());
             int synced = 0;

@@ -131,7 +131,7 @@ final class JournalInspectionTest {
             return (int) file.sizeBytes();
         }
         SegmentVerifier survey = new SegmentVerifier(disk, file, numbers.get(0), record -> {});
-        survey.readOn(Integer.MAX_VALUE, (end, chain) -> {});
+        survey.readIntact(Integer.MAX_VALUE, (end, chain) -> {});
         return survey.end;
     }
 

@@ -31,7 +31,7 @@ final class SegmentSupplyTest {
     private final List<String> warnings = new ArrayList<>();
     private final SimulatedDirectory disk = new SimulatedDirectory();
     private final BackgroundTasks chores = new BackgroundTasks(executor, warnings::add);
-    private final SegmentSupply supply = new SegmentSupply(
+    private final SegmentAllocator supply = new SegmentAllocator(
             disk, new StoreSettings("", UUID.randomUUID(), SEGMENT_BYTES, RESERVE_BYTES), chores, warnings::add);
 
     @AfterEach
@@ -51,7 +51,7 @@ final class SegmentSupplyTest {
     }
 
     private byte[] nextAfter(Segment removed) throws IOException {
-        supply.takeBack(removed);
+        supply.recycle(removed);
         supply.take(9, 100, 100, false).close();
         assertEquals(Set.of(FileNames.segment(9)), Set.copyOf(disk.list()));
         return disk.get(FileNames.segment(9));
@@ -61,7 +61,7 @@ final class SegmentSupplyTest {
     void aFileThatIsNoLongerNeededBecomesTheNextSegment() throws IOException {
         byte[] next = nextAfter(full(1, SEGMENT_BYTES));
 
-        assertEquals(new SegmentHeader.Unbegun(), SegmentHeader.read(ByteBuffer.wrap(next)));
+        assertEquals(new SegmentHeader.Unused(), SegmentHeader.read(ByteBuffer.wrap(next)));
         assertEquals(7, next[SegmentHeader.BYTES]);
         assertEquals(7, next[SEGMENT_BYTES - 11]);
         assertEquals(0, next[SEGMENT_BYTES - 10], "what was never written to is given its room");
@@ -79,7 +79,7 @@ final class SegmentSupplyTest {
     @Test
     void whoWantsToReadASegmentWhoseFileIsGivenUpFindsItGone() throws IOException {
         Segment removed = full(1, SEGMENT_BYTES);
-        supply.takeBack(removed);
+        supply.recycle(removed);
 
         SegmentSlice run = new SegmentSlice(new EventStream("a"), removed, 0);
         assertThrows(NoSuchFileException.class, () -> new SegmentSliceReader(disk, run).close());
@@ -88,7 +88,7 @@ final class SegmentSupplyTest {
     @Test
     void onlyTwoFilesAreKeptAndNoneOnceTheJournalIsClosed() throws IOException {
         for (int number = 1; number <= 4; number++) {
-            supply.takeBack(full(number, SEGMENT_BYTES));
+            supply.recycle(full(number, SEGMENT_BYTES));
         }
 
         assertEquals(2, disk.list().size());
@@ -106,7 +106,7 @@ final class SegmentSupplyTest {
             }
             hurried.complete(hurry.getAsBoolean());
         });
-        supply.order(2);
+        supply.preallocate(2);
         assertEquals(SEGMENT_BYTES, supply.take(2, 100, 100, false).sizeBytes());
         return hurried.get();
     }

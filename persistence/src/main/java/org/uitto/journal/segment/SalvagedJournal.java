@@ -11,22 +11,25 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.uitto.journal.segment.JournalFinding.Range;
 
-/** All that can be read of a journal, damaged as it may be: where each event is, and which are lost. Changes nothing. */
-final class Salvage {
-    private final Map<Long, Map<String, SegmentSlice>> runs = new HashMap<>();
+/**
+ * The readable contents of a possibly corrupt journal: the location of each event, and the events that are lost.
+ * Changes nothing.
+ */
+final class SalvagedJournal {
+    private final Map<Long, Map<String, SegmentSlice>> slices = new HashMap<>();
     private LostEvents lostBefore = LostEvents.NONE;
 
-    final JournalVerifier survey;
-    /** What can be read of each persistence id; the runs have tables in memory, 24 bytes a record. */
+    final JournalVerifier verifier;
+    /** The readable records of each persistence id. Their tables are in memory, 24 bytes per record. */
     final TreeMap<String, EventStream> streams = new TreeMap<>();
 
-    Salvage(Directory directory) throws IOException {
-        survey = new JournalVerifier(directory, this::take);
-        survey.run();
-        survey.states.forEach(this::takeState);
+    SalvagedJournal(Directory directory) throws IOException {
+        verifier = new JournalVerifier(directory, this::addRecord);
+        verifier.run();
+        verifier.states.forEach(this::addState);
     }
 
-    private void take(JournalRecord found) throws IOException {
+    private void addRecord(JournalRecord found) throws IOException {
         String owner = found.persistenceId().orElse("");
         if (owner.equals(LostEvents.PERSISTENCE_ID)) {
             if (found.type() == RecordType.EVENTS) {
@@ -34,28 +37,28 @@ final class Salvage {
             }
         } else if (found.persistenceId().isPresent() && found.type() == RecordType.EVENTS) {
             EventStream stream = streams.computeIfAbsent(owner, EventStream::new);
-            SegmentSlice run = runs.computeIfAbsent(found.segment(), any -> new HashMap<>())
+            SegmentSlice run = slices.computeIfAbsent(found.segment(), any -> new HashMap<>())
                     .computeIfAbsent(
                             owner, any -> new SegmentSlice(stream, new Segment(found.segment(), 0), found.number()));
             int length = RecordFormat.EVENTS_PAYLOAD + found.payload().remaining() + RecordFormat.CHAIN_BYTES;
             stream.add(run, found.firstSequenceNr(), found.lastSequenceNr(), found.offset(), length);
         } else if (found.type() == RecordType.STATE) {
-            takeState(found);
+            addState(found);
         }
     }
 
-    private void takeState(JournalRecord found) {
+    private void addState(JournalRecord found) {
         found.persistenceId()
                 .ifPresent(owner -> streams.computeIfAbsent(owner, EventStream::new)
                         .raise(found.lastSequenceNr(), found.deletedTo()));
     }
 
-    /** What is lost once {@code discard} are given up; lost events that were deleted, or copied elsewhere, are not. */
+    /** Returns the lost events, except those of {@code discard} and those that were deleted or copied elsewhere. */
     LostEvents lost(Set<String> discard) {
         List<Range> missed = new ArrayList<>();
-        boolean isNew = survey.unattributed.isPresent();
+        boolean isNew = verifier.unattributed.isPresent();
         List<Range> candidates = new ArrayList<>(lostBefore.ranges());
-        candidates.addAll(survey.lost);
+        candidates.addAll(verifier.lost);
         for (Range range : candidates) {
             if (!discard.contains(range.persistenceId())) {
                 missed.addAll(missing(range));
@@ -69,11 +72,11 @@ final class Salvage {
         return new LostEvents(everyone, missed, everyone ? discarded : Set.of());
     }
 
-    /** The highest sequence number of a persistence id that there ever was, as far as it is known. */
+    /** Returns the highest known sequence number of a persistence id, including lost events. */
     long highest(String persistenceId) {
         EventStream stream = streams.get(persistenceId);
         long highest = stream == null ? 0 : stream.highest();
-        for (Range range : survey.lost) {
+        for (Range range : verifier.lost) {
             highest = range.persistenceId().equals(persistenceId) ? Math.max(highest, range.lastSequenceNr()) : highest;
         }
         for (Range range : lostBefore.ranges()) {
@@ -82,7 +85,7 @@ final class Salvage {
         return highest;
     }
 
-    /** The parts of the range that are beyond what is deleted and that no whole record holds. */
+    /** Returns the parts of the range that are neither deleted nor in an intact record. */
     private List<Range> missing(Range range) {
         EventStream stream = streams.get(range.persistenceId());
         long from = range.firstSequenceNr();

@@ -124,7 +124,7 @@ final class KvCommand {
                 page = cluster.ask(
                         KeyedStore.Command.class, KeyedStore.NAME, replyTo -> new KeyedStore.ListKeys(from, replyTo));
                 page.keys().forEach(this::print);
-                LinePrinter.checkIsHeard(spec.commandLine().getOut());
+                LinePrinter.checkOpen(spec.commandLine().getOut());
                 last = page.more() ? page.keys().get(page.keys().size() - 1) : last;
             } while (page.more());
             return ExitCode.OK;

@@ -53,9 +53,9 @@ final class NodeRoutes {
         routes.add(pathPrefix("cluster", cluster::route));
         WebAddress own = web.own().get();
         SameOriginFilter filter = new SameOriginFilter(own, web.pages());
-        web.opening(config).ifPresent(opening -> system.log().warn("{}", opening));
+        web.exposureWarning(config).ifPresent(opening -> system.log().warn("{}", opening));
         Route all = concat(
-                WebFiles.entrance(actors.contains(SampleActor.CHAT) ? "/chat/" : "/cluster/"),
+                WebFiles.redirectRootTo(actors.contains(SampleActor.CHAT) ? "/chat/" : "/cluster/"),
                 routes.toArray(Route[]::new));
         Route served = concat(MonitoringRoutes.of(system, web), filter.around(all));
         return WebServer.serve(system, own, web.bindHost().orElse(own.host()), served)

@@ -27,10 +27,10 @@ class ColoursTest {
 
     @Test
     void whoSetsNoColorGetsNone() {
-        assertTrue(Colours.areWanted(Map.of("TERM", "xterm")));
-        assertTrue(Colours.areWanted(Map.of("NO_COLOR", "")));
-        assertFalse(Colours.areWanted(Map.of("NO_COLOR", "1")));
-        assertFalse(Colours.areWanted(Map.of("TERM", "dumb")));
+        assertTrue(Colours.areEnabled(Map.of("TERM", "xterm")));
+        assertTrue(Colours.areEnabled(Map.of("NO_COLOR", "")));
+        assertFalse(Colours.areEnabled(Map.of("NO_COLOR", "1")));
+        assertFalse(Colours.areEnabled(Map.of("TERM", "dumb")));
     }
 
     @Tag("thorough")

@@ -49,7 +49,7 @@ public abstract class RootCommand {
     /** Runs the subcommand in {@code args} and exits the process with its exit code. */
     protected final void runAndExit(String[] args) {
         LoggerFactory.getILoggerFactory(); // Initializes logging before several threads need it.
-        StandardOutput.begin();
+        StandardOutput.install();
         System.exit(parser().execute(args));
     }
 

@@ -79,7 +79,7 @@ final class RecordLines implements AutoCloseable {
             generator.writeEndObject();
         }
         out.println(line);
-        LinePrinter.checkIsHeard(out);
+        LinePrinter.checkOpen(out);
     }
 
     /** Returns why the filter matched nothing; empty if something was printed or there is no filter. */

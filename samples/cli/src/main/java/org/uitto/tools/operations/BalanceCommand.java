@@ -193,7 +193,7 @@ public final class BalanceCommand implements Callable<Integer> {
                 .carryOut(move, cluster.seconds("--wait", waitSeconds))
                 .toCompletableFuture()
                 .join();
-        printJson(move, StatusTable.inWords(outcome.result()), outcome.reason());
+        printJson(move, StatusTable.kebabCase(outcome.result()), outcome.reason());
         switch (outcome.result()) {
             case DONE -> {}
             case LED_ELSEWHERE ->

@@ -186,7 +186,7 @@ record ClusterView(
         }
         String reason = status.role() == Role.RECOVERING
                 ? "it is still loading its data."
-                : "it is " + StatusTable.inWords(status.role())
+                : "it is " + StatusTable.kebabCase(status.role())
                         + " and knows no leader. Can the nodes reach each other?";
         return Optional.of(describe(replica, false, reason));
     }

@@ -38,7 +38,7 @@ final class MembersJson {
         Optional<Configuration> members = outcome.configuration();
         return new JsonLine()
                 .put("group", group)
-                .put("result", StatusTable.inWords(outcome.result()))
+                .put("result", StatusTable.kebabCase(outcome.result()))
                 .put("voters", members.map(Configuration::voters))
                 .put("learners", members.map(Configuration::learners))
                 .put("reason", outcome.reason());

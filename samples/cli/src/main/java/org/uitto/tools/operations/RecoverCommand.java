@@ -118,7 +118,7 @@ public final class RecoverCommand implements Callable<Integer> {
                     .join();
             isUnknown |= outcome.result() == RecoveryOutcome.Result.UNKNOWN;
             isOk &= outcome.result() == RecoveryOutcome.Result.DONE;
-            printJson(plan, StatusTable.inWords(outcome.result()), outcome.reason());
+            printJson(plan, StatusTable.kebabCase(outcome.result()), outcome.reason());
             switch (outcome.result()) {
                 case DONE -> format.printText(out(), RecoveryText.done(plan));
                 case PARTLY_DONE -> printError(plan.actor() + " is partly recovered. " + outcome.reason());

@@ -21,13 +21,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code snapshot}: has replicas of a group take a snapshot now. */
+/** {@code snapshot}: makes the replicas of a group take a snapshot now. */
 @Command(
         name = "snapshot",
         description =
-                "Has the replica of GROUP on NODE, or on all nodes one after the other, take a snapshot of its state"
-                        + " now, and cut its log behind it as far as it need not be kept. Replicas do so by themselves as"
-                        + " their logs grow.")
+                "Makes the replica of GROUP on NODE, or on each node in turn, take a snapshot now and compact its log as far as retention allows. Replicas also do this automatically as their logs grow.")
 public final class SnapshotCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -36,7 +34,7 @@ public final class SnapshotCommand implements Callable<Integer> {
     private ClusterOptions cluster = new ClusterOptions();
 
     @Mixin
-    private OutputFormat answer = new OutputFormat();
+    private OutputFormat format = new OutputFormat();
 
     @Parameters(
             index = "0",
@@ -59,33 +57,37 @@ public final class SnapshotCommand implements Callable<Integer> {
         return cluster.withClient(raft -> {
             ClusterView all = ClusterView.query(raft, cluster.timeout());
             if (!AllGroups.areMeantBy(named, all)) {
-                return take(raft, all, named, "");
+                return snapshotGroup(raft, all, named, "");
             }
             return AllGroups.forEach(
                     all,
                     Optional.ofNullable(node).stream().toList(),
                     spec.commandLine().getErr(),
-                    group -> take(raft, all, group, group + ", "));
+                    group -> snapshotGroup(raft, all, group, group + ", "));
         });
     }
 
-    /** @param prefix begins each line about a node */
-    private int take(Raft raft, ClusterView all, GroupId group, String prefix) {
+    /**
+     * Takes the snapshots of one group, and returns the exit code.
+     *
+     * @param prefix the start of each line about a node
+     */
+    private int snapshotGroup(Raft raft, ClusterView all, GroupId group, String prefix) {
         ClusterView view = all.of(group);
         List<Replica> replicas = view.replicas().stream()
                 .filter(replica -> node == null || replica.node().equals(node))
                 .toList();
         if (replicas.isEmpty()) {
             String reason = all.notFoundMessage(group)
-                    .orElseGet(() -> "No replica of " + group + (node == null ? "" : " on node " + node) + " answers. "
+                    .orElseGet(() -> "No replica of " + group + (node == null ? "" : " on node " + node) + " responds. "
                             + members(view, group));
-            tell(group, node, "no-answer", Optional.empty(), reason);
-            complain(reason);
+            printJson(group, node, "no-answer", Optional.empty(), reason);
+            printError(reason);
             return ExitCode.FAILED;
         }
-        int failed = node == null ? missed(view, group, prefix) : 0;
+        int failed = node == null ? reportUnresponsive(view, group, prefix) : 0;
         for (Replica replica : replicas) {
-            failed += isTaken(raft, replica, prefix) ? 0 : 1;
+            failed += trySnapshot(raft, replica, prefix) ? 0 : 1;
         }
         return failed == 0 ? ExitCode.OK : ExitCode.FAILED;
     }
@@ -98,52 +100,55 @@ public final class SnapshotCommand implements Callable<Integer> {
         return "Its members are " + known + "." + NearestName.didYouMean(String.valueOf(node), known);
     }
 
-    /** How many members were not there to be asked; each is named. */
-    private int missed(ClusterView view, GroupId group, String prefix) {
-        Set<NodeId> unheard = view.unresponsiveMembers(group);
-        unheard.forEach(each -> {
-            tell(group, each, "no-answer", Optional.empty(), "");
-            complain(prefix + "node " + each + ": does not answer, and has taken no snapshot.");
+    /** Reports each member that did not reply, and returns their number. */
+    private int reportUnresponsive(ClusterView view, GroupId group, String prefix) {
+        Set<NodeId> unresponsive = view.unresponsiveMembers(group);
+        unresponsive.forEach(each -> {
+            printJson(group, each, "no-answer", Optional.empty(), "");
+            printError(prefix + "node " + each + ": does not respond, and has taken no snapshot.");
         });
-        return unheard.size();
+        return unresponsive.size();
     }
 
-    private boolean isTaken(Raft raft, Replica replica, String prefix) {
+    private boolean trySnapshot(Raft raft, Replica replica, String prefix) {
         GroupId group = replica.group();
-        String who = prefix + "node " + replica.node() + ": ";
+        String linePrefix = prefix + "node " + replica.node() + ": ";
         try {
             SnapshotOutcome outcome = raft.operations()
                     .takeSnapshot(group.value(), replica.contact(), cluster.timeout())
                     .toCompletableFuture()
                     .join();
-            boolean isTaken = outcome.result() == SnapshotOutcome.Result.TAKEN
+            boolean succeeded = outcome.result() == SnapshotOutcome.Result.TAKEN
                     || outcome.result() == SnapshotOutcome.Result.NOTHING_NEW;
-            tell(
+            printJson(
                     group,
                     replica.node(),
-                    StatusTable.inWords(outcome.result()),
-                    isTaken ? Optional.of(outcome.index()) : Optional.empty(),
+                    StatusTable.kebabCase(outcome.result()),
+                    succeeded ? Optional.of(outcome.index()) : Optional.empty(),
                     outcome.trouble().orElse(""));
             switch (outcome.result()) {
-                case TAKEN -> say(who + "has a snapshot up to index " + outcome.index() + ".");
+                case TAKEN -> printText(linePrefix + "has a snapshot up to index " + outcome.index() + ".");
                 case NOTHING_NEW ->
-                    say(who + "nothing was applied since its snapshot up to index " + outcome.index() + ".");
+                    printText(
+                            linePrefix + "nothing was applied since its snapshot up to index " + outcome.index() + ".");
                 case UNDER_WAY ->
-                    complain(who + "refused: a snapshot is being taken already. Wait for it, and see \"status " + group
-                            + "\".");
-                case FAILED -> complain(who + "failed: " + outcome.trouble().orElse("for an unknown reason") + ".");
+                    printError(linePrefix + "refused: a snapshot is already in progress. Wait for it, and see \"status "
+                            + group + "\".");
+                case FAILED ->
+                    printError(linePrefix + "failed: " + outcome.trouble().orElse("for an unknown reason") + ".");
             }
-            return isTaken;
+            return succeeded;
         } catch (CompletionException e) {
-            tell(group, replica.node(), "no-answer", Optional.empty(), "");
-            complain(who + "did not say within " + cluster.timeout().toMillis()
+            printJson(group, replica.node(), "no-answer", Optional.empty(), "");
+            printError(linePrefix + "did not confirm within "
+                    + cluster.timeout().toMillis()
                     + " ms that its snapshot is durable. A large state takes longer: see \"status " + group + "\".");
             return false;
         }
     }
 
-    private void tell(GroupId group, @Nullable NodeId on, String result, Optional<Long> index, String reason) {
-        answer.printJson(
+    private void printJson(GroupId group, @Nullable NodeId on, String result, Optional<Long> index, String reason) {
+        format.printJson(
                 spec.commandLine().getOut(),
                 () -> new JsonLine()
                         .put("group", group)
@@ -153,11 +158,11 @@ public final class SnapshotCommand implements Callable<Integer> {
                         .put("reason", reason));
     }
 
-    private void say(String words) {
-        answer.printText(spec.commandLine().getOut(), words);
+    private void printText(String text) {
+        format.printText(spec.commandLine().getOut(), text);
     }
 
-    private void complain(String words) {
-        spec.commandLine().getErr().println(words);
+    private void printError(String text) {
+        spec.commandLine().getErr().println(text);
     }
 }

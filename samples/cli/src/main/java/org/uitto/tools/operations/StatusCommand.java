@@ -29,12 +29,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code status}: how the groups of a running cluster stand, once or again and again. */
+/** {@code status}: prints the status of a running cluster's groups, once or continuously. */
 @Command(
         name = "status",
         description =
-                "Tells how each replica of each group stands, as the nodes say. Exits with 0 if all nodes answer, each"
-                        + " group has a leader and every replica takes part, otherwise with 1.")
+                "Prints the status of each replica of each group. Exits with 0 if all nodes respond, each group has a leader and every replica is participating; otherwise with 1.")
 public final class StatusCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -50,24 +49,24 @@ public final class StatusCommand implements Callable<Integer> {
             description = "Only this group. Default: all.")
     private @Nullable GroupId named;
 
-    @Option(names = "--json", description = "Lines of JSON, one for each replica, instead of a table.")
+    @Option(names = "--json", description = "Print one line of JSON for each replica, instead of a table.")
     private boolean json;
 
-    @Option(names = "--watch", description = "Look again and again, and print what has changed, until it is ended.")
+    @Option(names = "--watch", description = "Poll until interrupted, and print the status whenever it changes.")
     private boolean watch;
 
     @Option(
             names = "--interval",
             defaultValue = "1",
             paramLabel = "SECONDS",
-            description = "How often to look with --watch. Default: ${DEFAULT-VALUE} s.")
+            description = "The polling interval of --watch. Default: ${DEFAULT-VALUE} s.")
     private double intervalSeconds = 1;
 
     @Option(
             names = "--times",
             defaultValue = "0",
             paramLabel = "COUNT",
-            description = "How often to look with --watch before it ends by itself. Default: without end.")
+            description = "The number of polls after which --watch exits. Default: unlimited.")
     private int times;
 
     private Set<Object> printed = Set.of();
@@ -76,85 +75,85 @@ public final class StatusCommand implements Callable<Integer> {
     public Integer call() {
         Duration interval = cluster.seconds("--interval", intervalSeconds);
         return cluster.withClient(raft -> {
-            ClusterStatusQuery inquiry = ClusterStatusQuery.of(raft);
-            return watch ? watch(raft, inquiry, interval) : look(raft, inquiry);
+            ClusterStatusQuery query = ClusterStatusQuery.of(raft);
+            return watch ? watch(raft, query, interval) : printStatus(raft, query);
         });
     }
 
-    private int watch(Raft raft, ClusterStatusQuery inquiry, Duration interval) {
-        int exitCode = look(raft, inquiry);
-        for (int looked = 1; looked != times; looked++) {
-            LinePrinter.checkIsHeard(spec.commandLine().getOut());
+    private int watch(Raft raft, ClusterStatusQuery query, Duration interval) {
+        int exitCode = printStatus(raft, query);
+        for (int polls = 1; polls != times; polls++) {
+            LinePrinter.checkOpen(spec.commandLine().getOut());
             try {
                 TimeUnit.NANOSECONDS.sleep(interval.toNanos());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return exitCode;
             }
-            exitCode = look(raft, inquiry);
+            exitCode = printStatus(raft, query);
         }
         return exitCode;
     }
 
-    private int look(Raft raft, ClusterStatusQuery inquiry) {
-        ClusterView all = inquiry.sample(contact -> cluster.timeout()).view();
+    private int printStatus(Raft raft, ClusterStatusQuery query) {
+        ClusterView all = query.sample(contact -> cluster.timeout()).view();
         GroupId group = named == null || AllGroups.areMeantBy(named, all) ? null : named;
         ClusterView view = group == null ? all : all.of(group);
         PrintWriter out = spec.commandLine().getOut();
-        List<String> troubles = new ArrayList<>(view.problems());
+        List<String> problems = new ArrayList<>(view.problems());
         if (group != null) {
-            all.notFoundMessage(group).ifPresent(troubles::add);
+            all.notFoundMessage(group).ifPresent(problems::add);
         }
-        List<String> remarks = remarks(raft.operations().certificates(), view);
-        new GroupChecks(view).missingVoters(raft.operations().expectedVoters()).ifPresent(remarks::add);
-        Set<Object> now = timeless(view);
-        now.addAll(troubles);
-        now.addAll(remarks);
+        List<String> warnings = warnings(raft.operations().certificates(), view);
+        new GroupChecks(view).missingVoters(raft.operations().expectedVoters()).ifPresent(warnings::add);
+        Set<Object> now = withoutTimes(view);
+        now.addAll(problems);
+        now.addAll(warnings);
         if (json) {
-            Map<String, Instant> ends = raft.operations().certificates().ends();
+            Map<String, Instant> expiries = raft.operations().certificates().ends();
             view.replicas().stream()
-                    .filter(replica -> !printed.contains(timeless(replica)))
+                    .filter(replica -> !printed.contains(withoutTimes(replica)))
                     .forEach(replica -> out.println(StatusJson.of(
                             replica,
                             raft.operations().connections(),
-                            Optional.ofNullable(ends.get(replica.contact())))));
+                            Optional.ofNullable(expiries.get(replica.contact())))));
             view.unresponsive().stream()
                     .filter(contact -> !printed.contains(contact))
-                    .forEach(contact -> out.println(StatusJson.absent(contact)));
-            Stream.concat(troubles.stream(), remarks.stream())
-                    .filter(trouble -> !printed.contains(trouble))
+                    .forEach(contact -> out.println(StatusJson.unresponsive(contact)));
+            Stream.concat(problems.stream(), warnings.stream())
+                    .filter(problem -> !printed.contains(problem))
                     .forEach(spec.commandLine().getErr()::println);
         } else if (!now.equals(printed)) {
             if (watch) {
                 out.println(LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS));
             }
-            StatusTable.of(view, raft.operations().connections(), troubles).forEach(out::println);
-            remarks.forEach(out::println);
+            StatusTable.of(view, raft.operations().connections(), problems).forEach(out::println);
+            warnings.forEach(out::println);
         }
         out.flush();
         printed = now;
-        return troubles.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+        return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    /** What is to be said of certificates: why nodes can't be reached with them, and which end soon. */
-    private static List<String> remarks(Certificates certificates, ClusterView view) {
-        List<String> remarks = new ArrayList<>();
+    /** Returns warnings about certificates: TLS failures with unresponsive nodes, and upcoming expiry. */
+    private static List<String> warnings(Certificates certificates, ClusterView view) {
+        List<String> warnings = new ArrayList<>();
         view.unresponsive()
                 .forEach(contact -> certificates
                         .obstacle(contact)
-                        .ifPresent(reason -> remarks.add("No connection to " + contact + ": " + reason + ".")));
-        remarks.addAll(certificates.notices());
-        return remarks;
+                        .ifPresent(reason -> warnings.add("No connection to " + contact + ": " + reason + ".")));
+        warnings.addAll(certificates.notices());
+        return warnings;
     }
 
-    private static Set<Object> timeless(ClusterView view) {
+    private static Set<Object> withoutTimes(ClusterView view) {
         Set<Object> all = new HashSet<>(view.unresponsive());
         all.addAll(view.staleContacts());
-        view.replicas().forEach(replica -> all.add(timeless(replica)));
+        view.replicas().forEach(replica -> all.add(withoutTimes(replica)));
         return all;
     }
 
-    private static Object timeless(Replica replica) {
+    private static Object withoutTimes(Replica replica) {
         return replica.status().withoutTimes();
     }
 }

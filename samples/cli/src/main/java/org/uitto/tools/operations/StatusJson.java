@@ -11,12 +11,16 @@ import org.uitto.role.PeerStatus;
 import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.operations.ClusterView.Replica;
 
-/** Replicas for programs. What is not known is null. */
+/** Renders the status of replicas as JSON. Unknown values are null. */
 final class StatusJson {
     private StatusJson() {}
 
-    /** @param certificateEnds when the certificate of its node ends, if that has shown one */
-    static JsonLine of(Replica replica, Connections connections, Optional<Instant> certificateEnds) {
+    /**
+     * Returns the line of one replica.
+     *
+     * @param certificateExpiry the expiry time of its node's certificate, if it has presented one
+     */
+    static JsonLine of(Replica replica, Connections connections, Optional<Instant> certificateExpiry) {
         ReplicaStatus status = replica.status();
         GroupStatus group = status.group();
         LogStatus log = group.log();
@@ -25,7 +29,7 @@ final class StatusJson {
                 .put("node", group.node())
                 .put("contact", replica.contact())
                 .put("connections", connections)
-                .put("role", StatusTable.inWords(group.role()))
+                .put("role", StatusTable.kebabCase(group.role()))
                 .put("incarnation", group.incarnation())
                 .put("term", group.term())
                 .put("voted_for", group.votedFor())
@@ -55,7 +59,7 @@ final class StatusJson {
                         status.failedEntities().named().stream()
                                 .map(StatusJson::failure)
                                 .toList())
-                .put("certificate_ends", certificateEnds)
+                .put("certificate_ends", certificateExpiry)
                 .put("version", group.version())
                 .put("agreed_version", group.configuration().version())
                 .put("peers", group.peers().stream().map(StatusJson::peer).toList());
@@ -73,16 +77,16 @@ final class StatusJson {
                 .put("node", peer.node())
                 .put("match_index", peer.matchIndex())
                 .put("next_index", peer.nextIndex())
-                .put("mode", StatusTable.inWords(peer.mode()))
-                .put("standing", StatusTable.inWords(peer.standing()))
+                .put("mode", StatusTable.kebabCase(peer.mode()))
+                .put("standing", StatusTable.kebabCase(peer.standing()))
                 .put("lag_entries", peer.lagEntries())
                 .put("heard_ms_ago", peer.heardMillisAgo())
                 .put("in_flight_messages", peer.inFlightMessages())
                 .put("in_flight_bytes", peer.inFlightBytes());
     }
 
-    /** A node that did not answer, or a replica. */
-    static JsonLine absent(String contact) {
+    /** Returns the line of a node or replica that did not reply. */
+    static JsonLine unresponsive(String contact) {
         return new JsonLine().put("contact", contact).put("error", "no answer");
     }
 }

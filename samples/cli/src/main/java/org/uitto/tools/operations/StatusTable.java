@@ -11,9 +11,9 @@ import org.uitto.role.GroupStatus;
 import org.uitto.role.PeerStatus;
 import org.uitto.tools.operations.ClusterView.Replica;
 
-/** A cluster as a table for people: a line for each replica. */
+/** Renders the status of a cluster as a table, with one row for each replica. */
 final class StatusTable {
-    private static final List<String> HEAD = List.of(
+    private static final List<String> HEADER = List.of(
             "GROUP",
             "NODE",
             "ROLE",
@@ -32,26 +32,26 @@ final class StatusTable {
 
     private StatusTable() {}
 
-    /** The lines of the table, with how all talk at the end of the first, and then what is not as it should be. */
-    static List<String> of(ClusterView view, Connections connections, List<String> troubles) {
+    /** Returns the table, whose header ends with the transport security, followed by the problems. */
+    static List<String> of(ClusterView view, Connections connections, List<String> problems) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(
-                Stream.concat(HEAD.stream(), Stream.of("(" + connections + ")")).toList());
+        rows.add(Stream.concat(HEADER.stream(), Stream.of("(" + connections + ")"))
+                .toList());
         view.replicas()
                 .forEach(replica -> rows.add(row(replica, view.asSeenByLeader(replica), view.isNonMember(replica))));
         List<String> lines = new ArrayList<>(aligned(rows));
-        lines.addAll(troubles);
+        lines.addAll(problems);
         lines.addAll(view.advice());
         return lines;
     }
 
-    private static List<String> row(Replica replica, Optional<PeerStatus> seen, boolean isStranger) {
+    private static List<String> row(Replica replica, Optional<PeerStatus> seen, boolean isNonMember) {
         ReplicaStatus status = replica.status();
         GroupStatus group = status.group();
         return List.of(
                 group.group().value(),
                 group.node().value(),
-                inWords(group.role()),
+                kebabCase(group.role()),
                 String.valueOf(group.term()),
                 group.leader().map(Object::toString).orElse("-"),
                 String.valueOf(group.lastLog().index()),
@@ -65,40 +65,49 @@ final class StatusTable {
                         .orElse("-"),
                 seen.map(peer -> peer.heardMillisAgo() + " ms").orElse("-"),
                 version(group),
-                String.join(", ", notes(status, seen, isStranger)),
+                String.join(", ", notes(status, seen, isNonMember)),
                 "");
     }
 
-    /** What the node speaks, and in brackets what the group has agreed on if that is another. */
+    /** Returns the node's protocol version, followed in parentheses by the group's agreed version if that differs. */
     private static String version(GroupStatus group) {
         int agreed = group.configuration().version();
         return group.version() + (agreed == group.version() ? "" : " (" + agreed + ")");
     }
 
-    private static List<String> notes(ReplicaStatus status, Optional<PeerStatus> seen, boolean isStranger) {
+    private static List<String> notes(ReplicaStatus status, Optional<PeerStatus> seen, boolean isNonMember) {
         List<String> notes = new ArrayList<>();
-        if (isStranger) {
-            notes.add("no member");
+        if (isNonMember) {
+            notes.add("not a member");
         }
         if (status.group().configuration().learners().contains(status.group().node())) {
             notes.add("learner");
         }
         seen.filter(peer -> peer.standing() != PeerStatus.Standing.COUNTS)
-                .ifPresent(peer -> notes.add(inWords(peer.standing()) + " to the leader"));
+                .ifPresent(peer -> notes.add(votingStatus(peer.standing()) + " according to the leader"));
         seen.filter(peer -> peer.mode() != PeerStatus.Mode.REPLICATE)
                 .ifPresent(peer -> notes.add(peer.mode() == PeerStatus.Mode.SNAPSHOT ? "needs a snapshot" : "probed"));
         if (status.group().disk().underWayMillis() > 0) {
-            notes.add("disk at work for " + status.group().disk().underWayMillis() + " ms");
+            notes.add("disk write in progress for " + status.group().disk().underWayMillis() + " ms");
         }
-        status.group().transferTarget().ifPresent(target -> notes.add("hands over to " + target));
+        status.group().transferTarget().ifPresent(target -> notes.add("transferring leadership to " + target));
         if (status.snapshotUnderWay()) {
-            notes.add("takes a snapshot");
+            notes.add("taking a snapshot");
         }
         return notes;
     }
 
-    /** A constant as people write it. */
-    static String inWords(Enum<?> constant) {
+    private static String votingStatus(PeerStatus.Standing standing) {
+        return switch (standing) {
+            case COUNTS -> "voting";
+            case RESTARTED -> "restarted";
+            case NEWCOMER -> "rejoining";
+            case FORGETFUL -> "lost data";
+        };
+    }
+
+    /** Returns the name of a constant in lower case, with hyphens. */
+    static String kebabCase(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
@@ -111,7 +120,7 @@ final class StatusTable {
                 : String.format(Locale.ROOT, "%.1f MiB", bytes / 1024.0 / 1024.0);
     }
 
-    /** {@code rows} as lines, their columns below each other. */
+    /** Formats {@code rows} as lines with aligned columns. */
     static List<String> aligned(List<List<String>> rows) {
         int columns = rows.get(0).size();
         int[] widths = new int[columns];

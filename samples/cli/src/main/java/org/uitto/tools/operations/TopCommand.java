@@ -17,18 +17,16 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code top}: a cluster at work, on a whole terminal. */
+/** {@code top}: a live, full-screen view of a cluster. */
 @Command(
         name = "top",
         description =
-                "Shows a running cluster at work until q is pressed: what is wrong, its nodes, and its groups with how much"
-                        + " is written and how far the slowest follower is behind. Without a terminal it prints that once."
-                        + " Exits with 0 if all was well at last, otherwise with 1.")
+                "Shows a live view of a running cluster until q is pressed: its problems, its nodes, and its groups with their write rate and the lag of the slowest follower. Without a terminal it prints the view once. Exits with 0 if the cluster was healthy in the last view, otherwise with 1.")
 public final class TopCommand implements Callable<Integer> {
     private static final int QUIT = 'q';
 
-    /** In place of a key: the terminal is there no longer. */
-    private static final int GONE = -1;
+    /** A pseudo key: the terminal has been closed. */
+    private static final int CLOSED = -1;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -40,56 +38,60 @@ public final class TopCommand implements Callable<Integer> {
             names = "--interval",
             defaultValue = "1",
             paramLabel = "SECONDS",
-            description = "How often to look. Default: ${DEFAULT-VALUE} s.")
+            description = "The refresh interval. Default: ${DEFAULT-VALUE} s.")
     private double intervalSeconds = 1;
 
-    /** Where keys come from. */
+    /** The source of key presses. */
     interface Keyboard {
-        /** The next key that is pressed; -1 if there will be none. */
+        /** Returns the next key; -1 at the end of the input. */
         int next() throws IOException;
     }
 
-    /** What has happened: a look at the cluster is done, a key was pressed, or nothing more can come. */
+    /** An input of the main loop: a new sample, a key press, or a failure of the poller. */
     private sealed interface Event {
-        record Looked(TopScreen picture) implements Event {}
+        record Sampled(TopScreen frame) implements Event {}
 
         record Pressed(int key) implements Event {}
 
         record Failed(RuntimeException failure) implements Event {}
     }
 
-    /** Called by the command line. */
+    /** Called by picocli. */
     public TopCommand() {}
 
     @Override
     public Integer call() {
         Duration interval = cluster.seconds("--interval", intervalSeconds);
         return cluster.withClient(raft -> {
-            TopPoller looks = new TopPoller(ClusterStatusQuery.of(raft), cluster.timeout(), interval);
+            TopPoller poller = new TopPoller(ClusterStatusQuery.of(raft), cluster.timeout(), interval);
             Optional<FullScreen> terminal = FullScreen.open(spec.commandLine().getOut());
             if (terminal.isEmpty()) {
-                looks.next(); // How much is written takes two.
-                TopScreen picture = looks.next();
-                picture.whole().forEach(line -> spec.commandLine().getOut().println(line.text()));
-                return exitCode(Optional.of(picture));
+                poller.next(); // The write rate needs two samples.
+                TopScreen frame = poller.next();
+                frame.allLines().forEach(line -> spec.commandLine().getOut().println(line.text()));
+                return exitCode(Optional.of(frame));
             }
             try (FullScreen screen = terminal.get()) {
-                return show(screen, looks);
+                return show(screen, poller);
             }
         });
     }
 
-    /** @param last what was seen last; nothing if nobody has answered yet */
+    /**
+     * Returns the exit code.
+     *
+     * @param last the last view; empty if no poll has completed
+     */
     static int exitCode(Optional<TopScreen> last) {
-        return last.filter(picture -> picture.troubles().isEmpty()).isPresent() ? ExitCode.OK : ExitCode.FAILED;
+        return last.filter(frame -> frame.problems().isEmpty()).isPresent() ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    private static int show(FullScreen screen, TopPoller looks) {
+    private static int show(FullScreen screen, TopPoller poller) {
         BlockingQueue<Event> events = new LinkedBlockingQueue<>();
-        Thread looking = start("top-looks", () -> look(looks, events));
+        Thread pollingThread = start("top-looks", () -> poll(poller, events));
         start("top-keys", () -> read(screen::key, key -> events.add(new Event.Pressed(key))));
-        screen.show(List.of(ScreenLine.plain("Asking the nodes ...")), screen.size());
-        Optional<TopScreen> picture = Optional.empty();
+        screen.show(List.of(ScreenLine.plain("Querying the nodes ...")), screen.size());
+        Optional<TopScreen> frame = Optional.empty();
         TopScreen.Order order = TopScreen.Order.WRITES;
         int page = 0;
         try {
@@ -97,12 +99,12 @@ public final class TopCommand implements Callable<Integer> {
                 Event event = events.take();
                 if (event instanceof Event.Failed failed) {
                     throw failed.failure();
-                } else if (event instanceof Event.Looked looked) {
-                    picture = Optional.of(looked.picture());
+                } else if (event instanceof Event.Sampled sampled) {
+                    frame = Optional.of(sampled.frame());
                 } else if (event instanceof Event.Pressed pressed) {
                     switch (pressed.key()) {
-                        case QUIT, GONE -> {
-                            return exitCode(picture);
+                        case QUIT, CLOSED -> {
+                            return exitCode(frame);
                         }
                         case 's' -> order = order.next();
                         case 'n' -> page++;
@@ -110,17 +112,19 @@ public final class TopCommand implements Callable<Integer> {
                         default -> {}
                     }
                 }
-                if (picture.isPresent() && events.isEmpty()) { // A key that is held down is faster than painting.
+                if (frame.isPresent()
+                        && events.isEmpty()) { // Key repeat is faster than rendering, so only the last event is
+                    // rendered.
                     FullScreen.Size size = screen.size();
-                    page = Math.min(page, picture.get().lastPage(size.rows()));
-                    screen.show(picture.get().part(size.rows(), order, page), size);
+                    page = Math.min(page, frame.get().lastPage(size.rows()));
+                    screen.show(frame.get().pageLines(size.rows(), order, page), size);
                 }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return ExitCode.FAILED;
         } finally {
-            looking.interrupt();
+            pollingThread.interrupt();
         }
     }
 
@@ -131,26 +135,26 @@ public final class TopCommand implements Callable<Integer> {
         return thread;
     }
 
-    private static void look(TopPoller looks, BlockingQueue<Event> events) {
+    private static void poll(TopPoller poller, BlockingQueue<Event> events) {
         try {
             while (!Thread.currentThread().isInterrupted()) {
-                events.add(new Event.Looked(looks.next()));
+                events.add(new Event.Sampled(poller.next()));
             }
         } catch (RuntimeException e) {
             events.add(new Event.Failed(e));
         }
     }
 
-    /** Tells {@code pressed} of each key up to the one that ends this: what is typed after it is for the shell. */
+    /** Passes each key to {@code pressed}, up to the one that quits. Later input is left for the shell. */
     static void read(Keyboard keyboard, IntConsumer pressed) {
         int key;
         do {
             try {
                 key = keyboard.next();
             } catch (IOException e) {
-                key = GONE;
+                key = CLOSED;
             }
             pressed.accept(key);
-        } while (key != QUIT && key != GONE);
+        } while (key != QUIT && key != CLOSED);
     }
 }

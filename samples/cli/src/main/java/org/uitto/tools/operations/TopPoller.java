@@ -10,38 +10,42 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Looks at a cluster for {@code top}, again and again. */
+/** Polls a cluster for {@code top}. */
 final class TopPoller {
-    private static final Duration SHORT = Duration.ofSeconds(1);
+    private static final Duration MIN_SHORT_TIMEOUT = Duration.ofSeconds(1);
 
-    private final ClusterStatusQuery inquiry;
+    private final ClusterStatusQuery query;
     private final Duration timeout;
-    private final Duration shorter;
+    private final Duration shortTimeout;
     private final Duration interval;
     private Optional<ClusterSample> last = Optional.empty();
     private long lastNanos;
 
-    TopPoller(ClusterStatusQuery inquiry, Duration timeout, Duration interval) {
-        this.inquiry = inquiry;
+    TopPoller(ClusterStatusQuery query, Duration timeout, Duration interval) {
+        this.query = query;
         this.timeout = timeout;
-        this.shorter = Collections.min(List.of(timeout, Collections.max(List.of(interval, SHORT))));
+        this.shortTimeout = Collections.min(List.of(timeout, Collections.max(List.of(interval, MIN_SHORT_TIMEOUT))));
         this.interval = interval;
     }
 
-    /** Waits until it is time, and looks. Nodes that did not answer the last time hold the others up no longer. */
+    /**
+     * Waits for the interval, and takes a sample. Nodes that did not reply last time get a shorter timeout, so that
+     * they do not delay the others.
+     */
     TopScreen next() {
         if (last.isPresent()) {
             sleep(lastNanos + interval.toNanos() - System.nanoTime());
         }
-        Set<String> away = last.map(look -> look.view().unresponsiveAddresses()).orElse(Set.of());
-        ClusterSample look = inquiry.sample(contact -> away.contains(contact) ? shorter : timeout);
-        TopScreen picture = new TopScreen(
-                look.view(),
-                GroupRates.of(look, last.orElse(look)),
+        Set<String> unresponsive =
+                last.map(sample -> sample.view().unresponsiveAddresses()).orElse(Set.of());
+        ClusterSample sample = query.sample(contact -> unresponsive.contains(contact) ? shortTimeout : timeout);
+        TopScreen screen = new TopScreen(
+                sample.view(),
+                GroupRates.of(sample, last.orElse(sample)),
                 LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS));
-        last = Optional.of(look);
+        last = Optional.of(sample);
         lastNanos = System.nanoTime();
-        return picture;
+        return screen;
     }
 
     private static void sleep(long nanos) {

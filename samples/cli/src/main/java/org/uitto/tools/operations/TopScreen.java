@@ -5,21 +5,21 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.uitto.tools.terminal.ScreenLine;
-import org.uitto.tools.terminal.ScreenLine.Tone;
+import org.uitto.tools.terminal.ScreenLine.Style;
 
 /**
- * What {@code top} shows of a cluster: what is wrong first, then the nodes, then the groups.
+ * One frame of {@code top}: the problems, then the nodes, then the groups.
  *
- * @param troubles those of {@code view}
+ * @param problems the problems of {@code view}
  */
-record TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time, List<String> troubles) {
+record TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time, List<String> problems) {
     private static final String KEYS = "q quit   s sort   n next groups   p previous groups";
 
     TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time) {
         this(view, groups, time, view.problems());
     }
 
-    /** By what groups are sorted; those with which something is wrong always come first. */
+    /** The sort order of the groups. Groups with problems always come first. */
     enum Order {
         WRITES,
         LAG,
@@ -47,58 +47,58 @@ record TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time, List
         }
     }
 
-    /** All of it. */
-    List<ScreenLine> whole() {
+    /** Returns all lines, without paging. */
+    List<ScreenLine> allLines() {
         List<ScreenLine> lines = head(Integer.MAX_VALUE);
         lines.addAll(table(groupRows(Order.WRITES)));
         return lines;
     }
 
     /**
-     * As much as fits into {@code rows}.
+     * Returns the lines that fit into {@code rows}.
      *
-     * @param page which part of the groups; past the last it is the last
+     * @param page the page of groups, from 0; a greater number than the last selects the last
      */
-    List<ScreenLine> part(int rows, Order order, int page) {
+    List<ScreenLine> pageLines(int rows, Order order, int page) {
         List<ScreenLine> lines = head(Math.max(1, rows / 4));
         List<ScreenLine> table = table(groupRows(order));
-        int room = Math.max(1, rows - lines.size() - 2);
-        int begin = Math.min(page, lastPage(rows)) * room;
+        int pageSize = Math.max(1, rows - lines.size() - 2);
+        int begin = Math.min(page, lastPage(rows)) * pageSize;
         lines.add(table.get(0));
-        lines.addAll(table.subList(1 + begin, Math.min(table.size(), 1 + begin + room)));
+        lines.addAll(table.subList(1 + begin, Math.min(table.size(), 1 + begin + pageSize)));
         while (lines.size() < rows - 1) {
             lines.add(ScreenLine.plain(""));
         }
         lines.add(ScreenLine.plain(
-                KEYS + "   (by " + StatusTable.inWords(order) + ", " + Math.min(begin + 1, groups.size()) + " to "
-                        + Math.min(begin + room, groups.size()) + " of " + groups.size() + ")"));
+                KEYS + "   (by " + StatusTable.kebabCase(order) + ", " + Math.min(begin + 1, groups.size()) + " to "
+                        + Math.min(begin + pageSize, groups.size()) + " of " + groups.size() + ")"));
         return lines;
     }
 
-    /** The last part of the groups, if so many rows fit. */
+    /** Returns the number of the last page, for a screen with {@code rows} rows. */
     int lastPage(int rows) {
-        int room = Math.max(1, rows - head(Math.max(1, rows / 4)).size() - 2);
-        return Math.max(0, (groups.size() - 1) / room);
+        int pageSize = Math.max(1, rows - head(Math.max(1, rows / 4)).size() - 2);
+        return Math.max(0, (groups.size() - 1) / pageSize);
     }
 
-    private List<ScreenLine> head(int mostRemarks) {
+    private List<ScreenLine> head(int maxNotices) {
         long writes = groups.stream()
                 .mapToLong(group -> group.writesPerSecond().orElse(0L))
                 .sum();
-        List<ScreenLine> remarks = new ArrayList<>();
-        troubles.forEach(trouble -> remarks.add(new ScreenLine(trouble, Tone.WRONG)));
-        view.advice().forEach(advice -> remarks.add(ScreenLine.plain(advice)));
+        List<ScreenLine> notices = new ArrayList<>();
+        problems.forEach(problem -> notices.add(new ScreenLine(problem, Style.PROBLEM)));
+        view.advice().forEach(advice -> notices.add(ScreenLine.plain(advice)));
         int nodes = view.replies().size();
         List<ScreenLine> lines = new ArrayList<>();
         lines.add(ScreenLine.plain(
-                time + "  " + nodes + " of " + (nodes + view.unresponsive().size()) + " nodes answer, "
-                        + groups.size() + (groups.size() == 1 ? " group, " : " groups, ") + writes + " writes/s, "
-                        + (troubles.isEmpty() ? "all is well" : "NOT all is well")));
-        remarks.stream().limit(mostRemarks).forEach(lines::add);
-        if (remarks.size() > mostRemarks) {
+                time + "  " + nodes + " of " + (nodes + view.unresponsive().size()) + " nodes respond, " + groups.size()
+                        + (groups.size() == 1 ? " group, " : " groups, ") + writes + " writes/s, "
+                        + (problems.isEmpty() ? "healthy" : "UNHEALTHY")));
+        notices.stream().limit(maxNotices).forEach(lines::add);
+        if (notices.size() > maxNotices) {
             lines.add(new ScreenLine(
-                    "And " + (remarks.size() - mostRemarks) + " more, which \"status\" shows.",
-                    remarks.get(mostRemarks).tone()));
+                    "And " + (notices.size() - maxNotices) + " more, which \"status\" shows.",
+                    notices.get(maxNotices).style()));
         }
         lines.add(ScreenLine.plain(""));
         lines.addAll(table(nodeRows()));
@@ -111,8 +111,9 @@ record TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time, List
         List<ScreenLine> lines = new ArrayList<>();
         for (int row = 0; row < rows.size(); row++) {
             List<String> cells = rows.get(row);
-            boolean isWrong = !cells.get(cells.size() - 1).isEmpty();
-            lines.add(new ScreenLine(aligned.get(row), row == 0 ? Tone.HEAD : isWrong ? Tone.WRONG : Tone.PLAIN));
+            boolean hasProblem = !cells.get(cells.size() - 1).isEmpty();
+            lines.add(new ScreenLine(
+                    aligned.get(row), row == 0 ? Style.HEADER : hasProblem ? Style.PROBLEM : Style.PLAIN));
         }
         return lines;
     }
@@ -140,7 +141,7 @@ record TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time, List
         });
         rows.sort(Comparator.comparing(row -> row.get(0)));
         rows.add(0, List.of("NODE", "CONTACT", "REPLICAS", "LEADS", "WRITES/S", "NOTES"));
-        view.unresponsive().forEach(contact -> rows.add(List.of("-", contact, "-", "-", "-", "does not answer")));
+        view.unresponsive().forEach(contact -> rows.add(List.of("-", contact, "-", "-", "-", "does not respond")));
         return rows;
     }
 

@@ -17,12 +17,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code transfer}: has another node lead a group. */
+/** {@code transfer}: transfers the leadership of a group to another node. */
 @Command(
         name = "transfer",
         description =
-                "Has the leader of GROUP hand leadership over to NODE, or to whoever can take over soonest. Commands"
-                        + " wait meanwhile, for a few round trips; none is lost. Exits with 4 if nobody leads.")
+                "Transfers the leadership of GROUP to NODE, or to the node that can take over soonest. Commands wait for a few round trips meanwhile; none is lost. Exits with 4 if there is no leader.")
 public final class TransferCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -31,7 +30,7 @@ public final class TransferCommand implements Callable<Integer> {
     private ClusterOptions cluster = new ClusterOptions();
 
     @Mixin
-    private OutputFormat answer = new OutputFormat();
+    private OutputFormat format = new OutputFormat();
 
     @Parameters(
             index = "0",
@@ -46,7 +45,7 @@ public final class TransferCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "NODE",
             converter = NodeConverter.class,
-            description = "Who is to lead.")
+            description = "The new leader.")
     private @Nullable NodeId node;
 
     @Override
@@ -69,7 +68,7 @@ public final class TransferCommand implements Callable<Integer> {
 
     private int transfer(Raft raft, GroupId group, Optional<NodeId> target) {
         try {
-            return told(
+            return report(
                     raft,
                     group,
                     target,
@@ -78,36 +77,37 @@ public final class TransferCommand implements Callable<Integer> {
                             .toCompletableFuture()
                             .join());
         } catch (CompletionException e) {
-            tell(group, "no-answer", Optional.empty(), "");
-            complain("The leader of " + group + " did not say within "
-                    + cluster.timeout().toMillis() + " ms what came of it. Look at \"status " + group + "\".");
+            printJson(group, "no-answer", Optional.empty(), "");
+            printError("The leader of " + group + " did not report the outcome within "
+                    + cluster.timeout().toMillis() + " ms. See \"status " + group + "\".");
             return ExitCode.FAILED;
         }
     }
 
-    private int told(Raft raft, GroupId group, Optional<NodeId> target, TransferOutcome outcome) {
-        String leader = outcome.leader().map(NodeId::value).orElse("nobody known");
+    private int report(Raft raft, GroupId group, Optional<NodeId> target, TransferOutcome outcome) {
+        String leader = outcome.leader().map(NodeId::value).orElse("an unknown node");
         if (target.isPresent() && target.equals(outcome.leader())) {
-            tell(group, StatusTable.inWords(TransferOutcome.Result.TRANSFERRED), outcome.leader(), "");
-            answer.printText(spec.commandLine().getOut(), leader + " leads " + group + ".");
-            return ExitCode.OK; // Whether or not it did before.
+            printJson(group, StatusTable.kebabCase(TransferOutcome.Result.TRANSFERRED), outcome.leader(), "");
+            format.printText(spec.commandLine().getOut(), leader + " leads " + group + ".");
+            return ExitCode.OK; // Also if it was the leader already.
         }
-        tell(group, StatusTable.inWords(outcome.result()), outcome.leader(), outcome.reason());
+        printJson(group, StatusTable.kebabCase(outcome.result()), outcome.leader(), outcome.reason());
         switch (outcome.result()) {
-            case TRANSFERRED -> answer.printText(spec.commandLine().getOut(), leader + " leads " + group + ".");
+            case TRANSFERRED -> format.printText(spec.commandLine().getOut(), leader + " leads " + group + ".");
             case ABANDONED ->
-                complain(leader + " leads " + group + " on: nothing came of it in time. " + outcome.reason()
-                        + " Look at \"status " + group + "\" and try again.");
+                printError(leader + " still leads " + group + ": the transfer timed out. " + outcome.reason()
+                        + " See \"status " + group + "\" and try again.");
             case NOT_LEADER ->
-                complain("Nobody that answers leads " + group + ". "
+                printError("No responding node leads " + group + ". "
                         + ClusterView.query(raft, cluster.timeout())
                                 .notFoundMessage(group)
-                                .orElse("Look at \"status " + group + "\"."));
+                                .orElse("See \"status " + group + "\"."));
             case NO_SUCCESSOR ->
-                complain(leader + " leads " + group + " on: "
+                printError(leader + " still leads " + group + ": "
                         + (outcome.reason().isEmpty()
-                                ? target.map(id -> id + " is no other member, or does not answer, or has no say yet.")
-                                        .orElse("no other member answers.")
+                                ? target.map(id ->
+                                                id + " is not another member, does not respond, or is not a voter yet.")
+                                        .orElse("no other member responds.")
                                 : outcome.reason()));
         }
         return switch (outcome.result()) {
@@ -117,8 +117,8 @@ public final class TransferCommand implements Callable<Integer> {
         };
     }
 
-    private void tell(GroupId group, String result, Optional<NodeId> leader, String reason) {
-        answer.printJson(
+    private void printJson(GroupId group, String result, Optional<NodeId> leader, String reason) {
+        format.printJson(
                 spec.commandLine().getOut(),
                 () -> new JsonLine()
                         .put("group", group)
@@ -127,7 +127,7 @@ public final class TransferCommand implements Callable<Integer> {
                         .put("reason", reason));
     }
 
-    private void complain(String words) {
-        spec.commandLine().getErr().println(words);
+    private void printError(String text) {
+        spec.commandLine().getErr().println(text);
     }
 }

@@ -16,18 +16,17 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code upgrade}: ends the time in which a cluster that was updated can be taken back. */
+/** {@code upgrade}: finalizes a rolling update, after which no downgrade is possible. */
 @Command(
         name = "upgrade",
         description =
-                "Has all groups agree on the version of Uitto to which all nodes were updated. From then on there is no way"
-                        + " back to an earlier one. Without --yes it only says what that means, and whether it can be.")
+                "Makes all groups agree on the version of Uitto that all nodes were updated to. After that, a downgrade is no longer possible. Without --yes it only explains the consequences and checks the preconditions.")
 public final class UpgradeCommand implements Callable<Integer> {
-    private static final String MEANING = """
-            After the upgrade there is no way back:
-            - A node that is taken back to an earlier version takes no part any more until it is updated again.
-            - Messages between actors of your own say how their classes look, unless uitto.kryo.describe-messages is off. Programs of
-              version 0.1 can't read them. Update all that exchange such messages with these nodes first, clients too.
+    private static final String CONSEQUENCES = """
+            The upgrade cannot be undone:
+            - A node that is downgraded to an earlier version halts until it is updated again.
+            - Messages between your own actors carry the schemas of their classes, unless uitto.kryo.describe-messages is off. Programs of
+              version 0.1 can't read them. First update all programs that exchange such messages with these nodes, including clients.
             """;
 
     @Spec
@@ -37,16 +36,16 @@ public final class UpgradeCommand implements Callable<Integer> {
     private ClusterOptions cluster = new ClusterOptions();
 
     @Mixin
-    private OutputFormat answer = new OutputFormat();
+    private OutputFormat format = new OutputFormat();
 
-    @Option(names = "--yes", description = "Do it.")
+    @Option(names = "--yes", description = "Perform the upgrade.")
     private boolean yes;
 
     @Option(
             names = "--wait",
             defaultValue = "60",
             paramLabel = "SECONDS",
-            description = "How long to wait for each group until it has agreed. Default: ${DEFAULT-VALUE} s.")
+            description = "How long to wait for each group to agree. Default: ${DEFAULT-VALUE} s.")
     private double waitSeconds = 60;
 
     @Override
@@ -55,17 +54,18 @@ public final class UpgradeCommand implements Callable<Integer> {
             ClusterView view = ClusterView.query(raft, cluster.timeout());
             UpgradePlan plan = UpgradePlan.of(view);
             if (view.groups().isEmpty()) {
-                complain("No node with a group answers at any of "
+                printError("No node with a group responds at any of "
                         + raft.operations().contacts() + ".");
                 return ExitCode.FAILED;
-            } else if (plan.due().isEmpty()) {
-                view.groups().forEach(group -> tell(group, "done", UpgradePlan.agreed(view, group), ""));
-                answer.printText(out(), "All groups have agreed on version " + plan.version() + ".");
+            } else if (plan.pending().isEmpty()) {
+                view.groups().forEach(group -> printJson(group, "done", UpgradePlan.agreedVersion(view, group), ""));
+                format.printText(out(), "All groups have agreed on version " + plan.version() + ".");
                 return ExitCode.OK;
-            } else if (!plan.obstacles().isEmpty()) {
-                String reasons = String.join(" ", plan.obstacles());
-                plan.due().forEach(group -> tell(group, "refused", UpgradePlan.agreed(view, group), reasons));
-                complain("Refused, and nothing has changed: " + reasons);
+            } else if (!plan.blockers().isEmpty()) {
+                String reasons = String.join(" ", plan.blockers());
+                plan.pending()
+                        .forEach(group -> printJson(group, "refused", UpgradePlan.agreedVersion(view, group), reasons));
+                printError("Refused, and nothing has changed: " + reasons);
                 return ExitCode.FAILED;
             }
             return yes ? upgrade(raft, view, plan) : preview(view, plan);
@@ -73,23 +73,23 @@ public final class UpgradeCommand implements Callable<Integer> {
     }
 
     private int preview(ClusterView view, UpgradePlan plan) {
-        plan.due().forEach(group -> {
-            int agreed = UpgradePlan.agreed(view, group);
-            tell(group, "preview", agreed, "");
-            answer.printText(
+        plan.pending().forEach(group -> {
+            int agreed = UpgradePlan.agreedVersion(view, group);
+            printJson(group, "preview", agreed, "");
+            format.printText(
                     out(),
-                    group + " goes by version " + agreed + ", and all its nodes speak version " + plan.version() + ".");
+                    group + " uses version " + agreed + ", and all its nodes support version " + plan.version() + ".");
         });
-        if (!answer.isJson()) {
-            LinePrinter.lines(out(), MEANING);
+        if (!format.isJson()) {
+            LinePrinter.lines(out(), CONSEQUENCES);
         }
-        answer.printText(out(), "Nothing was changed. To do this, run it again with --yes.");
+        format.printText(out(), "Nothing was changed. To do this, run it again with --yes.");
         return ExitCode.OK;
     }
 
     private int upgrade(Raft raft, ClusterView view, UpgradePlan plan) {
         int exitCode = ExitCode.OK;
-        for (GroupId group : plan.due()) {
+        for (GroupId group : plan.pending()) {
             MembershipOutcome outcome = raft.operations()
                     .changeMembers(
                             group.value(),
@@ -98,15 +98,15 @@ public final class UpgradeCommand implements Callable<Integer> {
                     .toCompletableFuture()
                     .join();
             boolean isDone = outcome.result() == MembershipOutcome.Result.DONE;
-            tell(
+            printJson(
                     group,
-                    StatusTable.inWords(outcome.result()),
-                    isDone ? plan.version() : UpgradePlan.agreed(view, group),
+                    StatusTable.kebabCase(outcome.result()),
+                    isDone ? plan.version() : UpgradePlan.agreedVersion(view, group),
                     outcome.reason());
             if (isDone) {
-                answer.printText(out(), group + " has agreed on version " + plan.version() + ".");
+                format.printText(out(), group + " has agreed on version " + plan.version() + ".");
             } else {
-                complain(group + " has not agreed on version " + plan.version() + " yet. " + outcome.reason()
+                printError(group + " has not agreed on version " + plan.version() + " yet. " + outcome.reason()
                         + " Run the same command again.");
                 exitCode =
                         outcome.result() == MembershipOutcome.Result.NOT_LEADER ? ExitCode.NO_LEADER : ExitCode.FAILED;
@@ -115,8 +115,8 @@ public final class UpgradeCommand implements Callable<Integer> {
         return exitCode;
     }
 
-    private void tell(GroupId group, String result, int agreed, String reason) {
-        answer.printJson(
+    private void printJson(GroupId group, String result, int agreed, String reason) {
+        format.printJson(
                 out(),
                 () -> new JsonLine()
                         .put("group", group)
@@ -129,7 +129,7 @@ public final class UpgradeCommand implements Callable<Integer> {
         return spec.commandLine().getOut();
     }
 
-    private void complain(String words) {
-        spec.commandLine().getErr().println(words);
+    private void printError(String text) {
+        spec.commandLine().getErr().println(text);
     }
 }

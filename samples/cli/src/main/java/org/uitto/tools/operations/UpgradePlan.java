@@ -10,46 +10,46 @@ import org.uitto.log.NodeId;
 import org.uitto.log.internal.ProtocolVersion;
 
 /**
- * How the groups of a cluster come to the newest version of Uitto that any of its nodes speaks.
+ * The plan for moving a cluster's groups to the newest protocol version that any of its nodes supports.
  *
- * @param version that one
- * @param due the groups that have yet to agree on it
- * @param obstacles why they can't, in words for the operator
+ * @param version that version
+ * @param pending the groups that have not agreed on it yet
+ * @param blockers the reasons why they cannot, as text for the operator
  */
-record UpgradePlan(int version, List<GroupId> due, List<String> obstacles) {
+record UpgradePlan(int version, List<GroupId> pending, List<String> blockers) {
     static UpgradePlan of(ClusterView view) {
         int version = view.replicas().stream()
                 .mapToInt(replica -> replica.status().group().version())
                 .max()
                 .orElse(ProtocolVersion.FIRST);
-        List<GroupId> due = view.groups().stream()
-                .filter(group -> agreed(view, group) < version)
+        List<GroupId> pending = view.groups().stream()
+                .filter(group -> agreedVersion(view, group) < version)
                 .toList();
-        return new UpgradePlan(version, due, due.isEmpty() ? List.of() : obstacles(view, version));
+        return new UpgradePlan(version, pending, pending.isEmpty() ? List.of() : blockers(view, version));
     }
 
-    /** The version that {@code group} has agreed on. */
-    static int agreed(ClusterView view, GroupId group) {
+    /** Returns the version that {@code group} has agreed on. */
+    static int agreedVersion(ClusterView view, GroupId group) {
         return view.members(group).map(Configuration::version).orElse(ProtocolVersion.FIRST);
     }
 
-    /** Nodes talk to each other whatever groups they have: so one that is older or away is in the way of all. */
-    private static List<String> obstacles(ClusterView view, int version) {
-        List<String> obstacles = new ArrayList<>();
+    /** Nodes communicate regardless of their groups, so one outdated or unresponsive node blocks all groups. */
+    private static List<String> blockers(ClusterView view, int version) {
+        List<String> blockers = new ArrayList<>();
         SortedSet<NodeId> older = new TreeSet<>();
-        SortedSet<NodeId> silent = new TreeSet<>();
+        SortedSet<NodeId> unresponsive = new TreeSet<>();
         view.replicas().stream()
                 .filter(replica -> replica.status().group().version() < version)
                 .forEach(replica -> older.add(replica.node()));
-        view.groups().forEach(group -> silent.addAll(view.unresponsiveMembers(group)));
+        view.groups().forEach(group -> unresponsive.addAll(view.unresponsiveMembers(group)));
         if (!older.isEmpty()) {
-            obstacles.add("Nodes " + older + " do not speak version " + version + " yet. Update them first.");
+            blockers.add("Nodes " + older + " do not support version " + version + " yet. Update them first.");
         }
-        if (!silent.isEmpty()) {
-            obstacles.add("Nodes " + silent
-                    + " do not answer. Start them first, or remove them with \"members remove\" if they"
-                    + " are gone for good.");
+        if (!unresponsive.isEmpty()) {
+            blockers.add(
+                    "Nodes " + unresponsive
+                            + " do not respond. Start them first, or remove them with \"members remove\" if they are permanently lost.");
         }
-        return obstacles;
+        return blockers;
     }
 }

@@ -1,4 +1,7 @@
-/** What an operator asks of a running cluster: how it stands, who is to lead, who takes part, and a snapshot now. */
+/**
+ * The operator's commands for a running cluster: status, leadership transfer, membership, balancing, snapshots, backup,
+ * recovery and upgrade.
+ */
 @NullMarked
 package org.uitto.tools.operations;
 

@@ -1,6 +1,6 @@
 package org.uitto.tools.terminal;
 
-/** A command ends because nobody gets what it prints any more. There is nothing to say of it. */
+/** Ends a command whose standard output can no longer be written. It is not reported. */
 public final class BrokenPipeException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -2,22 +2,24 @@ package org.uitto.tools.terminal;
 
 import java.util.Map;
 
-/** Whether what a command prints is coloured: only on a terminal, and only if its user has not said no. */
+/** Decides whether output is coloured: only on a terminal, and only if the user has not disabled it. */
 public final class Colours {
     private Colours() {}
 
-    /** Whether standard output is. */
+    /** Returns whether standard output is coloured. */
     public static boolean inOutput() {
-        return areWanted(System.getenv()) && Terminal.isOutput();
+        return areEnabled(System.getenv()) && Terminal.isOutput();
     }
 
-    /** Whether standard error is. */
+    /** Returns whether standard error is coloured. */
     public static boolean inErrors() {
-        return areWanted(System.getenv()) && Terminal.isErrors();
+        return areEnabled(System.getenv()) && Terminal.isErrors();
     }
 
-    /** What {@code environment} says, by <a href="https://no-color.org">NO_COLOR</a> or a terminal that knows none. */
-    static boolean areWanted(Map<String, String> environment) {
+    /**
+     * Returns false if {@code environment} sets <a href="https://no-color.org">NO_COLOR</a> or names a dumb terminal.
+     */
+    static boolean areEnabled(Map<String, String> environment) {
         return environment.getOrDefault("NO_COLOR", "").isEmpty()
                 && !environment.getOrDefault("TERM", "").equals("dumb");
     }

@@ -13,34 +13,34 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The whole terminal for a picture that changes, and single keys without Enter. The terminal is as it was before once this is closed, or
- * the process ends by itself, by Ctrl-C or by SIGTERM.
+ * Full-screen terminal output with unbuffered key input. The terminal is restored on close, and when the process exits
+ * normally, by Ctrl-C or by SIGTERM.
  */
 public final class FullScreen implements AutoCloseable {
     private static final File TERMINAL = new File("/dev/tty");
     private static final Pattern SIZE = Pattern.compile("([1-9]\\d*) ([1-9]\\d*)");
-    private static final Size USUAL = new Size(24, 80);
+    private static final Size DEFAULT_SIZE = new Size(24, 80);
     private static final String ENTER =
-            "\u001b[?1049h\u001b[?25l\u001b[?7l"; // Another page, no cursor, no broken lines.
+            "\u001b[?1049h\u001b[?25l\u001b[?7l"; // Alternate screen, hidden cursor, no line wrapping.
     private static final String LEAVE = "\u001b[?7h\u001b[?25h\u001b[?1049l";
 
     private final PrintWriter out;
     private final InputStream keys;
-    private final String before;
+    private final String savedMode;
     private final boolean coloured = Colours.inOutput();
     private final Thread hook = new Thread(this::restore, "terminal-restore");
     private boolean isClosed;
 
-    /** How many lines and columns there are. */
+    /** The size of the terminal. */
     public record Size(int rows, int columns) {}
 
-    private FullScreen(PrintWriter out, InputStream keys, String before) {
+    private FullScreen(PrintWriter out, InputStream keys, String savedMode) {
         this.out = out;
         this.keys = keys;
-        this.before = before;
+        this.savedMode = savedMode;
     }
 
-    /** Takes the terminal over; empty if there is none, or none that can show a picture. */
+    /** Takes over the terminal; empty if there is none, or it does not support full-screen output. */
     public static Optional<FullScreen> open(PrintWriter out) {
         if (!Terminal.isOutput() || "dumb".equals(System.getenv("TERM"))) {
             return Optional.empty();
@@ -50,11 +50,11 @@ public final class FullScreen implements AutoCloseable {
             screen.enter();
             return Optional.of(screen);
         } catch (IOException e) {
-            return Optional.empty(); // No Unix, or no terminal of its own.
+            return Optional.empty(); // Not Unix, or no controlling terminal.
         }
     }
 
-    /** Ctrl-C still ends the process; Ctrl-Z would leave a terminal that shows nothing typed. */
+    /** Ctrl-C still stops the process. Ctrl-Z is disabled, because it would leave the terminal without echo. */
     private void enter() throws IOException {
         Runtime.getRuntime().addShutdownHook(hook);
         try {
@@ -72,7 +72,7 @@ public final class FullScreen implements AutoCloseable {
                         Stream.concat(Stream.of("stty"), Stream.of(arguments)).toList())
                 .redirectInput(TERMINAL)
                 .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         try {
             if (process.waitFor() != 0) {
                 throw new IOException("stty failed");
@@ -81,37 +81,39 @@ public final class FullScreen implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IOException("Interrupted", e);
         }
-        return said;
+        return output;
     }
 
-    /** How large it is now. */
+    /** Returns the current size. */
     public Size size() {
         try {
             Matcher size = SIZE.matcher(stty("size"));
-            return size.matches() ? new Size(Integer.parseInt(size.group(1)), Integer.parseInt(size.group(2))) : USUAL;
+            return size.matches()
+                    ? new Size(Integer.parseInt(size.group(1)), Integer.parseInt(size.group(2)))
+                    : DEFAULT_SIZE;
         } catch (IOException e) {
-            return USUAL;
+            return DEFAULT_SIZE;
         }
     }
 
-    /** Shows {@code lines} in place of what was there, as far as there is room. */
+    /** Replaces the screen's contents with {@code lines}, clipped to {@code size}. */
     public void show(List<ScreenLine> lines, Size size) {
-        StringBuilder picture = new StringBuilder("\u001b[H");
+        StringBuilder frame = new StringBuilder("\u001b[H");
         for (int row = 0; row < Math.min(lines.size(), size.rows()); row++) {
-            picture.append(row == 0 ? "" : "\r\n")
-                    .append(lines.get(row).painted(size.columns(), coloured))
+            frame.append(row == 0 ? "" : "\r\n")
+                    .append(lines.get(row).render(size.columns(), coloured))
                     .append("\u001b[K");
         }
-        picture.append("\u001b[J");
+        frame.append("\u001b[J");
         synchronized (this) {
-            if (!isClosed) { // The process may be ending.
-                out.print(picture);
+            if (!isClosed) { // The process may be exiting.
+                out.print(frame);
                 out.flush();
             }
         }
     }
 
-    /** The next key that is pressed; -1 if there will be none. */
+    /** Returns the next key; -1 at the end of the input. */
     public int key() throws IOException {
         return keys.read();
     }
@@ -124,7 +126,7 @@ public final class FullScreen implements AutoCloseable {
         out.print(LEAVE);
         out.flush();
         try {
-            stty(before);
+            stty(savedMode);
         } catch (IOException e) {
             // The terminal is gone.
         }
@@ -136,7 +138,7 @@ public final class FullScreen implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // The process ends already.
+            // The process is already exiting.
         }
     }
 }

@@ -3,42 +3,42 @@ package org.uitto.tools.terminal;
 import java.io.PrintWriter;
 
 /**
- * Where the commands print. What {@code println} is given becomes one line, whatever text of users is in it; see {@link OneLine}. What
- * {@code print} is given stays as it is.
+ * The writer that commands print to. {@code println} escapes its argument with {@link OneLine}, so that user text
+ * cannot span lines. {@code print} writes its argument unchanged.
  */
 public final class LinePrinter extends PrintWriter {
     private LinePrinter(PrintWriter out) {
         super(out, true);
     }
 
-    /** One that prints to {@code out}. */
+    /** Wraps {@code out}, unless it is already wrapped. */
     public static PrintWriter to(PrintWriter out) {
         return out instanceof LinePrinter ? out : new LinePrinter(out);
     }
 
-    /** Prints a text of a user, who wants it as it is in a file or for another program: only on a terminal it becomes one line. */
+    /** Prints a user's value. It is escaped only on a terminal, so that files and pipes get it unchanged. */
     public static void value(PrintWriter out, String text) {
         out.print(Terminal.isOutput() ? OneLine.of(text) : text);
         out.println();
     }
 
-    /** Prints a report that has lines of its own. */
+    /** Prints a multi-line report. */
     public static void lines(PrintWriter out, String report) {
         report.lines().forEach(out::println);
     }
 
     /**
-     * For commands that print on and on.
+     * Checks that the output is still open, for commands that print continuously.
      *
-     * @throws BrokenPipeException if nobody gets it any more
+     * @throws BrokenPipeException if it is not
      */
-    public static void checkIsHeard(PrintWriter out) {
+    public static void checkOpen(PrintWriter out) {
         if (out.checkError()) {
             throw new BrokenPipeException();
         }
     }
 
-    /** Whether something that was printed is lost. {@link System#out}, where it goes in the end, has to be asked itself. */
+    /** Returns whether any output was lost. {@link System#out} swallows its errors, so it must be checked too. */
     @Override
     public boolean checkError() {
         return super.checkError() || System.out.checkError();

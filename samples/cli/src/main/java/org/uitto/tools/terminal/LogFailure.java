@@ -6,17 +6,17 @@ import ch.qos.logback.classic.spi.StackTraceElementProxy;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** {@code %failure} in the pattern of a log: what Logback's {@code %ex} is, but the message of each exception stays on its line. */
+/** The Logback converter {@code %failure}: like {@code %ex}, but escapes each exception's message to one line. */
 public final class LogFailure extends ThrowableProxyConverter {
     /** Called by Logback. */
     public LogFailure() {}
 
     @Override
     protected String throwableProxyToString(IThrowableProxy failure) {
-        return super.throwableProxyToString(new OnOneLine(failure));
+        return super.throwableProxyToString(new EscapedThrowable(failure));
     }
 
-    private record OnOneLine(IThrowableProxy failure) implements IThrowableProxy {
+    private record EscapedThrowable(IThrowableProxy failure) implements IThrowableProxy {
         private static @Nullable String line(@Nullable String message) {
             return message == null ? null : OneLine.of(message);
         }
@@ -48,12 +48,12 @@ public final class LogFailure extends ThrowableProxyConverter {
 
         @Override
         public @Nullable IThrowableProxy getCause() {
-            return failure.getCause() == null ? null : new OnOneLine(failure.getCause());
+            return failure.getCause() == null ? null : new EscapedThrowable(failure.getCause());
         }
 
         @Override
         public IThrowableProxy[] getSuppressed() {
-            return Stream.of(failure.getSuppressed()).map(OnOneLine::new).toArray(IThrowableProxy[]::new);
+            return Stream.of(failure.getSuppressed()).map(EscapedThrowable::new).toArray(IThrowableProxy[]::new);
         }
 
         @Override

@@ -3,7 +3,7 @@ package org.uitto.tools.terminal;
 import ch.qos.logback.classic.pattern.ClassicConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 
-/** {@code %text} in the pattern of a log: the message, on one line. */
+/** The Logback converter {@code %text}: the message, escaped to one line. */
 public final class LogMessage extends ClassicConverter {
     /** Called by Logback. */
     public LogMessage() {}

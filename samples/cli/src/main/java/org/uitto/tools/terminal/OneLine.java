@@ -1,16 +1,16 @@
 package org.uitto.tools.terminal;
 
-/** Makes text that anybody may have written fit for a terminal or a log: it stays on one line, and nothing in it is obeyed. */
+/** Escapes untrusted text for a terminal or a log, so that it stays on one line and contains no control characters. */
 public final class OneLine {
     private OneLine() {}
 
     /**
-     * {@code text} with {@code \n}, {@code \t}, {@code \r} or {@code \}{@code u001b} in place of each character that a terminal obeys rather
-     * than shows. A line of JSON keeps its meaning, as it has these forms too.
+     * Returns {@code text} with each control character replaced by an escape such as {@code \n}, {@code \t}, {@code \r}
+     * or {@code \}{@code u001b}. JSON keeps its meaning, because it uses the same escapes.
      */
     public static String of(String text) {
         for (int at = 0; at < text.length(); at++) {
-            if (isObeyed(text.charAt(at))) {
+            if (needsEscaping(text.charAt(at))) {
                 return escaped(text, at);
             }
         }
@@ -26,7 +26,7 @@ public final class OneLine {
                 case '\r' -> line.append("\\r");
                 case '\t' -> line.append("\\t");
                 default -> {
-                    if (isObeyed(character)) {
+                    if (needsEscaping(character)) {
                         String digits = Integer.toHexString(character);
                         line.append("\\u")
                                 .append("0".repeat(4 - digits.length()))
@@ -40,8 +40,8 @@ public final class OneLine {
         return line.toString();
     }
 
-    /** Controls, among them those above 127 that some terminals know; what ends a line; what turns the order of letters around. */
-    private static boolean isObeyed(char character) {
+    /** Matches C0 and C1 controls, line separators, and bidirectional formatting characters. */
+    private static boolean needsEscaping(char character) {
         if (Character.isISOControl(character)) {
             return true;
         }

@@ -1,37 +1,37 @@
 package org.uitto.tools.terminal;
 
 /**
- * A line of a picture on a {@link FullScreen}.
+ * One line on a {@link FullScreen}.
  *
- * @param text what it says; nothing in it is obeyed
- * @param tone how it looks where there are colours
+ * @param text the text; control characters are escaped when it is rendered
+ * @param style its appearance if colours are enabled
  */
-public record ScreenLine(String text, Tone tone) {
-    /** What a line is to the eye. */
-    public enum Tone {
-        /** Text. */
+public record ScreenLine(String text, Style style) {
+    /** The appearance of a line. */
+    public enum Style {
+        /** Normal text. */
         PLAIN(""),
-        /** The head of a table. */
-        HEAD("\u001b[1m"),
-        /** Something is wrong. */
-        WRONG("\u001b[31m");
+        /** A table header. */
+        HEADER("\u001b[1m"),
+        /** A problem. */
+        PROBLEM("\u001b[31m");
 
-        private final String begin;
+        private final String escapeSequence;
 
-        Tone(String begin) {
-            this.begin = begin;
+        Style(String escapeSequence) {
+            this.escapeSequence = escapeSequence;
         }
     }
 
-    /** A line of text. */
+    /** Returns a line of normal text. */
     public static ScreenLine plain(String text) {
-        return new ScreenLine(text, Tone.PLAIN);
+        return new ScreenLine(text, Style.PLAIN);
     }
 
-    /** As a terminal gets it, cut to {@code columns}. */
-    String painted(int columns, boolean coloured) {
+    /** Returns the line with its escape sequences, truncated to {@code columns}. */
+    String render(int columns, boolean coloured) {
         String line = OneLine.of(text);
         String cut = line.length() > columns ? line.substring(0, columns) : line;
-        return coloured && tone != Tone.PLAIN ? tone.begin + cut + "\u001b[0m" : cut;
+        return coloured && style != Style.PLAIN ? style.escapeSequence + cut + "\u001b[0m" : cut;
     }
 }

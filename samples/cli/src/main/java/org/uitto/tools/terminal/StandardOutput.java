@@ -10,11 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Standard output, which says once on standard error why it can't be written to, such as a full disk. Who hangs up, as {@code head}
- * does, has read enough and is told nothing.
+ * A standard output that reports its first write error, such as a full disk, on standard error. A closed pipe, as with
+ * {@code head}, is not reported.
  */
 public final class StandardOutput extends OutputStream {
-    /** What the type of a file is in its mode, and that of a pipe. */
+    /** The mask of the file type in a Unix mode, and the type of a pipe. */
     private static final int TYPE = 0170000;
 
     private static final int PIPE = 0010000;
@@ -22,7 +22,7 @@ public final class StandardOutput extends OutputStream {
     private final OutputStream target;
     private final PrintStream errors;
     private final boolean isPipe;
-    private boolean isCut;
+    private boolean hasFailed;
 
     StandardOutput(OutputStream target, PrintStream errors, boolean isPipe) {
         this.target = target;
@@ -30,8 +30,8 @@ public final class StandardOutput extends OutputStream {
         this.isPipe = isPipe;
     }
 
-    /** Takes the place of what {@link System#out} writes to, and keeps to itself. */
-    public static void begin() {
+    /** Replaces {@link System#out}, which would swallow write errors. */
+    public static void install() {
         OutputStream output = new StandardOutput(
                 new FileOutputStream(FileDescriptor.out), System.err, isPipe(Path.of("/dev/stdout")));
         System.setOut(new PrintStream(output, true, Charset.defaultCharset()));
@@ -42,7 +42,7 @@ public final class StandardOutput extends OutputStream {
         try {
             return ((int) Files.getAttribute(file, "unix:mode") & TYPE) == PIPE;
         } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-            return false; // Not on this system.
+            return false; // Not supported on this system.
         }
     }
 
@@ -56,11 +56,11 @@ public final class StandardOutput extends OutputStream {
         try {
             target.write(bytes, offset, length);
         } catch (IOException e) {
-            if (!isCut && !isPipe) {
+            if (!hasFailed && !isPipe) {
                 errors.println(
-                        "What was printed is cut, for standard output can't be written to: " + e.getMessage() + ".");
+                        "The output is truncated, because standard output cannot be written: " + e.getMessage() + ".");
             }
-            isCut = true;
+            hasFailed = true;
             throw e;
         }
     }

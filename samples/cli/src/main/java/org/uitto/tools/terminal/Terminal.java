@@ -7,23 +7,23 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/** Whom this process talks to. */
+/** Detects whether the standard streams are terminals. */
 public final class Terminal {
     private static final Path OUTPUT = Path.of("/proc/self/fd/1");
     private static final Path ERRORS = Path.of("/proc/self/fd/2");
 
     private Terminal() {}
 
-    /** Whether standard output is a terminal, wherever standard input comes from, as far as the system tells. */
+    /** Returns whether standard output is a terminal. On Linux, this does not depend on standard input. */
     public static boolean isOutput() {
         try {
             return isTerminal(OUTPUT);
         } catch (IOException e) {
-            return isThere(); // Not Linux.
+            return isInteractive(); // Not Linux.
         }
     }
 
-    /** Whether standard error is a terminal; no where the system does not tell. */
+    /** Returns whether standard error is a terminal; false if the system cannot tell. */
     public static boolean isErrors() {
         try {
             return isTerminal(ERRORS);
@@ -32,7 +32,7 @@ public final class Terminal {
         }
     }
 
-    /** Whether {@code descriptor}, a link of {@code /proc}, leads to a device that is no file. */
+    /** Returns whether {@code descriptor}, a link in {@code /proc}, points to a device other than {@code /dev/null}. */
     static boolean isTerminal(Path descriptor) throws IOException {
         String target = Files.readSymbolicLink(descriptor).toString();
         return target.startsWith("/dev/")
@@ -41,9 +41,11 @@ public final class Terminal {
                         .isOther();
     }
 
-    /** Whether a person sits there, who sees what is printed and can type. */
-    @SuppressWarnings("SystemConsoleNull") // Up to Java 21 it is null without a terminal; from 22 on one can ask.
-    public static boolean isThere() {
+    /** Returns whether both standard input and standard output are a terminal. */
+    @SuppressWarnings(
+            "SystemConsoleNull") // Up to Java 21 the console is null without a terminal; from 22 on, isTerminal()
+    // tells.
+    public static boolean isInteractive() {
         Console console = System.console();
         if (console == null) {
             return false;

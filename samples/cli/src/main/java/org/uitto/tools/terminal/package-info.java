@@ -1,4 +1,4 @@
-/** What people read of a command or a node: text of users can't steer their terminal, nor pass for lines that it is not. */
+/** Terminal and log output. User text is escaped, so that it can neither control the terminal nor forge lines. */
 @NullMarked
 package org.uitto.tools.terminal;
 

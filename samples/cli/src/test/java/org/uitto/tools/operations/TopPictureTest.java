@@ -26,7 +26,7 @@ import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.LogStatus;
 import org.uitto.role.PeerStatus;
 import org.uitto.tools.terminal.ScreenLine;
-import org.uitto.tools.terminal.ScreenLine.Tone;
+import org.uitto.tools.terminal.ScreenLine.Style;
 
 /** What {@code top} makes of two looks at a cluster. */
 class TopPictureTest {
@@ -98,7 +98,7 @@ class TopPictureTest {
     }
 
     private static String lastLine(TopScreen picture) {
-        List<String> lines = texts(picture.whole());
+        List<String> lines = texts(picture.allLines());
         return lines.get(lines.size() - 1);
     }
 
@@ -125,7 +125,7 @@ class TopPictureTest {
                 GROUP  LEADER  TERM  WRITES/S  LAG  SLOWEST  NOTES
                 busy   a       7     20        3    b
                 idle   a       7     0         0    -
-                """.strip(), String.join("\n", texts(picture(before, now).whole())));
+                """.strip(), String.join("\n", texts(picture(before, now).allLines())));
     }
 
     @Test
@@ -147,11 +147,11 @@ class TopPictureTest {
                 List.of(leads("busy", 50, 0), leads("ill", 5, 0)),
                 List.of(follows("busy", 50, Optional.empty()), follows("ill", 5, Optional.of("its state differs"))));
 
-        List<ScreenLine> lines = picture(now, now).whole();
+        List<ScreenLine> lines = picture(now, now).allLines();
 
-        assertEquals(new ScreenLine("Node b in group ill: its state differs", Tone.WRONG), lines.get(1));
+        assertEquals(new ScreenLine("Node b in group ill: its state differs", Style.PROBLEM), lines.get(1));
         assertTrue(lines.get(8).text().startsWith("ill "), lines::toString);
-        assertEquals(Tone.WRONG, lines.get(8).tone());
+        assertEquals(Style.PROBLEM, lines.get(8).style());
         assertTrue(lines.get(8).text().endsWith("trouble on b"), lines::toString);
     }
 
@@ -159,7 +159,7 @@ class TopPictureTest {
     void aNodeThatIsAwayIsNamed() {
         ClusterView now = view(List.of(leads("counter", 50, 8)), List.of());
 
-        List<String> lines = texts(picture(now, now).whole());
+        List<String> lines = texts(picture(now, now).allLines());
 
         assertEquals("12:00  1 of 2 nodes answer, 1 group, 0 writes/s, NOT all is well", lines.get(0));
         assertEquals("The node at two:2 does not answer.", lines.get(1));
@@ -196,7 +196,7 @@ class TopPictureTest {
                 List.of(leads("counter", 50, 0), leads("other", 50, 0)),
                 List.of(follows("other", 50, Optional.empty())));
 
-        List<String> lines = texts(picture(now, now).whole());
+        List<String> lines = texts(picture(now, now).allLines());
 
         assertTrue(lines.get(lines.size() - 2).endsWith("  no replica on b answers"), lines::toString);
     }
@@ -222,7 +222,7 @@ class TopPictureTest {
         ClusterView whole = view(List.of(leads("counter", 50, 0)), List.of(follows("counter", 50, Optional.empty())));
         ClusterView now = new ClusterView(whole.replies(), whole.unresponsive(), new TreeSet<>(List.of("three:3")));
 
-        List<ScreenLine> lines = picture(now, now).whole();
+        List<ScreenLine> lines = picture(now, now).allLines();
 
         assertTrue(lines.get(0).text().endsWith("2 of 2 nodes answer, 1 group, 0 writes/s, all is well"));
         assertEquals(
@@ -241,8 +241,8 @@ class TopPictureTest {
         }
         TopScreen picture = picture(view(ofA, ofB), view(ofA, ofB));
 
-        List<String> first = texts(picture.part(20, TopScreen.Order.NAME, 0));
-        List<String> last = texts(picture.part(20, TopScreen.Order.NAME, 9));
+        List<String> first = texts(picture.pageLines(20, TopScreen.Order.NAME, 0));
+        List<String> last = texts(picture.pageLines(20, TopScreen.Order.NAME, 9));
 
         assertEquals(20, first.size());
         assertTrue(first.get(7).startsWith("group-10 "), first::toString);

@@ -3,7 +3,7 @@ package org.uitto.tools.terminal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
-import org.uitto.tools.terminal.ScreenLine.Tone;
+import org.uitto.tools.terminal.ScreenLine.Style;
 
 /** Whatever a line says, it stays one line of the terminal's width. */
 class ScreenLineTest {
@@ -11,15 +11,15 @@ class ScreenLineTest {
     void textOfUsersDoesNotSteerTheTerminal() {
         ScreenLine line = ScreenLine.plain("a\u001b[2J\nb");
 
-        assertEquals("a\\u001b[2J\\nb", line.painted(80, true));
-        assertEquals("a\\u0", line.painted(4, true));
+        assertEquals("a\\u001b[2J\\nb", line.render(80, true));
+        assertEquals("a\\u0", line.render(4, true));
     }
 
     @Test
     void onlyWhoWantsColoursGetsThem() {
-        ScreenLine line = new ScreenLine("wrong", Tone.WRONG);
+        ScreenLine line = new ScreenLine("wrong", Style.PROBLEM);
 
-        assertEquals("\u001b[31mwro\u001b[0m", line.painted(3, true));
-        assertEquals("wro", line.painted(3, false));
+        assertEquals("\u001b[31mwro\u001b[0m", line.render(3, true));
+        assertEquals("wro", line.render(3, false));
     }
 }

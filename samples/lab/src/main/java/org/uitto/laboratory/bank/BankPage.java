@@ -35,7 +35,7 @@ final class BankPage {
                         ContentTypes.APPLICATION_JSON,
                         results.toJson().put("clusterPage", clusterPage).toString()))));
         Route page = concat(state, WebFiles.of("bank", FILES));
-        Route all = concat(WebFiles.entrance("/bank/"), pathPrefix("bank", () -> page));
+        Route all = concat(WebFiles.redirectRootTo("/bank/"), pathPrefix("bank", () -> page));
         return WebServer.serve(system, own, own.host(), new SameOriginFilter(own, List.of(own)).around(all));
     }
 }

@@ -47,7 +47,8 @@ final class DemoPages {
                         own,
                         own.host(),
                         new SameOriginFilter(own, pages)
-                                .around(concat(WebFiles.entrance("/cluster/"), pathPrefix("cluster", page::route))))
+                                .around(concat(
+                                        WebFiles.redirectRootTo("/cluster/"), pathPrefix("cluster", page::route))))
                 .toCompletableFuture()
                 .join();
     }

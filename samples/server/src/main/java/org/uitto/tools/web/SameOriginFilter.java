@@ -18,8 +18,8 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * Lets pages of this cluster in, and no others: a page from elsewhere that runs in the same browser must not read or steer what
- * is here. A request without an {@code Origin} does not come from another page.
+ * Checks the {@code Host} and {@code Origin} headers, so that a foreign page in the same browser cannot read or control
+ * this node's pages. A request without an {@code Origin} is not cross-origin.
  */
 public final class SameOriginFilter {
     private final Set<String> hosts;
@@ -27,9 +27,9 @@ public final class SameOriginFilter {
     private final String policy;
 
     /**
-     * A guard of what is served at {@code own}.
+     * Creates a filter for the server at {@code own}.
      *
-     * @param pages where the pages are that may ask
+     * @param pages the allowed origins
      */
     public SameOriginFilter(WebAddress own, List<WebAddress> pages) {
         this.hosts = new TreeSet<>(own.authorities());
@@ -46,21 +46,21 @@ public final class SameOriginFilter {
                 + "; img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
     }
 
-    /** {@code route}, for those who may. */
+    /** Returns {@code route} behind this filter. */
     public Route around(Route route) {
         return extractRequest(request -> {
             if (!hosts.contains(header(request, "host").orElse(""))) {
                 return refused(
                         StatusCodes.MISDIRECTED_REQUEST,
-                        "This is not " + header(request, "host").orElse("(no host)") + ". It is " + hosts
+                        "Unknown host " + header(request, "host").orElse("(no host)") + ". This server is " + hosts
                                 + "; see uitto-web.addresses.");
             }
             Optional<String> origin = header(request, "origin");
             if (origin.isPresent() && !origins.contains(origin.get())) {
                 return refused(
                         StatusCodes.FORBIDDEN,
-                        "A page from " + origin.get() + " may not use this. Those of " + origins
-                                + " may; see uitto-web.addresses.");
+                        "Origin " + origin.get() + " is not allowed. The allowed origins are " + origins
+                                + "; see uitto-web.addresses.");
             }
             return respondWithHeaders(headers(origin), () -> route);
         });

@@ -27,16 +27,16 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Files of the jar that make up a page: {@code index.html} and what it names. */
+/** Serves the static files of a page from the jar. */
 public final class WebFiles {
     private static final Set<String> SHARED = Set.of("tokens.css", "icon.svg");
 
     private WebFiles() {}
 
     /**
-     * Serves {@code names} of {@code folder}, and {@code index.html} in place of no name.
+     * Serves the files {@code names} of {@code folder}, and {@code index.html} for the folder itself.
      *
-     * @param folder within the resource folder {@code web}, such as {@code chat}
+     * @param folder a folder in the resource folder {@code web}, such as {@code chat}
      */
     public static Route of(String folder, List<String> names) {
         Route index = file(folder, "index.html");
@@ -48,8 +48,8 @@ public final class WebFiles {
         return get(() -> concat(pathSingleSlash(() -> index), routes.toArray(Route[]::new)));
     }
 
-    /** Leads from the root to {@code page}. */
-    public static Route entrance(String page) {
+    /** Redirects the root path to {@code page}. */
+    public static Route redirectRootTo(String page) {
         return pathEndOrSingleSlash(
                 () -> get(() -> redirect(org.apache.pekko.http.javadsl.model.Uri.create(page), StatusCodes.FOUND)));
     }

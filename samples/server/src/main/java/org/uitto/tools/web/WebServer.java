@@ -10,15 +10,15 @@ import org.uitto.tools.commandline.SettingsRefused;
 
 /** Serves a node's pages. */
 public final class WebServer {
-    private static final Duration END_WITHIN = Duration.ofMillis(200);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofMillis(200);
 
     private WebServer() {}
 
     /**
      * Serves {@code route} at {@code address} until {@code system} stops.
      *
-     * @param bindHost where to listen
-     * @return fails with {@link SettingsRefused} if it can't listen there
+     * @param bindHost the host to bind to
+     * @return a stage that fails with {@link SettingsRefused} if binding fails
      */
     public static CompletionStage<ServerBinding> serve(
             ActorSystem<?> system, WebAddress address, String bindHost, Route route) {
@@ -26,12 +26,13 @@ public final class WebServer {
                 .newServerAt(bindHost, address.port())
                 .bind(route)
                 .thenApplyAsync(
-                        binding -> binding.addToCoordinatedShutdown(END_WITHIN, system), system.executionContext())
+                        binding -> binding.addToCoordinatedShutdown(SHUTDOWN_TIMEOUT, system),
+                        system.executionContext())
                 .exceptionally(failure -> {
-                    throw new SettingsRefused("uitto-web.addresses: can't listen at " + bindHost + ":" + address.port()
-                            + " for the pages: " + failure.getMessage()
-                            + ". Is another process there? End it, or give the pages of this node another address, on"
-                            + " every node.");
+                    throw new SettingsRefused(
+                            "uitto-web.addresses: can't listen at " + bindHost + ":" + address.port()
+                                    + " for the pages: " + failure.getMessage()
+                                    + ". Is another process using the port? Stop it, or give this node's pages another address in the configuration of every node.");
                 });
     }
 }

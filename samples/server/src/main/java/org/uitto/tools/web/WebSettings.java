@@ -13,13 +13,13 @@ import org.uitto.access.internal.ListeningHost;
 import org.uitto.tools.commandline.SettingsRefused;
 
 /**
- * The block {@code uitto-web} of a node's settings, explained in {@code reference.conf}.
+ * The {@code uitto-web} block of a node's configuration, documented in {@code application.conf}.
  *
  * @param node this node's id
- * @param addresses where each node serves its pages; a node that is not among them serves none
- * @param bindHost where this node listens, if that is not the host of its address
- * @param origins where pages that others serve may ask
- * @param actions whether the page of the cluster may do something
+ * @param addresses the web address of each node; a node that is not listed serves no pages
+ * @param bindHost the host to bind to, if it differs from the host of this node's address
+ * @param origins additional allowed origins
+ * @param actions whether the cluster page may perform actions
  */
 public record WebSettings(
         String node,
@@ -35,15 +35,15 @@ public record WebSettings(
         addresses = Collections.unmodifiableMap(new TreeMap<>(addresses));
     }
 
-    /** Of nodes that serve pages to nobody but their own, at the hosts of their addresses, to look at. */
+    /** Creates settings for read-only pages, with no separate bind host and no additional origins. */
     public WebSettings(String node, Map<String, WebAddress> addresses) {
         this(node, addresses, Optional.empty(), List.of(), false);
     }
 
     /**
-     * The settings in {@code config}.
+     * Reads the settings from {@code config}.
      *
-     * @throws SettingsRefused if an address is of another form
+     * @throws SettingsRefused if an address is malformed
      */
     public static WebSettings of(Config config, String node) {
         Map<String, WebAddress> addresses = new TreeMap<>();
@@ -66,16 +66,16 @@ public record WebSettings(
         return WebAddress.parse(text)
                 .orElseThrow(
                         () -> new SettingsRefused("uitto-web (" + value.origin().description() + "): \"" + text
-                                + "\" is no address. Write host:port, such as \"127.0.0.1:7361\"."));
+                                + "\" is not an address. Write host:port, such as \"127.0.0.1:7361\"."));
     }
 
-    /** Where the pages are that may ask this node. */
+    /** Returns all allowed origins. */
     public List<WebAddress> pages() {
         return Stream.concat(addresses.values().stream(), origins.stream()).toList();
     }
 
-    /** What whoever has set {@code config} so should know, if this node's pages are open to other machines. */
-    public Optional<String> opening(Config config) {
+    /** Returns a warning if this node's pages are reachable from other machines. */
+    public Optional<String> exposureWarning(Config config) {
         ListeningHost host = new ListeningHost(
                 bindHost().or(() -> own().map(WebAddress::host)).orElse("127.0.0.1"));
         if (!host.isOpenToOthers()) {
@@ -85,12 +85,12 @@ public record WebSettings(
         return Optional.of(
                 setting + " (" + config.getValue(setting).origin().description()
                         + "): the pages of this node are open to the network at " + host
-                        + ", by plain HTTP and without a login: whoever reaches them reads and writes in the chat, and sees the page of"
-                        + " the cluster" + (actions ? ", where they move leadership" : "") + ". Set " + BIND_HOST
-                        + " = \"127.0.0.1\", and put a proxy with a login and TLS in front of it, see docs/operate/security.md.");
+                        + ", over plain HTTP and without authentication: anyone who can reach them can read and write the chat, and see the cluster page"
+                        + (actions ? ", including its leadership transfer" : "") + ". Set " + BIND_HOST
+                        + " = \"127.0.0.1\", and put a proxy with authentication and TLS in front of it, see docs/operate/security.md.");
     }
 
-    /** Where this node serves its pages, if it does. */
+    /** Returns this node's web address, if it has one. */
     public Optional<WebAddress> own() {
         return Optional.ofNullable(addresses.get(node));
     }

@@ -1,4 +1,4 @@
-/** Pages that a node serves: where, to whom, and with which headers. */
+/** The web server of a node: addresses, origin checks and security headers. */
 @NullMarked
 package org.uitto.tools.web;
 

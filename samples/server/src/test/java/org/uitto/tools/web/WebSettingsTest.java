@@ -15,7 +15,7 @@ class WebSettingsTest {
     private static Optional<String> opening(String settings) {
         Config config =
                 ConfigFactory.parseString("uitto-web { " + settings + " }").withFallback(ConfigFactory.load());
-        return WebSettings.of(config, "a").opening(config);
+        return WebSettings.of(config, "a").exposureWarning(config);
     }
 
     @ParameterizedTest

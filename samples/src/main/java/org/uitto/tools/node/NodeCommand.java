@@ -71,8 +71,8 @@ public final class NodeCommand implements Callable<Integer> {
                 }));
         if (exitWithParent) {
             Optional<InducedFaults> faults =
-                    InducedFaults.areLetIn(settings) ? Optional.of(new InducedFaults(system)) : Optional.empty();
-            exitAtEndOf(System.in, line -> faults.ifPresent(induced -> induced.obey(line)));
+                    InducedFaults.isEnabled(settings) ? Optional.of(new InducedFaults(system)) : Optional.empty();
+            exitAtEndOf(System.in, line -> faults.ifPresent(induced -> induced.execute(line)));
         }
         try {
             startFailure

@@ -16,7 +16,7 @@ class QueueRunTest {
 
             assertEquals(List.of(), outcome.violations());
             assertEquals(3, outcome.failovers().size());
-            assertTrue(outcome.witness().done() > 0, outcome::toString);
+            assertTrue(outcome.checker().done() > 0, outcome::toString);
         }
     }
 }

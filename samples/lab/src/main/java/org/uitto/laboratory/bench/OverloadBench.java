@@ -19,7 +19,7 @@ import org.uitto.laboratory.cluster.ClosedLoop;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.Replicas;
 import org.uitto.laboratory.cluster.SampleActor;
-import org.uitto.laboratory.soak.Sample;
+import org.uitto.laboratory.soak.ResourceSample;
 import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.replicated.ReplicationException.Overloaded;
 import org.uitto.tools.commandline.ActorSystems;
@@ -128,7 +128,7 @@ final class OverloadBench implements AutoCloseable {
     }
 
     private long maxNodeBytes() {
-        return Sample.of(cluster, 0, "", 0).memoryBytes().values().stream()
+        return ResourceSample.of(cluster, 0, "", 0).memoryBytes().values().stream()
                 .mapToLong(Long::longValue)
                 .max()
                 .orElse(0);

@@ -35,7 +35,7 @@ final class SingleCommandBench {
             throws InterruptedException, ExecutionException, TimeoutException, IOException {
         bench.run(Bench.Kind.WRITE, 1, warmup.multipliedBy(FIRST_WARMUP_FACTOR));
         bench.run(Bench.Kind.PING, 1, warmup);
-        FsyncBaseline disk = new FsyncBaseline(bench.folder(), FsyncBaseline.Way.APPEND);
+        FsyncBaseline disk = new FsyncBaseline(bench.folder(), FsyncBaseline.Mode.APPEND);
         for (int round = 0; round < ROUNDS; round++) {
             roundTrips.add(bench.run(Bench.Kind.PING, 1, measuring).latencyNanos());
             fsyncs.add(disk.run(1, payloadBytes, measuring).latencyNanos());

@@ -194,7 +194,7 @@ final class ChaosRun {
         List<ActiveFault> active = new ArrayList<>();
         for (Fault fault : round.faults()) {
             startTimes.add(now());
-            ActiveFault injected = fault.begin(testbed, monitor.leader());
+            ActiveFault injected = fault.inject(testbed, monitor.leader());
             log(injected.nemesis() + ": " + injected.description());
             active.add(injected);
         }

@@ -28,7 +28,7 @@ final class GroupOperator implements Operator {
     }
 
     @Override
-    public boolean takesPart(String node) {
+    public boolean isActive(String node) {
         return observer.isActive(node);
     }
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.uitto.laboratory.queue.Connection;
-import org.uitto.laboratory.queue.Connection.Refusal;
+import org.uitto.laboratory.queue.Connection.ErrorReply;
 
 /** Accesses the Redis server through one node, and switches to another after a failure or redirection. */
 final class RedisAccess implements StoreAccess {
@@ -74,7 +74,7 @@ final class RedisAccess implements StoreAccess {
             switchTo(at + 1);
             throw new ExecutionException(e);
         }
-        if (reply instanceof Refusal refusal) {
+        if (reply instanceof ErrorReply refusal) {
             switchTo(refusal.movedTo().map(nodes::indexOf).orElse(at + 1));
             throw new NotSent(new IOException(refusal.text()));
         }

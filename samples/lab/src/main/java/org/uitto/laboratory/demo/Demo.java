@@ -66,24 +66,24 @@ final class Demo {
         WebAddress page = new WebAddress("127.0.0.1", LoopbackPorts.one());
         try (LocalCluster cluster = DemoPages.newCluster(page)) {
             ManualFaults faults = new ManualFaults(cluster);
-            screen.say("Three nodes, each in a process of its own with a log on disk, and a client with "
+            screen.print("Three nodes, each in a process of its own with a log on disk, and a client with "
                     + plan.inFlight() + " commands in flight.");
             cluster.startAll();
             ActorSystem<Void> client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
             try {
                 Verdict verdict = run(cluster, client, faults, page);
                 if (!verdict.isOk()) {
-                    screen.say(cluster.lastOutput());
+                    screen.print(cluster.lastOutput());
                 }
-                screen.say(verdict.toString());
+                screen.print(verdict.toString());
                 return verdict.isOk();
             } catch (TimeoutException e) {
                 if (cluster.isClosed()) {
-                    screen.say("verdict: none, the demo was interrupted");
+                    screen.print("verdict: none, the demo was interrupted");
                     return false;
                 }
-                screen.say(cluster.lastOutput());
-                screen.say("verdict: failed because=\"" + e.getMessage() + "\"");
+                screen.print(cluster.lastOutput());
+                screen.print("verdict: failed because=\"" + e.getMessage() + "\"");
                 return false;
             } finally {
                 ActorSystems.stop(client);
@@ -97,10 +97,10 @@ final class Demo {
         startNanos = System.nanoTime();
         screen.event(0, "ready: " + replicas.leader().orElse("nobody") + " leads");
         DemoPages.serve(client, page, cluster, faults);
-        screen.say("The cluster page, with fault buttons:  " + page.url() + "/cluster/");
-        screen.say("A chat on the same nodes:              " + cluster.pages("a") + "/chat/");
+        screen.print("The cluster page, with fault buttons:  " + page.url() + "/cluster/");
+        screen.print("A chat on the same nodes:              " + cluster.pages("a") + "/chat/");
         if (plan.stay()) {
-            screen.say("Press Enter to stop.");
+            screen.print("Press Enter to stop.");
         }
         ActorRef<Counter.Command> counter = Raft.get(client).ref(Counter.Command.class, Counter.NAME);
         ClosedLoop<Counter.Command, Counter.Value> writer =
@@ -132,17 +132,17 @@ final class Demo {
         BooleanSupplier shouldStop = stopCondition(cluster);
         while (!shouldStop.getAsBoolean()) {
             poll(cluster, client);
-            faults.news().forEach(news -> screen.event(seconds(), news));
+            faults.drainMessages().forEach(news -> screen.event(seconds(), news));
             if (plan.killEverySeconds() > 0
                     && System.nanoTime() - killNanos >= 0
                     && victim.isEmpty()
-                    && faults.isMended()
+                    && faults.isHealed()
                     && replicas.areComplete()) {
                 kill(cluster, replicas.leader().orElseThrow());
                 killNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(plan.killEverySeconds());
             }
         }
-        faults.end();
+        faults.close();
         boolean writesOn = plan.exactly() == 0;
         if (writesOn && plan.killEverySeconds() > 0 && killedAtNanos == 0 && System.nanoTime() - killNanos >= 0) {
             // The first kill is overdue: on a busy machine, slow status replies can postpone it for the whole run.

@@ -16,21 +16,23 @@ import org.uitto.laboratory.faults.InducedFaults;
 import org.uitto.samples.clusterpage.PageAction;
 import org.uitto.samples.clusterpage.PageActions;
 
-/** What somebody at the page of the demo does to its nodes, and what of it lasts. Thread-safe. */
+/** Injects the faults requested on the demo's page, and tracks those that are active. Thread-safe. */
 final class ManualFaults implements PageActions {
-    /** Shorter than the time after which a leader sends entries again: the page shows the latency, not what comes of that. */
+    /**
+     * Shorter than the leader's retransmission timeout, so that the page shows the latency instead of retransmissions.
+     */
     private static final Duration SLOW_BY = Duration.ofMillis(250);
 
     private final LocalCluster cluster;
     private final List<String> links;
-    private final Queue<String> told = new ConcurrentLinkedQueue<>();
+    private final Queue<String> messages = new ConcurrentLinkedQueue<>();
 
-    // What lasts.
+    // The active faults.
     private final Set<String> killed = new TreeSet<>();
     private final Set<String> paused = new TreeSet<>();
     private final Set<String> cut = new TreeSet<>();
     private final Set<String> slow = new TreeSet<>();
-    private boolean over;
+    private boolean closed;
 
     ManualFaults(LocalCluster cluster) {
         this.cluster = cluster;
@@ -43,40 +45,40 @@ final class ManualFaults implements PageActions {
 
     @Override
     public String why() {
-        return "Three nodes keep everything three times. Do your worst to one of them, and look what the others make of it;"
-                + " with two of three away nothing goes on, and nothing is lost either.";
+        return "Three nodes hold three copies of the data. Break one of them and watch the others take over;"
+                + " with two of three down the cluster is unavailable, but loses nothing.";
     }
 
     @Override
     public synchronized List<PageAction> offered() {
-        List<String> alive = over ? List.of() : nodes(node -> cluster.isRunning(node) && !paused.contains(node));
+        List<String> alive = closed ? List.of() : nodes(node -> cluster.isRunning(node) && !paused.contains(node));
         return List.of(
                 new PageAction(
                         "kill",
                         "Kill",
-                        "The node's process ends at once, in the midst of its work (kill -9); if it led, the others elect"
-                                + " another leader in about a second.",
-                        over ? List.of() : nodes(cluster::isRunning)),
+                        "Kills the node's process immediately (kill -9); if it was the leader, the others elect"
+                                + " a new one in about a second.",
+                        closed ? List.of() : nodes(cluster::isRunning)),
                 new PageAction(
                         "restart",
                         "Restart",
-                        "The node starts again with what it has on disk, and the leader sends it what it has missed.",
-                        over ? List.of() : nodes(node -> !cluster.isRunning(node))),
+                        "Restarts the node from its data on disk; the leader then sends it the entries that it missed.",
+                        closed ? List.of() : nodes(node -> !cluster.isRunning(node))),
                 new PageAction(
                         "pause",
                         "Pause",
-                        "The node stands still, as if its machine had frozen: to the others it is as good as dead.",
+                        "Suspends the node, as if its machine had frozen; the others cannot distinguish that from a crash.",
                         alive),
                 new PageAction(
                         "resume",
                         "Resume",
-                        "The node goes on as if nothing had happened, finds out that time has passed, and falls into line.",
-                        over ? List.of() : List.copyOf(paused)),
+                        "Resumes the node, which finds that it is out of date and catches up.",
+                        closed ? List.of() : List.copyOf(paused)),
                 new PageAction(
                         "isolate",
                         "Cut off",
-                        "Nothing passes between the node and the others any more: it can't win an election alone, and if it"
-                                + " led, it can't commit, so it steps down.",
+                        "Drops all messages between the node and the others: it cannot win an election alone, and if it"
+                                + " was the leader, it cannot commit and steps down.",
                         alive.stream()
                                 .filter(node -> !cut.containsAll(linksOf(node)))
                                 .toList()),
@@ -90,19 +92,19 @@ final class ManualFaults implements PageActions {
                 new PageAction(
                         "slow",
                         "Slow its disk",
-                        "Each write to the node's log takes a quarter of a second longer, and hardly anybody notices: what the other two"
-                                + " have on disk is committed.",
+                        "Delays each write to the node's log by 250 ms. Clients hardly notice, because an entry is committed once the other two"
+                                + " nodes have it on disk.",
                         alive.stream().filter(node -> !slow.contains(node)).toList()),
                 new PageAction(
                         "fast",
                         "Disk as before",
-                        "The node's log is as fast as before.",
+                        "Removes the delay from the node's log.",
                         alive.stream().filter(slow::contains).toList()),
                 new PageAction(
                         "cut",
                         "Cut",
-                        "Nothing passes between these two nodes; both still hear the third, so one leader remains.",
-                        over
+                        "Drops all messages between these two nodes; both still reach the third, so one leader remains.",
+                        closed
                                 ? List.of()
                                 : links.stream()
                                         .filter(link -> !cut.contains(link))
@@ -110,8 +112,8 @@ final class ManualFaults implements PageActions {
                 new PageAction(
                         "mend",
                         "Mend",
-                        "Messages pass between these two nodes again.",
-                        over ? List.of() : List.copyOf(cut)));
+                        "Restores the link between these two nodes.",
+                        closed ? List.of() : List.copyOf(cut)));
     }
 
     private List<String> nodes(Predicate<String> which) {
@@ -119,10 +121,10 @@ final class ManualFaults implements PageActions {
     }
 
     private List<String> linksOf(String node) {
-        return links.stream().filter(link -> ends(link).contains(node)).toList();
+        return links.stream().filter(link -> endpoints(link).contains(node)).toList();
     }
 
-    private static List<String> ends(String link) {
+    private static List<String> endpoints(String link) {
         return List.of(link.split(" "));
     }
 
@@ -136,16 +138,16 @@ final class ManualFaults implements PageActions {
                 .anyMatch(offer -> offer.id().equals(action) && offer.targets().contains(target));
         if (!isOffered) {
             throw new IllegalStateException(
-                    over
-                            ? "The demo is at its end."
-                            : "That can't be done to " + target + " now; it may be done already.");
+                    closed
+                            ? "The demo is shutting down."
+                            : "This action is not available for " + target + " now; it may already have been applied.");
         }
-        String outcome = done(action, target);
-        told.add("from the page: " + outcome);
+        String outcome = apply(action, target);
+        messages.add("from the page: " + outcome);
         return outcome;
     }
 
-    private String done(String action, String target) {
+    private String apply(String action, String target) {
         switch (action) {
             case "kill" -> {
                 cluster.kill(target);
@@ -156,24 +158,24 @@ final class ManualFaults implements PageActions {
             }
             case "restart" -> {
                 start(target);
-                return "Node " + target + " starts.";
+                return "Node " + target + " is starting.";
             }
             case "pause" -> {
                 cluster.pause(target);
                 paused.add(target);
-                return "Node " + target + " stands still.";
+                return "Node " + target + " is paused.";
             }
             case "resume" -> {
                 cluster.resume(target);
                 paused.remove(target);
-                return "Node " + target + " goes on.";
+                return "Node " + target + " is resumed.";
             }
             case "isolate" -> {
                 linksOf(target).forEach(this::cutLink);
                 return "Node " + target + " is cut off.";
             }
             case "rejoin" -> {
-                linksOf(target).forEach(this::mendLink);
+                linksOf(target).forEach(this::healLink);
                 return "Node " + target + " is connected again.";
             }
             case "slow" -> {
@@ -184,15 +186,15 @@ final class ManualFaults implements PageActions {
             case "fast" -> {
                 cluster.sendLine(target, InducedFaults.slow(Duration.ZERO));
                 slow.remove(target);
-                return "The disk of node " + target + " is as before.";
+                return "The disk of node " + target + " is back to normal.";
             }
             case "cut" -> {
                 cutLink(target);
-                return "Nothing passes between " + target.replace(" ", " and ") + ".";
+                return "The link between " + target.replace(" ", " and ") + " is cut.";
             }
             default -> {
-                mendLink(target);
-                return "Messages pass between " + target.replace(" ", " and ") + " again.";
+                healLink(target);
+                return "The link between " + target.replace(" ", " and ") + " is restored.";
             }
         }
     }
@@ -200,51 +202,51 @@ final class ManualFaults implements PageActions {
     private void start(String node) {
         cluster.start(node);
         killed.remove(node);
-        // A new process knows nothing of the links that were cut.
-        linksOf(node).stream().filter(cut::contains).forEach(link -> tell(node, link, true));
+        // A new process must be told which links are cut.
+        linksOf(node).stream().filter(cut::contains).forEach(link -> sendLinkState(node, link, true));
     }
 
     private void cutLink(String link) {
         cut.add(link);
-        ends(link).forEach(node -> tell(node, link, true));
+        endpoints(link).forEach(node -> sendLinkState(node, link, true));
     }
 
-    private void mendLink(String link) {
+    private void healLink(String link) {
         cut.remove(link);
-        ends(link).forEach(node -> tell(node, link, false));
+        endpoints(link).forEach(node -> sendLinkState(node, link, false));
     }
 
-    private void tell(String node, String link, boolean isCut) {
-        String other = ends(link).get(ends(link).get(0).equals(node) ? 1 : 0);
-        String contact = cluster.contact(other);
-        cluster.sendLine(node, isCut ? InducedFaults.cut(contact) : InducedFaults.mend(contact));
+    private void sendLinkState(String node, String link, boolean isCut) {
+        String other = endpoints(link).get(endpoints(link).get(0).equals(node) ? 1 : 0);
+        String address = cluster.contact(other);
+        cluster.sendLine(node, isCut ? InducedFaults.cut(address) : InducedFaults.heal(address));
     }
 
-    /** What was done since this was asked last. */
-    List<String> news() {
-        List<String> news = new ArrayList<>();
-        for (String line = told.poll(); line != null; line = told.poll()) {
-            news.add(line);
+    /** Returns the actions performed since the last call. */
+    List<String> drainMessages() {
+        List<String> lines = new ArrayList<>();
+        for (String line = messages.poll(); line != null; line = messages.poll()) {
+            lines.add(line);
         }
-        return news;
+        return lines;
     }
 
-    /** Whether somebody has killed {@code node} and not brought it back. */
+    /** Returns whether {@code node} was killed from the page and has not been restarted. */
     synchronized boolean hasKilled(String node) {
         return killed.contains(node);
     }
 
-    /** Whether nothing lasts. */
-    synchronized boolean isMended() {
+    /** Returns whether no fault is active. */
+    synchronized boolean isHealed() {
         return Stream.of(killed, paused, cut, slow).allMatch(Set::isEmpty);
     }
 
-    /** Sees to it that nothing lasts, and does nothing more. */
-    synchronized void end() {
-        over = true;
-        List.copyOf(paused).forEach(node -> done("resume", node));
-        List.copyOf(cut).forEach(this::mendLink);
-        List.copyOf(slow).forEach(node -> done("fast", node));
+    /** Undoes all active faults and disables further actions. */
+    synchronized void close() {
+        closed = true;
+        List.copyOf(paused).forEach(node -> apply("resume", node));
+        List.copyOf(cut).forEach(this::healLink);
+        List.copyOf(slow).forEach(node -> apply("fast", node));
         List.copyOf(killed).forEach(this::start);
     }
 }

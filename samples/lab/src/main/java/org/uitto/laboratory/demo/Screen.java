@@ -12,7 +12,7 @@ import org.uitto.laboratory.cluster.Replicas;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 
-/** Shows a demo: what happens, line by line, and below it, in a terminal, how things stand. */
+/** The demo's output: one line per event and, in a terminal, a live status area below. */
 final class Screen {
     private static final String GREEN = "\u001b[32m";
     private static final String RED = "\u001b[31m";
@@ -23,14 +23,14 @@ final class Screen {
     private final boolean coloured;
     private int liveLines;
 
-    /** @param live whether lines can be painted over, as in a terminal */
+    /** @param live whether lines can be redrawn, as in a terminal */
     Screen(PrintWriter out, boolean live, boolean coloured) {
         this.coloured = coloured;
         this.out = out;
         this.live = live;
     }
 
-    /** Done when Enter is pressed; never if nobody can press it. */
+    /** Completes when Enter is pressed; never if standard input is closed. */
     static CompletableFuture<Void> enter() {
         CompletableFuture<Void> entered = new CompletableFuture<>();
         Thread watch = new Thread(
@@ -42,7 +42,7 @@ final class Screen {
                             }
                         }
                     } catch (IOException e) {
-                        // Nobody can press it.
+                        // Standard input is unavailable.
                     }
                 },
                 "enter-watch");
@@ -55,27 +55,27 @@ final class Screen {
         return live;
     }
 
-    /** Something has happened, {@code seconds} after the start. */
+    /** Prints an event that occurred {@code seconds} after the start. */
     void event(double seconds, String text) {
         wipe();
         line(String.format(Locale.ROOT, "%6.1fs  %s", seconds, text));
         out.flush();
     }
 
-    /** Text that needs no time. */
-    void say(String text) {
+    /** Prints text without a timestamp. */
+    void print(String text) {
         wipe();
         line(text);
         out.flush();
     }
 
-    /** How things stand now. */
+    /** Shows the current status. */
     void show(double seconds, Replicas replicas, Tally.Counts counts, long perSecond) {
         String client =
                 "acknowledged " + counts.acknowledged() + ", unknown " + counts.unknown() + ", " + perSecond + "/s";
         if (!live) {
             List<String> nodes = new ArrayList<>();
-            LocalCluster.NODES.forEach(node -> nodes.add(node + " " + inWords(replicas.of(node), "%s t%d commit %d")));
+            LocalCluster.NODES.forEach(node -> nodes.add(node + " " + describe(replicas.of(node), "%s t%d commit %d")));
             event(seconds, String.join(" | ", nodes) + " | " + client);
             return;
         }
@@ -88,16 +88,16 @@ final class Screen {
     }
 
     private String colored(Optional<ReplicaStatus> status, String form) {
-        String words = inWords(status, form);
+        String text = describe(status, form);
         if (!coloured) {
-            return words;
+            return text;
         } else if (status.isEmpty()) {
-            return RED + words + PLAIN;
+            return RED + text + PLAIN;
         }
-        return status.get().group().role() == GroupStatus.Role.LEADER ? GREEN + words + PLAIN : words;
+        return status.get().group().role() == GroupStatus.Role.LEADER ? GREEN + text + PLAIN : text;
     }
 
-    private static String inWords(Optional<ReplicaStatus> status, String form) {
+    private static String describe(Optional<ReplicaStatus> status, String form) {
         return status.map(ReplicaStatus::group)
                 .map(group -> String.format(
                         Locale.ROOT,
@@ -105,7 +105,7 @@ final class Screen {
                         group.role().name().toLowerCase(Locale.ROOT).replace('_', '-'),
                         group.term(),
                         group.commitIndex()))
-                .orElse("no answer");
+                .orElse("no reply");
     }
 
     private void liveLine(String text) {
@@ -114,13 +114,13 @@ final class Screen {
     }
 
     private void line(String text) {
-        out.print(text); // With its colors.
+        out.print(text); // Prints the escape sequences unchanged.
         out.println();
     }
 
     private void wipe() {
         if (liveLines > 0) {
-            out.print("\u001b[" + liveLines + "A\u001b[J"); // Up, and away with what is below.
+            out.print("\u001b[" + liveLines + "A\u001b[J"); // Cursor up, then erase below.
             liveLines = 0;
         }
     }

@@ -10,9 +10,9 @@ import org.uitto.laboratory.cluster.ClosedLoop;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.counter.Counter;
 
-/** How the additions of one ended, each, and how long the failovers took. Thread-safe. */
+/** Records the outcome of each increment and the duration of each failover. Thread-safe. */
 final class Tally implements ClosedLoop.Listener<Counter.Value> {
-    /** How many additions ended how. */
+    /** The number of increments by outcome. */
     record Counts(long acknowledged, long unknown, long withoutEffect) {
         long total() {
             return acknowledged + unknown + withoutEffect;
@@ -22,7 +22,7 @@ final class Tally implements ClosedLoop.Listener<Counter.Value> {
     private long acknowledged;
     private long unknown;
     private long withoutEffect;
-    private final BitSet answers = new BitSet();
+    private final BitSet returnedValues = new BitSet();
     private Optional<String> contradiction = Optional.empty();
 
     private OptionalLong killedAtNanos = OptionalLong.empty();
@@ -31,21 +31,21 @@ final class Tally implements ClosedLoop.Listener<Counter.Value> {
     @Override
     public synchronized void onReply(long sentNanos, Counter.Value reply) {
         acknowledged++;
-        checkAnswer(reply.value());
+        checkReply(reply.value());
         if (killedAtNanos.isPresent() && sentNanos - killedAtNanos.getAsLong() > 0) {
             failovers.add(Duration.ofNanos(System.nanoTime() - killedAtNanos.getAsLong()));
             killedAtNanos = OptionalLong.empty();
         }
     }
 
-    /** Each addition of one makes a value of its own; the same answer twice means that one of the two was lost. */
-    private void checkAnswer(long value) {
+    /** Each increment yields a distinct value, so a duplicate reply means that one was lost. */
+    private void checkReply(long value) {
         if (value < 1 || value > Integer.MAX_VALUE) {
-            contradiction = Optional.of("an addition was answered with " + value);
-        } else if (answers.get((int) value)) {
-            contradiction = Optional.of("two additions were answered with " + value);
+            contradiction = Optional.of("an addition returned " + value);
+        } else if (returnedValues.get((int) value)) {
+            contradiction = Optional.of("two additions returned " + value);
         } else {
-            answers.set((int) value);
+            returnedValues.set((int) value);
         }
     }
 
@@ -61,7 +61,7 @@ final class Tally implements ClosedLoop.Listener<Counter.Value> {
         }
     }
 
-    /** Times the failover from here on: until the first answer to a command that is sent later. */
+    /** Starts timing a failover, which ends with the first reply to a command sent after this. */
     synchronized void killed(long nowNanos) {
         killedAtNanos = OptionalLong.of(nowNanos);
     }
@@ -78,7 +78,7 @@ final class Tally implements ClosedLoop.Listener<Counter.Value> {
         return new Counts(acknowledged, unknown, withoutEffect);
     }
 
-    /** What can't be true of one counter. */
+    /** Returns an observation that is impossible for a correct counter, if any. */
     synchronized Optional<String> contradiction() {
         return contradiction;
     }

@@ -6,10 +6,10 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * What a demo has shown.
+ * The result of a demo.
  *
- * @param violations what should not be; none if all is well
- * @param counter the value at the end
+ * @param violations the violated properties; empty on success
+ * @param counter the final value
  */
 record Verdict(List<String> violations, Tally.Counts counts, long counter, List<Duration> failovers) {
     Verdict {
@@ -17,14 +17,14 @@ record Verdict(List<String> violations, Tally.Counts counts, long counter, List<
         failovers = List.copyOf(failovers);
     }
 
-    /** Judges a counter whose additions ended as {@code tally} says. */
+    /** Checks the counter against the outcomes in {@code tally}. */
     static Verdict of(Tally tally, long counter, boolean replicasAgree) {
         Tally.Counts counts = tally.counts();
         List<String> violations = new ArrayList<>(tally.contradiction().stream().toList());
         if (counter < counts.acknowledged()) {
             violations.add("acknowledged additions are missing");
         } else if (counter > counts.acknowledged() + counts.unknown()) {
-            violations.add("there are more additions than can be");
+            violations.add("the counter exceeds the number of possible additions");
         }
         if (!replicasAgree) {
             violations.add("the replicas differ");
@@ -32,12 +32,12 @@ record Verdict(List<String> violations, Tally.Counts counts, long counter, List<
         return new Verdict(violations, counts, counter, tally.failovers());
     }
 
-    /** Judges a counter that was to be increased {@code total} times, no more and no less, without any failure. */
+    /** Checks that the counter was incremented exactly {@code total} times, without any failure. */
     static Verdict exactly(long total, Tally tally, long counter, boolean replicasAgree) {
         Verdict verdict = of(tally, counter, replicasAgree);
         List<String> violations = new ArrayList<>(verdict.violations());
         if (counter != total || verdict.counts().acknowledged() != total) {
-            violations.add(total + " additions were to be acknowledged and to count once");
+            violations.add("expected " + total + " additions, each acknowledged and counted once");
         }
         return new Verdict(violations, verdict.counts(), counter, verdict.failovers());
     }
@@ -46,7 +46,7 @@ record Verdict(List<String> violations, Tally.Counts counts, long counter, List<
         return violations.isEmpty();
     }
 
-    /** One line for people and scripts. */
+    /** Returns the verdict line, for people and scripts. */
     @Override
     public String toString() {
         List<Duration> sorted = new ArrayList<>(failovers);

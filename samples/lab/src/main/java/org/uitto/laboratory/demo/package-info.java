@@ -1,4 +1,4 @@
-/** A cluster whose leader is killed again and again, for all to see. */
+/** The {@code demo} command: a cluster whose leader is killed repeatedly. */
 @NullMarked
 package org.uitto.laboratory.demo;
 

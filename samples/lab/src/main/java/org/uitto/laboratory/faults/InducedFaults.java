@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.node.Contact;
 
-/** Does to this node what the process that started it says, a line each. */
+/** Injects faults into this node, as instructed by lines from the parent process. */
 public final class InducedFaults {
-    /** What a node's settings have more, for lines to be listened to. */
+    /** The additional settings that enable fault injection on a node. */
     public static final String SETTINGS = """
             uitto-mishaps.from-standard-input = on
             uitto.log.journal = "%s"
@@ -26,49 +26,49 @@ public final class InducedFaults {
 
     private final ActorSystem<?> system;
 
-    /** For {@code system}, a member. */
+    /** Creates the injector for {@code system}, which must be a member. */
     public InducedFaults(ActorSystem<?> system) {
         this.system = system;
     }
 
-    /** Whether lines are listened to. */
-    public static boolean areLetIn(Config settings) {
+    /** Returns whether fault injection is enabled. */
+    public static boolean isEnabled(Config settings) {
         return settings.getBoolean("uitto-mishaps.from-standard-input");
     }
 
-    /** The line that has a node pass nothing to the node at {@code contact} and take nothing from it. */
-    public static String cut(String contact) {
-        return "cut " + contact;
+    /** Returns the line that blocks all traffic to and from the node at {@code address}. */
+    public static String cut(String address) {
+        return "cut " + address;
     }
 
-    /** The line that ends a {@link #cut}. */
-    public static String mend(String contact) {
-        return "mend " + contact;
+    /** Returns the line that undoes a {@link #cut}. */
+    public static String heal(String address) {
+        return "mend " + address;
     }
 
-    /** The line that has each write to the log come {@code delay} later; zero ends that. */
+    /** Returns the line that delays each log write by {@code delay}; zero removes the delay. */
     public static String slow(Duration delay) {
         return "slow " + delay.toMillis();
     }
 
-    /** Does what {@code line} says, if it can. */
-    public void obey(String line) {
+    /** Executes {@code line}; a failure is logged. */
+    public void execute(String line) {
         try {
             perform(line);
         } catch (RuntimeException e) {
-            LOG.warn("\"{}\" can't be done", line, e);
+            LOG.warn("Fault command \"{}\" failed", line, e);
         }
     }
 
     private void perform(String line) {
         String[] words = line.strip().split(" ", 2);
-        String what = words.length < 2 ? "" : words[1];
+        String argument = words.length < 2 ? "" : words[1];
         switch (words[0]) {
-            case "cut" -> throttle(what, true);
-            case "mend" -> throttle(what, false);
+            case "cut" -> throttle(argument, true);
+            case "mend" -> throttle(argument, false);
             case "slow" ->
-                journal().tell(new SlowJournal.Delay(Duration.ofMillis(Long.parseLong(what))), ActorRef.noSender());
-            default -> LOG.warn("What does \"{}\" mean?", line);
+                journal().tell(new SlowJournal.Delay(Duration.ofMillis(Long.parseLong(argument))), ActorRef.noSender());
+            default -> LOG.warn("Unknown fault command \"{}\"", line);
         }
     }
 
@@ -76,7 +76,7 @@ public final class InducedFaults {
         return Persistence.get(Adapter.toClassic(system)).journalFor(SlowJournal.PLUGIN, ConfigFactory.empty());
     }
 
-    @SuppressWarnings("deprecation") // Written for another transport once; it is how Artery's test mode is told.
+    @SuppressWarnings("deprecation") // The message belongs to classic remoting, but also controls Artery's test mode.
     private void throttle(String contact, boolean isCut) {
         Contact peer = Contact.parse(contact).orElseThrow(() -> new IllegalArgumentException(contact));
         Address address = new Address("pekko", system.name(), peer.host(), peer.port());
@@ -94,13 +94,13 @@ public final class InducedFaults {
                 .isCompleted();
     }
 
-    /** An object of Scala's whose name Java can't write. */
+    /** Returns a Scala object that Java cannot reference by name. */
     private static <T> T scalaObject(Class<T> type, String name) {
         try {
             Class<?> found = Class.forName("org.apache.pekko.remote.transport.ThrottlerTransportAdapter$" + name);
             return type.cast(found.getField("MODULE$").get(null));
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("This Pekko has no " + name, e);
+            throw new IllegalStateException("This version of Pekko has no " + name, e);
         }
     }
 }

@@ -10,14 +10,14 @@ import org.apache.pekko.persistence.JournalProtocol;
 import org.apache.pekko.persistence.Persistence;
 
 /**
- * A journal that hands all to {@code uitto.journal}, writes later than they come, as a slow disk would; in their order. Named
- * in {@code uitto.log.journal}.
+ * A journal that forwards to {@code uitto.journal} and delays writes, in order, to simulate a slow disk. Selected with
+ * {@code uitto.log.journal}.
  */
 public class SlowJournal extends AbstractActor {
     /** The id of this plugin. */
     static final String PLUGIN = "uitto-mishaps.slow-journal";
 
-    /** From now on each write comes so much later; zero for none. */
+    /** Sets the delay of subsequent writes; zero for none. */
     record Delay(Duration delay) {}
 
     private enum Due {
@@ -26,7 +26,7 @@ public class SlowJournal extends AbstractActor {
 
     private record Held(Object message, ActorRef sender, long dueNanos) {}
 
-    @SuppressWarnings("this-escape") // Pekko has set the context before any constructor of ours runs.
+    @SuppressWarnings("this-escape") // Pekko sets the context before this constructor runs.
     private final ActorRef journal =
             Persistence.get(getContext().getSystem()).journalFor("uitto.journal", ConfigFactory.empty());
 

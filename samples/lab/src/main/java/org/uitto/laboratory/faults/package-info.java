@@ -1,6 +1,6 @@
 /**
- * What a node lets the process that started it do to it, if its settings say so: cut it off from peers, slow its log down.
- * For the demo; nothing else has it on.
+ * Fault injection that a node accepts from its parent process, if enabled: cut links and a slow log. Only the demo
+ * enables it.
  */
 @NullMarked
 package org.uitto.laboratory.faults;

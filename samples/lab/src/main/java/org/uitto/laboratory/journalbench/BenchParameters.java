@@ -1,10 +1,10 @@
 package org.uitto.laboratory.journalbench;
 
 /**
- * What is asked of a journal and of its disk.
+ * The workload for a journal and its disk.
  *
- * @param shape how events come to the journal
- * @param writers how many events are under way at a time
- * @param eventBytes the size of an event, before the journal adds anything
+ * @param shape the write pattern
+ * @param writers the number of events in flight
+ * @param eventBytes the size of an event, without journal overhead
  */
 record BenchParameters(WritePattern shape, int writers, int eventBytes) {}

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
-/** A journal and the bare loops on the same work; figures are medians of the rounds. */
+/** Compares a journal with the fsync baselines on one workload; figures are medians of the rounds. */
 final class Comparison {
     private static final String ROW = "%-9s %7s %6s %12s %12s %12s %8s %8s %12s %12s %9s %9s %9s %9s";
 
-    /** Above {@link #row}. */
+    /** The header for {@link #row}. */
     static final String HEADER = String.format(
             Locale.ROOT,
             ROW,
@@ -66,7 +66,7 @@ final class Comparison {
         return rounded(median(round -> of.apply(round).cpuMicrosPerEvent()));
     }
 
-    /** One line of a table. */
+    /** Formats one table row. */
     String row() {
         return String.format(
                 Locale.ROOT,
@@ -87,7 +87,7 @@ final class Comparison {
                 cpuMicros(Round::journal));
     }
 
-    /** By name, in their order. */
+    /** Returns the figures by name, in output order. */
     Map<String, Object> fields() {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("shape", work.shape().name().toLowerCase(Locale.ROOT));

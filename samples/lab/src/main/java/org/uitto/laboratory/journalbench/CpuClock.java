@@ -2,11 +2,11 @@ package org.uitto.laboratory.journalbench;
 
 import java.time.Duration;
 
-/** The processor time of this process, user and system. */
+/** The CPU time of this process, user and system. */
 final class CpuClock {
     private CpuClock() {}
 
-    /** What all threads have taken so far. */
+    /** Returns the total of all threads so far. */
     static Duration now() {
         return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
     }

@@ -15,11 +15,11 @@ import org.uitto.journal.segment.FileDirectory;
 import org.uitto.journal.segment.SegmentStore;
 import org.uitto.journal.segment.StoreSettings;
 
-/** The engine of the embedded journal without Pekko: one event of each writer, then a commit, and again. */
+/** Drives the embedded journal's engine without Pekko: appends one event per writer, commits, and repeats. */
 final class EngineLoad implements Load {
     private static final int SEGMENT_BYTES = 64 << 20;
 
-    private final ExecutorService chores = Executors.newSingleThreadExecutor();
+    private final ExecutorService background = Executors.newSingleThreadExecutor();
     private final SegmentStore store;
     private final BenchParameters work;
     private final List<String> persistenceIds;
@@ -35,7 +35,7 @@ final class EngineLoad implements Load {
         ThreadLocalRandom.current().nextBytes(bytes);
         event = List.of(bytes);
         StoreSettings settings = new StoreSettings("", UUID.randomUUID(), SEGMENT_BYTES, 0);
-        store = SegmentStore.open(new FileDirectory(folder), settings, chores, System.err::println);
+        store = SegmentStore.open(new FileDirectory(folder), settings, background, System.err::println);
     }
 
     @Override
@@ -70,6 +70,6 @@ final class EngineLoad implements Load {
     @Override
     public void stop() throws IOException {
         store.close();
-        chores.shutdown();
+        background.shutdown();
     }
 }

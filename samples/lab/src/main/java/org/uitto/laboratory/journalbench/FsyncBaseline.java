@@ -12,29 +12,29 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.HdrHistogram.Histogram;
 
-/** What a disk can do at best: writes all events that are under way, fsyncs, and begins again. For one thread. */
+/** Measures the disk's limit: writes all events in flight, fsyncs, and repeats. Used by one thread. */
 public final class FsyncBaseline {
     private static final int FILE_BYTES = 256 << 20;
     private static final int ZEROS_BYTES = 1 << 20;
 
     private final Path folder;
-    private final Way way;
+    private final Mode mode;
 
-    /** Where the loop writes to. */
-    public enum Way {
+    /** The write mode. */
+    public enum Mode {
         /**
-         * Over the same file again and again, which was filled before: no byte ever needs new room on the disk or new memory
-         * for its cache. No log can do that for long.
+         * Overwrites a preallocated file, so no disk blocks or cache pages are allocated. A log cannot do this
+         * indefinitely.
          */
         OVERWRITE,
-        /** To the end of a file, as what is kept has to be. */
+        /** Appends to a file, as a log that retains its data must. */
         APPEND
     }
 
-    /** {@code folder} is to be there, and is empty again after each run. */
-    public FsyncBaseline(Path folder, Way way) {
+    /** {@code folder} must exist; the files of each run are deleted afterwards. */
+    public FsyncBaseline(Path folder, Mode mode) {
         this.folder = folder;
-        this.way = way;
+        this.mode = mode;
     }
 
     /** Writes groups of {@code writers} events of {@code eventBytes} for about {@code duration}. */
@@ -42,7 +42,7 @@ public final class FsyncBaseline {
         List<Path> files = new ArrayList<>();
         FileChannel channel = next(files);
         try {
-            if (way == Way.OVERWRITE) {
+            if (mode == Mode.OVERWRITE) {
                 fill(channel);
             }
             ByteBuffer group = randomBytes(Math.multiplyExact(writers, eventBytes));
@@ -54,7 +54,7 @@ public final class FsyncBaseline {
             while (nowNanos - startNanos < duration.toNanos()) {
                 if (offset + group.capacity() > FILE_BYTES) {
                     offset = 0;
-                    if (way == Way.APPEND) {
+                    if (mode == Mode.APPEND) {
                         channel.close();
                         channel = next(files);
                     }

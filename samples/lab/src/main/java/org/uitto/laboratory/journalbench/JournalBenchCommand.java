@@ -20,14 +20,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code bench-journal}: measures a journal beside its disk. */
+/** {@code bench-journal}: compares a journal with the limit of its disk. */
 @Command(
         name = "bench-journal",
         description = {
-            "Measures a Pekko Persistence journal beside the bare limit of its disk: a loop that writes the bytes of one"
-                    + " event of each writer, fsyncs, and begins again. One loop writes over the same file for ever, which"
-                    + " was filled before; the other appends, so that what it writes is kept.",
-            "Loops and journal take turns, so that all meet the same disk; figures are medians of all rounds."
+            "Compares a Pekko Persistence journal with the limit of its disk: a loop that writes one"
+                    + " event per writer, fsyncs, and repeats. One loop overwrites a preallocated file;"
+                    + " the other appends, and so retains its data.",
+            "The loops and the journal run in turn, under the same disk conditions; figures are medians of all rounds."
         })
 public final class JournalBenchCommand implements Callable<Integer> {
     @Spec
@@ -38,7 +38,7 @@ public final class JournalBenchCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "1,64,1024",
             paramLabel = "COUNT",
-            description = "How many write at a time. Default: ${DEFAULT-VALUE}.")
+            description = "The numbers of concurrent writers. Default: ${DEFAULT-VALUE}.")
     private List<Integer> writers = List.of();
 
     @Option(
@@ -56,43 +56,43 @@ public final class JournalBenchCommand implements Callable<Integer> {
             paramLabel = "SHAPE",
             completionCandidates = WritePatternNames.class,
             description =
-                    "How events come: engine (the embedded journal's engine, without Pekko), persist (an actor for each writer, one event a request), pipeline (four actors"
+                    "The write patterns: engine (the embedded journal's engine, without Pekko), persist (one actor per writer, one event per request), pipeline (four actors"
                             + " with persistAsync) or batch (four actors with persistAll). Default: ${DEFAULT-VALUE}.")
     private List<WritePattern> shapes = List.of();
 
     @Option(
             names = "--rounds",
             defaultValue = "5",
-            description = "How often to measure each. Default: ${DEFAULT-VALUE}.")
+            description = "The number of rounds per configuration. Default: ${DEFAULT-VALUE}.")
     private int rounds = 5;
 
     @Option(
             names = "--millis",
             defaultValue = "1500",
-            description = "How long a round is, of the loop and of the journal each. Default: ${DEFAULT-VALUE}.")
+            description = "The duration of one round, for each loop and for the journal. Default: ${DEFAULT-VALUE}.")
     private int millis = 1500;
 
     @Option(
             names = "--warmup",
             defaultValue = "15",
             paramLabel = "SECONDS",
-            description = "How long to warm each shape up. Default: ${DEFAULT-VALUE}.")
+            description = "How long to warm up each write pattern. Default: ${DEFAULT-VALUE}.")
     private int warmup = 15;
 
     @Option(
             names = "--plugin",
             defaultValue = "uitto.journal",
             paramLabel = "ID",
-            description = "The journal's plugin id; its classes and -D settings come from the command line of Java. "
-                    + NoJournal.PLUGIN
-                    + " stores nothing: what Pekko's persistent actors can do at most."
+            description = "The journal's plugin id; pass its classes and -D settings on the Java command line. "
+                    + NoJournal.PLUGIN + " stores nothing, and shows the limit of Pekko's persistent actors."
                     + " Default: ${DEFAULT-VALUE}.")
     private String plugin = "uitto.journal";
 
     @Option(
             names = "--directory",
             paramLabel = "PATH",
-            description = "Where to write; a folder is made in it and removed. Default: where temporary files go.")
+            description =
+                    "The directory in which a temporary subdirectory is created. Default: the system's temporary directory.")
     private @Nullable Path directory;
 
     @Option(names = "--json", description = "Prints one line of JSON per configuration instead of a table.")
@@ -104,8 +104,8 @@ public final class JournalBenchCommand implements Callable<Integer> {
         Path folder = directory == null
                 ? Files.createTempDirectory("bench-journal")
                 : Files.createTempDirectory(Files.createDirectories(directory), "bench-journal");
-        FsyncBaseline overwrite = new FsyncBaseline(folder, FsyncBaseline.Way.OVERWRITE);
-        FsyncBaseline append = new FsyncBaseline(folder, FsyncBaseline.Way.APPEND);
+        FsyncBaseline overwrite = new FsyncBaseline(folder, FsyncBaseline.Mode.OVERWRITE);
+        FsyncBaseline append = new FsyncBaseline(folder, FsyncBaseline.Mode.APPEND);
         try {
             if (!json) {
                 spec.commandLine().getOut().println(Comparison.HEADER);
@@ -125,8 +125,8 @@ public final class JournalBenchCommand implements Callable<Integer> {
     }
 
     private void warmUp(Path folder, WritePattern shape) throws IOException, InterruptedException, TimeoutException {
-        int most = writers.stream().mapToInt(Integer::intValue).max().orElseThrow();
-        Load load = start(folder, new BenchParameters(shape, most, payloads.get(0)));
+        int maxWriters = writers.stream().mapToInt(Integer::intValue).max().orElseThrow();
+        Load load = start(folder, new BenchParameters(shape, maxWriters, payloads.get(0)));
         load.run(Duration.ofSeconds(warmup));
         load.stop();
         remove(folder.resolve("journal"));
@@ -177,15 +177,15 @@ public final class JournalBenchCommand implements Callable<Integer> {
 
     private void check() {
         if (writers.stream().anyMatch(count -> count < 1 || count > 50_000)) {
-            throw refused("--writers: each must be from 1 to 50000.");
+            throw invalid("--writers: each must be from 1 to 50000.");
         } else if (payloads.stream().anyMatch(bytes -> bytes < 1 || bytes > 4096)) {
-            throw refused("--payload: each must be from 1 to 4096 bytes.");
+            throw invalid("--payload: each must be from 1 to 4096 bytes.");
         } else if (rounds < 1 || millis < 1 || warmup < 1) {
-            throw refused("--rounds, --millis and --warmup must be 1 or more.");
+            throw invalid("--rounds, --millis and --warmup must be 1 or more.");
         }
     }
 
-    private ParameterException refused(String problem) {
+    private ParameterException invalid(String problem) {
         return new ParameterException(spec.commandLine(), problem);
     }
 }

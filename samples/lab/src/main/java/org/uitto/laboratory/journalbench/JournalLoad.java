@@ -16,12 +16,12 @@ import scala.concurrent.Await;
 
 /** An actor system whose persistent actors write to a journal. */
 final class JournalLoad implements Load {
-    private static final long ANSWER_WITHIN_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     private final ActorSystem system;
     private final List<ActorRef> actors = new ArrayList<>();
 
-    /** Starts the actors; {@code folder} is the default journal's. */
+    /** Starts the actors; {@code folder} is the directory of the default journal. */
     JournalLoad(String plugin, Path folder, BenchParameters work) {
         Config config = ConfigFactory.parseMap(Map.of(
                 "pekko.persistence.journal.plugin",
@@ -51,15 +51,15 @@ final class JournalLoad implements Load {
         Writer.Run run = new Writer.Run(actors.size());
         Duration cpuBefore = CpuClock.now();
         long startNanos = System.nanoTime();
-        actors.forEach(actor -> actor.tell(new Writer.Begin(run), ActorRef.noSender()));
+        actors.forEach(actor -> actor.tell(new Writer.Start(run), ActorRef.noSender()));
         TimeUnit.NANOSECONDS.sleep(duration.toNanos());
         Measurement measured = new Measurement(
                 run.latencyNanos.getIntervalHistogram(),
                 Duration.ofNanos(System.nanoTime() - startNanos),
                 CpuClock.now().minus(cpuBefore));
         run.isOver = true;
-        if (!run.ended.await(ANSWER_WITHIN_SECONDS, TimeUnit.SECONDS)) {
-            throw new TimeoutException("not all writes were answered within " + ANSWER_WITHIN_SECONDS + " s");
+        if (!run.ended.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            throw new TimeoutException("not all writes completed within " + TIMEOUT_SECONDS + " s");
         }
         return measured;
     }
@@ -68,7 +68,6 @@ final class JournalLoad implements Load {
     public void stop() throws InterruptedException, TimeoutException {
         system.terminate();
         Await.ready(
-                system.whenTerminated(),
-                scala.concurrent.duration.Duration.create(ANSWER_WITHIN_SECONDS, TimeUnit.SECONDS));
+                system.whenTerminated(), scala.concurrent.duration.Duration.create(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     }
 }

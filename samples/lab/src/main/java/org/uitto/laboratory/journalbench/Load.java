@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 
-/** A journal that can be written to for a while, again and again. */
+/** A write load on a journal, which can be run repeatedly. */
 interface Load {
-    /** Lets all writers write for about {@code duration}. */
+    /** Runs all writers for about {@code duration}. */
     Measurement run(Duration duration) throws IOException, InterruptedException, TimeoutException;
 
     /** Closes the journal. */

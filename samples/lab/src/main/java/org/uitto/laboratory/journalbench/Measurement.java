@@ -4,11 +4,11 @@ import java.time.Duration;
 import org.HdrHistogram.Histogram;
 
 /**
- * What was done in one run.
+ * The result of one run.
  *
- * @param latencyNanos of each event, from when it was to be written until it was durable
- * @param lasted how long the run was
- * @param cpu the processor time of this whole process in that time
+ * @param latencyNanos of each event, from submission until it was durable
+ * @param lasted the duration of the run
+ * @param cpu the CPU time of the whole process during the run
  */
 public record Measurement(Histogram latencyNanos, Duration lasted, Duration cpu) {
     double eventsPerSecond() {

@@ -10,7 +10,7 @@ import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
 import org.jspecify.annotations.Nullable;
 import scala.concurrent.Future;
 
-/** A journal that answers at once and stores nothing: what is left is what Pekko's persistent actors take. */
+/** A journal that replies immediately and stores nothing, to measure the overhead of Pekko's persistent actors. */
 public final class NoJournal extends AsyncWriteJournal {
     static final String PLUGIN = "no-journal";
 

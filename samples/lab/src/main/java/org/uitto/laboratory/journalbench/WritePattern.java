@@ -1,19 +1,19 @@
 package org.uitto.laboratory.journalbench;
 
-/** How events come to the journal. Whatever the shape, as many are under way as there are writers. */
+/** The way events reach the journal. In every pattern, one event per writer is in flight. */
 enum WritePattern {
-    /** The engine of the embedded journal alone: a group is one event of each writer, as in the bare loop. */
+    /** The embedded journal's engine alone; each commit has one event per writer, as in the baseline. */
     ENGINE,
-    /** Each writer is a persistent actor that persists one event at a time: as many requests as events. */
+    /** One persistent actor per writer, which persists one event per request. */
     PERSIST,
-    /** A few persistent actors share the writers and use {@code persistAsync}: what gathers is one request. */
+    /** A few persistent actors share the writers and use {@code persistAsync}, which batches events into requests. */
     PIPELINE,
-    /** A few persistent actors share the writers, whose events become one {@code persistAll}: one record. */
+    /** A few persistent actors share the writers, and store their events as one record with {@code persistAll}. */
     BATCH;
 
     private static final int SHARING_ACTORS = 4;
 
-    /** How many persistent actors stand for {@code writers}. */
+    /** Returns the number of persistent actors for {@code writers}. */
     int actors(int writers) {
         return this == PERSIST ? writers : Math.min(writers, SHARING_ACTORS);
     }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** The shapes, as they are typed. */
+/** The command-line names of the write patterns. */
 final class WritePatternNames extends ArrayList<String> {
     private static final long serialVersionUID = 1;
 

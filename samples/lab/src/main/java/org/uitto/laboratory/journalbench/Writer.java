@@ -8,14 +8,17 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.jspecify.annotations.Nullable;
 
-/** A persistent actor that stands for a number of writers, each of which persists its next event when one is durable. */
+/**
+ * A persistent actor that simulates several writers, each of which persists its next event once the previous one is
+ * durable.
+ */
 final class Writer extends AbstractPersistentActor {
     private final String persistenceId;
     private final WritePattern shape;
     private final int writers;
     private final byte[] event;
     private int idle;
-    private int unanswered;
+    private int pending;
 
     /** One run, shared by all actors. */
     static final class Run {
@@ -28,10 +31,10 @@ final class Writer extends AbstractPersistentActor {
         }
     }
 
-    /** Lets all writers of this actor write until the run is over. */
-    record Begin(Run run) {}
+    /** Starts all writers of this actor; they write until the run is over. */
+    record Start(Run run) {}
 
-    /** {@code count} writers are to write their next event. */
+    /** Makes {@code count} writers write their next event. */
     private record Next(Run run, int count) {}
 
     private Writer(String persistenceId, WritePattern shape, int writers, byte[] event) {
@@ -58,12 +61,12 @@ final class Writer extends AbstractPersistentActor {
     @Override
     public Receive createReceive() {
         return receiveBuilder()
-                .match(Begin.class, begin -> begin(begin.run()))
+                .match(Start.class, start -> start(start.run()))
                 .match(Next.class, next -> write(next.run(), next.count()))
                 .build();
     }
 
-    private void begin(Run run) {
+    private void start(Run run) {
         idle = 0;
         if (shape == WritePattern.BATCH) {
             self().tell(new Next(run, writers), self());
@@ -89,9 +92,9 @@ final class Writer extends AbstractPersistentActor {
             case ENGINE -> throw new IllegalStateException("The engine has no actors");
             case BATCH -> {
                 List<byte[]> batch = Collections.nCopies(count, event);
-                unanswered = count;
+                pending = count;
                 persistAll(batch, stored -> {
-                    if (--unanswered == 0) {
+                    if (--pending == 0) {
                         durable(run, count, startNanos);
                     }
                 });
@@ -106,11 +109,11 @@ final class Writer extends AbstractPersistentActor {
 
     @Override
     public void onPersistFailure(Throwable cause, Object failed, long sequenceNr) {
-        context().system().log().error(cause, "An event was not stored, so this run means nothing.");
+        context().system().log().error(cause, "Failed to persist an event; the results of this run are invalid.");
     }
 
     @Override
     public void onRecoveryFailure(Throwable cause, scala.@Nullable Option<Object> failed) {
-        context().system().log().error(cause, "The journal cannot be read, so this run means nothing.");
+        context().system().log().error(cause, "Failed to read the journal; the results of this run are invalid.");
     }
 }

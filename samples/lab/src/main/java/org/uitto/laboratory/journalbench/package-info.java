@@ -1,4 +1,4 @@
-/** Throughput and latency of a Pekko Persistence journal beside the bare limit of its disk. */
+/** Measures the throughput and latency of a Pekko Persistence journal against the limit of its disk. */
 @NullMarked
 package org.uitto.laboratory.journalbench;
 

@@ -3,12 +3,12 @@ package org.uitto.laboratory.nemesis;
 import java.util.List;
 
 /**
- * A fault that was made so.
+ * A fault that has been injected.
  *
  * @param nemesis its kind
- * @param description what is so now, to whom, in words for a report
- * @param nodes who suffers
- * @param undo ends it; nodes whose processes are gone may be left to whoever started them
+ * @param description the fault and its targets, for a report
+ * @param nodes the affected nodes
+ * @param undo ends the fault; restarting nodes that have exited may be left to the caller
  */
 public record ActiveFault(Nemesis nemesis, String description, List<String> nodes, Undo undo) {
     /** Ends a fault. */

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A small file system of its own for each node, in a file. What the kernel has not yet written to the file is what a power
- * loss takes: so a copy of the file, made while it is mounted, is the disk as it is after one. All of them bear the number of
- * this process, and go with {@link #close}; what a process left that was killed is removed by the next one. Thread-safe.
+ * Gives each node a small file system in an image file. A power loss discards what the kernel has not yet written to
+ * the image, so a copy of a mounted image is the disk after a power loss. Images are named after this process's id and
+ * removed by {@link #close}; those of a killed process are removed by the next one. Thread-safe.
  */
 final class DiskImages implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskImages.class);
@@ -37,10 +37,10 @@ final class DiskImages implements AutoCloseable {
     private int copies;
     private boolean closed;
 
-    /** @param folder where the files go, on a disk with room for them */
+    /** @param folder the directory for the images, which needs enough free space */
     DiskImages(Path folder) {
         this(folder, ProcessHandle.current().pid());
-        removeWhatWasLeft();
+        removeOrphans();
     }
 
     DiskImages(Path folder, long owner) {
@@ -49,9 +49,9 @@ final class DiskImages implements AutoCloseable {
     }
 
     /**
-     * Gives {@code node} a file system at {@code mountPoint}.
+     * Mounts a file system for {@code node} at {@code mountPoint}.
      *
-     * @throws Unavailable if this process may not
+     * @throws Unavailable if this process lacks the permission
      */
     synchronized void mount(String node, Path mountPoint) throws Unavailable {
         Path image = imageOf(node);
@@ -65,10 +65,10 @@ final class DiskImages implements AutoCloseable {
             mountPoints.put(node, mountPoint);
             images.put(node, image);
         } catch (IOException e) {
-            throw new Unavailable("no room for disk images in " + folder + ": " + e.getMessage());
+            throw new Unavailable("cannot create disk images in " + folder + ": " + e.getMessage());
         } catch (Unavailable e) {
-            throw new Unavailable("file systems in files can't be mounted (root, loop devices, package e2fsprogs): "
-                    + e.getMessage());
+            throw new Unavailable(
+                    "cannot mount disk images (needs root, loop devices and package e2fsprogs): " + e.getMessage());
         }
     }
 
@@ -76,7 +76,7 @@ final class DiskImages implements AutoCloseable {
         return folder.resolve(IMAGE + owner + "-" + name + ".img");
     }
 
-    /** Leaves no room on the disk of {@code node}. */
+    /** Fills the disk of {@code node}. */
     synchronized void fill(String node) {
         try {
             Path mountPoint = mountPoint(node);
@@ -89,20 +89,20 @@ final class DiskImages implements AutoCloseable {
                         mountPoint.resolve(FILLER).toString());
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("The disk of node " + node + " can't be filled", e);
+            throw new UncheckedIOException("Cannot fill the disk of node " + node, e);
         }
     }
 
-    /** Takes away what {@link #fill} put there. */
+    /** Undoes {@link #fill}. */
     synchronized void free(String node) {
         try {
             Files.deleteIfExists(mountPoint(node).resolve(FILLER));
         } catch (IOException e) {
-            throw new UncheckedIOException("The disk of node " + node + " can't be freed", e);
+            throw new UncheckedIOException("Cannot free the disk of node " + node, e);
         }
     }
 
-    /** The disk of {@code node}, whose process is gone, is as after a power loss at this moment. */
+    /** Simulates a power loss on the disk of {@code node}, whose process must have exited. */
     synchronized void losePower(String node) {
         if (closed) {
             return;
@@ -118,7 +118,7 @@ final class DiskImages implements AutoCloseable {
             Files.delete(old);
             Files.deleteIfExists(mountPoint(node).resolve(FILLER)); // Its deletion may have been lost, too.
         } catch (IOException e) {
-            throw new UncheckedIOException("The disk of node " + node + " can't be brought back", e);
+            throw new UncheckedIOException("Cannot restore the disk of node " + node, e);
         }
     }
 
@@ -130,7 +130,7 @@ final class DiskImages implements AutoCloseable {
         return Objects.requireNonNull(images.get(node), node);
     }
 
-    /** Unmounts all; the processes that used them are gone. */
+    /** Unmounts all images; the processes that used them must have exited. */
     @Override
     public synchronized void close() {
         closed = true;
@@ -138,8 +138,8 @@ final class DiskImages implements AutoCloseable {
         mountPoints.clear();
     }
 
-    /** Unmounts and deletes the file systems of processes that are no more. */
-    static void removeWhatWasLeft() {
+    /** Unmounts and deletes the images of dead processes. */
+    static void removeOrphans() {
         try (Stream<Path> devices = Files.list(DEVICES)) {
             for (Path device : devices.toList()) {
                 Path file = device.resolve("loop").resolve("backing_file");
@@ -151,11 +151,11 @@ final class DiskImages implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            LOG.warn("What other processes left mounted can't be looked for", e);
+            LOG.warn("Cannot search for disk images left by other processes", e);
         }
     }
 
-    /** Also if a process of the dead one's is just about to end. */
+    /** Unmounts lazily, in case a child of the dead process is still exiting. */
     private static void unmount(String device) throws IOException {
         for (String mount : Files.readAllLines(MOUNTS)) {
             String[] parts = mount.split(" ", -1);

@@ -9,25 +9,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Programs of the system that are run and waited for. */
+/** Runs system programs and waits for them. */
 final class ExternalCommand {
     private ExternalCommand() {}
 
     /**
      * Runs {@code command}.
      *
-     * @throws Unavailable if there is no such program, or it fails; with what it said
+     * @throws Unavailable with the program's output, if it is missing or fails
      */
     static void run(List<String> command) throws Unavailable {
         try {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
             process.getOutputStream().close();
-            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
             int exitCode = process.waitFor();
             if (exitCode != 0) {
                 throw new Unavailable("\"" + String.join(" ", command) + "\" failed"
-                        + (said.isEmpty() ? " with exit code " + exitCode : ": " + said.replace('\n', ' ')));
+                        + (output.isEmpty() ? " with exit code " + exitCode : ": " + output.replace('\n', ' ')));
             }
         } catch (IOException e) {
             throw new Unavailable("\"" + command.get(0) + "\" can't be run: is it installed?");
@@ -38,9 +38,9 @@ final class ExternalCommand {
     }
 
     /**
-     * Runs {@code command}, which worked when the faults were prepared.
+     * Runs {@code command}, which is known to have worked during preparation.
      *
-     * @throws IllegalStateException if it fails all the same; with what it said
+     * @throws IllegalStateException with the program's output, if it fails
      */
     static void mustRun(String... command) {
         try {
@@ -50,20 +50,20 @@ final class ExternalCommand {
         }
     }
 
-    /** Runs {@code command}, to clean up: a failure means that there is nothing to clean. */
+    /** Runs a cleanup command, ignoring failure. */
     static void tryToRun(String... command) {
         try {
             run(List.of(command));
         } catch (Unavailable e) {
-            // Then it is not there.
+            // There was nothing to clean up.
         }
     }
 
     /**
-     * Compiles a C source of this package.
+     * Compiles a C source file of this package.
      *
-     * @param source its name beside this class
-     * @param options of the compiler, behind the source
+     * @param source its resource name
+     * @param options compiler options, placed after the source
      * @return the binary, in {@code folder}
      */
     static Path compile(String source, Path folder, String... options) throws Unavailable {
@@ -72,14 +72,14 @@ final class ExternalCommand {
         try (InputStream text = ExternalCommand.class.getResourceAsStream(source)) {
             Files.copy(Objects.requireNonNull(text, source + " is missing in the jar"), copy);
         } catch (IOException e) {
-            throw new Unavailable("the folder " + folder + " can't be written to: " + e.getMessage());
+            throw new Unavailable("cannot write to the directory " + folder + ": " + e.getMessage());
         }
         try {
             List<String> command = new ArrayList<>(List.of("cc", "-O2", "-o", binary.toString(), copy.toString()));
             command.addAll(List.of(options));
             run(command);
         } catch (Unavailable e) {
-            throw new Unavailable("no C compiler works here (package gcc): " + e.getMessage());
+            throw new Unavailable("no working C compiler (package gcc): " + e.getMessage());
         }
         return binary;
     }

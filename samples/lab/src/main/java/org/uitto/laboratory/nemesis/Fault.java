@@ -4,20 +4,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** A fault as it was decided on: a value that says what is to happen to whom. {@link #begin} does it. */
+/** A planned fault and its targets, as a value. {@link #inject} applies it. */
 public sealed interface Fault {
-    /** Its kind. */
+    /** Returns its kind. */
     Nemesis nemesis();
 
     /**
-     * Makes it so.
+     * Injects the fault.
      *
-     * @param leader who leads at this moment, if anyone does
-     * @return what was done, and how to undo it
+     * @param leader the current leader, if any
+     * @return the active fault, which can be undone
      */
-    ActiveFault begin(Testbed testbed, Optional<String> leader) throws InterruptedException;
+    ActiveFault inject(Testbed testbed, Optional<String> leader) throws InterruptedException;
 
-    /** Processes die, and stay away for as long as the fault lasts. */
+    /** Kills processes, which stay down for the duration of the fault. */
     record Kill(Victims victims) implements Fault {
         @Override
         public Nemesis nemesis() {
@@ -25,7 +25,7 @@ public sealed interface Fault {
         }
 
         @Override
-        public ActiveFault begin(Testbed testbed, Optional<String> leader) {
+        public ActiveFault inject(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             nodes.forEach(testbed::kill);
             return new ActiveFault(
@@ -33,7 +33,7 @@ public sealed interface Fault {
         }
     }
 
-    /** Processes stand still. */
+    /** Pauses processes. */
     record Pause(Victims victims) implements Fault {
         @Override
         public Nemesis nemesis() {
@@ -41,7 +41,7 @@ public sealed interface Fault {
         }
 
         @Override
-        public ActiveFault begin(Testbed testbed, Optional<String> leader) {
+        public ActiveFault inject(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             nodes.forEach(testbed::pause);
             return new ActiveFault(
@@ -50,9 +50,9 @@ public sealed interface Fault {
     }
 
     /**
-     * Every node is asked to stop, waited for and started again, one after another.
+     * Stops and restarts every node gracefully, one at a time.
      *
-     * @param pause how long to wait between two
+     * @param pause the delay between two nodes
      */
     record RollingRestart(Duration pause) implements Fault {
         @Override
@@ -61,17 +61,17 @@ public sealed interface Fault {
         }
 
         @Override
-        public ActiveFault begin(Testbed testbed, Optional<String> leader) throws InterruptedException {
+        public ActiveFault inject(Testbed testbed, Optional<String> leader) throws InterruptedException {
             for (String node : testbed.nodes()) {
                 testbed.stop(node);
                 testbed.start(node);
-                testbed.awaitPart(node, pause);
+                testbed.awaitActive(node, pause);
             }
-            return new ActiveFault(nemesis(), "SIGTERM and a new start, one by one", testbed.nodes(), () -> {});
+            return new ActiveFault(nemesis(), "SIGTERM and restart, one node at a time", testbed.nodes(), () -> {});
         }
     }
 
-    /** A node's disk is lost while it runs; it starts again on an empty one. */
+    /** Kills a node and deletes its data; it restarts with an empty disk. */
     record Wipe(Victims victims) implements Fault {
         @Override
         public Nemesis nemesis() {
@@ -79,7 +79,7 @@ public sealed interface Fault {
         }
 
         @Override
-        public ActiveFault begin(Testbed testbed, Optional<String> leader) {
+        public ActiveFault inject(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             nodes.forEach(testbed::kill);
             nodes.forEach(testbed::wipe);
@@ -92,8 +92,8 @@ public sealed interface Fault {
     }
 
     /**
-     * A copy of a node's data is taken between two of its starts, and put back later, when the node has taken part and has
-     * acknowledged what the copy lacks.
+     * Copies a node's data between two starts, and restores the copy later, after the node has acknowledged entries
+     * that the copy lacks.
      */
     record Rollback(Victims victims) implements Fault {
         private static final Duration AT_LEAST = Duration.ofSeconds(1);
@@ -104,19 +104,22 @@ public sealed interface Fault {
         }
 
         @Override
-        public ActiveFault begin(Testbed testbed, Optional<String> leader) throws InterruptedException {
+        public ActiveFault inject(Testbed testbed, Optional<String> leader) throws InterruptedException {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             for (String node : nodes) {
                 testbed.kill(node);
                 testbed.copyData(node);
                 testbed.start(node);
-                testbed.awaitPart(node, AT_LEAST);
+                testbed.awaitActive(node, AT_LEAST);
             }
             return new ActiveFault(
-                    nemesis(), named(nodes, leader) + " copied, and set back to the copy in the end", nodes, () -> {
+                    nemesis(),
+                    "data of " + named(nodes, leader) + " copied, and later rolled back to the copy",
+                    nodes,
+                    () -> {
                         for (String node : nodes) {
                             testbed.kill(node);
-                            testbed.setDataBack(node);
+                            testbed.rollBackData(node);
                             testbed.start(node);
                         }
                     });
@@ -124,9 +127,9 @@ public sealed interface Fault {
     }
 
     /**
-     * A node is removed from all groups while it is up, and added to them again.
+     * Removes a running node from all groups, and adds it again later.
      *
-     * @param exchanged whether its machine is gone meanwhile, and another with an empty disk comes under its id
+     * @param exchanged whether it is replaced meanwhile by a node with the same id and an empty disk
      */
     record Leave(Victims victims, boolean exchanged) implements Fault {
         @Override
@@ -135,7 +138,7 @@ public sealed interface Fault {
         }
 
         @Override
-        public ActiveFault begin(Testbed testbed, Optional<String> leader) throws InterruptedException {
+        public ActiveFault inject(Testbed testbed, Optional<String> leader) throws InterruptedException {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             for (String node : nodes) {
                 testbed.leave(node);
@@ -144,38 +147,39 @@ public sealed interface Fault {
                     testbed.wipe(node);
                 }
             }
-            String what = named(nodes, leader) + " removed from all groups";
-            return new ActiveFault(nemesis(), exchanged ? what + ", its data deleted" : what, nodes, () -> {
-                for (String node : nodes) {
-                    testbed.start(node);
-                    testbed.join(node);
-                }
-            });
+            String description = named(nodes, leader) + " removed from all groups";
+            return new ActiveFault(
+                    nemesis(), exchanged ? description + ", its data deleted" : description, nodes, () -> {
+                        for (String node : nodes) {
+                            testbed.start(node);
+                            testbed.join(node);
+                        }
+                    });
         }
     }
 
-    /** Links are cut. */
+    /** Cuts links. */
     record Cut(Nemesis nemesis, Topology topology) implements Fault {
         @Override
-        public ActiveFault begin(Testbed testbed, Optional<String> leader) {
+        public ActiveFault inject(Testbed testbed, Optional<String> leader) {
             Topology.Links links = topology.of(testbed.nodes(), leader);
             links.cut().forEach(testbed::cut);
             return new ActiveFault(nemesis, links.description(), links.nodes(), testbed::heal);
         }
     }
 
-    /** Whatever reaches some nodes is late, or lost by chance. */
+    /** Delays or randomly drops the packets sent to some nodes. */
     record BadLinks(Nemesis nemesis, Victims victims, LinkQuality quality) implements Fault {
         @Override
-        public ActiveFault begin(Testbed testbed, Optional<String> leader) {
+        public ActiveFault inject(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             nodes.forEach(node -> testbed.degrade(node, quality));
             return new ActiveFault(
-                    nemesis, "what reaches " + named(nodes, leader) + " is " + quality, nodes, testbed::heal);
+                    nemesis, "packets to " + named(nodes, leader) + " are " + quality, nodes, testbed::heal);
         }
     }
 
-    /** No room is left on a node's disk. */
+    /** Fills a node's disk. */
     record FullDisk(Victims victims) implements Fault {
         @Override
         public Nemesis nemesis() {
@@ -183,7 +187,7 @@ public sealed interface Fault {
         }
 
         @Override
-        public ActiveFault begin(Testbed testbed, Optional<String> leader) {
+        public ActiveFault inject(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             nodes.forEach(testbed::fillDisk);
             return new ActiveFault(
@@ -194,7 +198,7 @@ public sealed interface Fault {
         }
     }
 
-    /** The power of nodes fails at one moment. */
+    /** Simulates a simultaneous power loss on nodes. */
     record PowerLoss(Victims victims) implements Fault {
         @Override
         public Nemesis nemesis() {
@@ -202,7 +206,7 @@ public sealed interface Fault {
         }
 
         @Override
-        public ActiveFault begin(Testbed testbed, Optional<String> leader) {
+        public ActiveFault inject(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             testbed.losePower(nodes);
             return new ActiveFault(
@@ -213,7 +217,7 @@ public sealed interface Fault {
         }
     }
 
-    /** Every fsync of a node fails with EIO, once it is asked for. */
+    /** Makes every fsync of a node fail with EIO. */
     record FailingSync(Victims victims) implements Fault {
         @Override
         public Nemesis nemesis() {
@@ -221,18 +225,18 @@ public sealed interface Fault {
         }
 
         @Override
-        public ActiveFault begin(Testbed testbed, Optional<String> leader) {
+        public ActiveFault inject(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             nodes.forEach(testbed::failSyncs);
             return new ActiveFault(
                     nemesis(),
                     "fsync of " + named(nodes, leader) + " fails with EIO",
                     nodes,
-                    () -> nodes.forEach(testbed::mendSyncs));
+                    () -> nodes.forEach(testbed::healSyncs));
         }
     }
 
-    /** Every fsync of a node takes longer by {@code delay}. */
+    /** Delays every fsync of a node by {@code delay}. */
     record SlowSync(Victims victims, Duration delay) implements Fault {
         @Override
         public Nemesis nemesis() {
@@ -240,18 +244,18 @@ public sealed interface Fault {
         }
 
         @Override
-        public ActiveFault begin(Testbed testbed, Optional<String> leader) {
+        public ActiveFault inject(Testbed testbed, Optional<String> leader) {
             List<String> nodes = victims.among(testbed.nodes(), leader);
             nodes.forEach(node -> testbed.slowSyncs(node, delay));
             return new ActiveFault(
                     nemesis(),
                     "fsync of " + named(nodes, leader) + " takes " + delay.toMillis() + " ms more",
                     nodes,
-                    () -> nodes.forEach(testbed::mendSyncs));
+                    () -> nodes.forEach(testbed::healSyncs));
         }
     }
 
-    /** {@code nodes} in words, the leader named as such. */
+    /** Lists {@code nodes}, marking the leader. */
     static String named(List<String> nodes, Optional<String> leader) {
         return String.join(
                 ", ",

@@ -1,11 +1,11 @@
 package org.uitto.laboratory.nemesis;
 
 /**
- * What becomes of packets on a bad link.
+ * The packet delay and loss of a degraded link.
  *
- * @param delayMillis how late each is at least
- * @param jitterMillis by how much more at most, drawn for each, so that packets overtake each other
- * @param lossPercent how many of a hundred are lost
+ * @param delayMillis the minimum delay
+ * @param jitterMillis the maximum additional delay, random per packet, which reorders packets
+ * @param lossPercent the percentage of lost packets
  */
 public record LinkQuality(int delayMillis, int jitterMillis, int lossPercent) {
     @Override

@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Hosts on one machine: a network namespace with an address of its own for each node, all on one bridge, on which clients
- * have an address too. All of it bears the number of this process, and goes with {@link #close}; what a process left that
- * was killed is removed by the next one. Thread-safe.
+ * Virtual hosts on one machine: a network namespace with its own address for each node, all on one bridge, where
+ * clients have an address too. They are named after this process's id and removed by {@link #close}; those of a killed
+ * process are removed by the next one. Thread-safe.
  */
 public final class Namespaces implements AutoCloseable {
     private static final String NAMESPACE = "uitto-";
@@ -42,25 +42,25 @@ public final class Namespaces implements AutoCloseable {
     }
 
     /**
-     * Makes a host for each of {@code nodes}.
+     * Creates a host for each of {@code nodes}.
      *
-     * @throws Unavailable if this process may not, or a program is missing
+     * @throws Unavailable if this process lacks the permission, or a program is missing
      */
     public static Namespaces open(List<String> nodes) throws Unavailable {
-        removeWhatWasLeft();
+        removeOrphans();
         Namespaces namespaces = new Namespaces(nodes, freeSubnet());
         try {
-            namespaces.make();
+            namespaces.create();
             return namespaces;
         } catch (Unavailable e) {
             namespaces.close();
             throw new Unavailable(
-                    "network namespaces with packet filters can't be had (root, packages iproute2 and iptables): "
+                    "cannot create network namespaces with packet filters (needs root and packages iproute2 and iptables): "
                             + e.getMessage());
         }
     }
 
-    private void make() throws Unavailable {
+    private void create() throws Unavailable {
         String bridge = bridge(owner);
         ExternalCommand.run(List.of("ip", "link", "add", bridge, "type", "bridge"));
         ExternalCommand.run(List.of("ip", "link", "set", bridge, "up"));
@@ -80,10 +80,10 @@ public final class Namespaces implements AutoCloseable {
     }
 
     /**
-     * Gets ready to hold packets back.
+     * Prepares the program that delays packets.
      *
-     * @param folder where the program for it goes
-     * @throws Unavailable if it can't be compiled, or the kernel has no packet queues
+     * @param folder the directory for the program
+     * @throws Unavailable if it cannot be compiled, or the kernel has no packet queues
      */
     void prepareQueues(Path folder) throws Unavailable {
         Path program = ExternalCommand.compile("packet-queue.c", folder);
@@ -94,7 +94,7 @@ public final class Namespaces implements AutoCloseable {
             ExternalCommand.run(within(nodes.get(0), queueRule("-D")));
         } catch (Unavailable | IllegalStateException e) {
             throw new Unavailable(
-                    "packets can't be queued for a program (kernel module xt_NFQUEUE): " + e.getMessage());
+                    "cannot queue packets to user space (needs kernel module xt_NFQUEUE): " + e.getMessage());
         } finally {
             stopQueues();
         }
@@ -110,7 +110,7 @@ public final class Namespaces implements AutoCloseable {
         return subnet + CLIENT;
     }
 
-    /** What a command line is put behind to run on the host of {@code node}; only the network is another one there. */
+    /** Returns the command prefix that runs a program in the network namespace of {@code node}. */
     public List<String> launcher(String node) {
         return List.of("nsenter", "--net=" + MOUNTED_AT.resolve(namespace(owner, node)), "--");
     }
@@ -133,7 +133,7 @@ public final class Namespaces implements AutoCloseable {
         }
     }
 
-    /** What other nodes send to {@code node} is as bad as {@code quality} says. Clients reach it as before. */
+    /** Degrades the traffic from other nodes to {@code node}. Clients are not affected. */
     synchronized void degrade(String node, LinkQuality quality) {
         if (!closed) {
             startQueue(node, quality);
@@ -141,7 +141,7 @@ public final class Namespaces implements AutoCloseable {
         }
     }
 
-    /** All links are good again. */
+    /** Restores all links. */
     synchronized void heal() {
         if (!closed) {
             nodes.forEach(node -> ExternalCommand.mustRun(
@@ -180,9 +180,9 @@ public final class Namespaces implements AutoCloseable {
                     new ProcessBuilder(command).redirectErrorStream(true).start();
             queues.put(node, process);
             BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
-            String said = output.readLine();
-            if (!"ready".equals(said)) {
-                throw new IllegalStateException("the packet queue of node " + node + " did not start: " + said);
+            String firstLine = output.readLine();
+            if (!"ready".equals(firstLine)) {
+                throw new IllegalStateException("the packet queue of node " + node + " did not start: " + firstLine);
             }
         } catch (IOException e) {
             throw new IllegalStateException("the packet queue of node " + node + " can't be run", e);
@@ -217,12 +217,12 @@ public final class Namespaces implements AutoCloseable {
         return BRIDGE + id(owner);
     }
 
-    /** Short enough for the name of an interface, which has 15 characters at most. */
+    /** Short enough for an interface name, which is limited to 15 characters. */
     private static String id(long owner) {
         return Long.toString(owner, Character.MAX_RADIX);
     }
 
-    /** The first three numbers of addresses that no interface of this machine has, and a dot. */
+    /** Returns the prefix, with its trailing dot, of a /24 subnet that no interface uses. */
     private static String freeSubnet() throws Unavailable {
         try {
             List<String> taken = NetworkInterface.networkInterfaces()
@@ -239,8 +239,8 @@ public final class Namespaces implements AutoCloseable {
         }
     }
 
-    /** Removes the hosts of processes that are no more. */
-    private static void removeWhatWasLeft() {
+    /** Removes the namespaces of dead processes. */
+    private static void removeOrphans() {
         String[] names = Objects.requireNonNullElse(MOUNTED_AT.toFile().list(), new String[0]);
         Map<Long, List<String>> byOwner = new LinkedHashMap<>();
         for (String name : names) {

@@ -1,13 +1,13 @@
 package org.uitto.laboratory.nemesis;
 
-/** What is asked of the nodes themselves, over the network, as an operator would. */
+/** The administrative requests that faults send to the nodes, as an operator would. */
 public interface Operator {
-    /** Whether {@code node} takes part in consensus, as far as anybody knows. */
-    boolean takesPart(String node);
+    /** Returns whether {@code node} was last seen taking part in consensus. */
+    boolean isActive(String node);
 
-    /** Has {@code node} leave all groups, and waits for that, for a while. */
+    /** Removes {@code node} from all groups, waiting up to a timeout. */
     void leave(String node) throws InterruptedException;
 
-    /** Has {@code node} join all groups again, and waits for that, for a while. */
+    /** Adds {@code node} to all groups again, waiting up to a timeout. */
     void join(String node) throws InterruptedException;
 }

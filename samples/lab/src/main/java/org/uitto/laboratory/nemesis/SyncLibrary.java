@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 
-/** A library between each node and the system's fsync, told by a file what to do. */
+/** A preloaded library that intercepts each node's fsync calls, controlled by a file. */
 final class SyncLibrary {
     private final Path library;
     private final Path folder;
@@ -18,16 +18,16 @@ final class SyncLibrary {
     }
 
     /**
-     * Compiles it.
+     * Compiles the library.
      *
-     * @param folder where it goes
-     * @throws Unavailable if it can't be compiled
+     * @param folder the output directory
+     * @throws Unavailable if it cannot be compiled
      */
     static SyncLibrary compile(Path folder) throws Unavailable {
         return new SyncLibrary(ExternalCommand.compile("sync-faults.c", folder, "-shared", "-fPIC", "-ldl"), folder);
     }
 
-    /** What the process of {@code node} is started with. */
+    /** Returns the environment variables for the process of {@code node}. */
     Map<String, String> environment(String node) {
         return Map.of(
                 "LD_PRELOAD",
@@ -44,11 +44,11 @@ final class SyncLibrary {
         write(node, "delay " + delay.toMillis());
     }
 
-    void mend(String node) {
+    void heal(String node) {
         try {
             Files.deleteIfExists(control(node));
         } catch (IOException e) {
-            throw new UncheckedIOException("The disk of node " + node + " can't be mended", e);
+            throw new UncheckedIOException("Cannot clear the fsync fault of node " + node, e);
         }
     }
 
@@ -56,11 +56,11 @@ final class SyncLibrary {
         return folder.resolve("sync-" + node);
     }
 
-    private void write(String node, String what) {
+    private void write(String node, String instruction) {
         try {
-            Files.writeString(control(node), what);
+            Files.writeString(control(node), instruction);
         } catch (IOException e) {
-            throw new UncheckedIOException("The disk of node " + node + " can't be made to fail", e);
+            throw new UncheckedIOException("Cannot inject an fsync fault into node " + node, e);
         }
     }
 }

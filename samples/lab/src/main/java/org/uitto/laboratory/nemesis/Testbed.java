@@ -20,34 +20,34 @@ import java.util.stream.Stream;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.Placement;
 import org.uitto.laboratory.cluster.SampleActor;
-import org.uitto.laboratory.nemesis.Nemesis.Need;
+import org.uitto.laboratory.nemesis.Nemesis.Requirement;
 
 /**
- * A cluster of node processes and all that can be done to it. What a machine can't do is found out when it is made: {@link
- * #missing}. Everything it has made goes with {@link #close}, and when this process ends.
+ * A cluster of node processes with fault injection. Unsupported faults are detected when it is created, see
+ * {@link #missing}. All its resources are released by {@link #close}, or when this process exits.
  */
 public final class Testbed implements AutoCloseable {
-    private static final Duration STOPS_WITHIN = Duration.ofSeconds(60);
-    private static final Duration TAKES_PART_WITHIN = Duration.ofSeconds(60);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration ACTIVE_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    private final Laboratory laboratory;
+    private final FaultEnvironment environment;
     private final LocalCluster cluster;
     private final Supplier<Optional<Operator>> operator;
 
-    private Testbed(Laboratory laboratory, LocalCluster cluster, Supplier<Optional<Operator>> operator) {
-        this.laboratory = laboratory;
+    private Testbed(FaultEnvironment environment, LocalCluster cluster, Supplier<Optional<Operator>> operator) {
+        this.environment = environment;
         this.cluster = cluster;
         this.operator = operator;
     }
 
     /**
-     * A cluster that runs {@code actors}; no process is started yet.
+     * Creates a cluster that runs {@code actors}, without starting it.
      *
-     * @param nodes their ids
-     * @param nemeses what is going to be done to it, as far as this machine can
-     * @param options what the nodes are started with; where they run is decided here
-     * @param operator who asks the nodes themselves, as soon as there is anyone
+     * @param nodes the node ids
+     * @param nemeses the faults to prepare, as far as this machine supports them
+     * @param options the nodes' options; their placement is chosen here
+     * @param operator supplies the operator once there is one
      */
     public static Testbed open(
             List<String> nodes,
@@ -55,50 +55,50 @@ public final class Testbed implements AutoCloseable {
             List<SampleActor> actors,
             LocalCluster.Options options,
             Supplier<Optional<Operator>> operator) {
-        Laboratory laboratory = new Laboratory(nodes);
+        FaultEnvironment environment = new FaultEnvironment(nodes);
         try {
-            laboratory.prepare(nemeses);
-            LocalCluster cluster = LocalCluster.create(actors, options.at(laboratory));
-            laboratory.mount(nemeses, cluster);
-            return new Testbed(laboratory, cluster, operator);
+            environment.prepare(nemeses);
+            LocalCluster cluster = LocalCluster.create(actors, options.at(environment));
+            environment.mount(nemeses, cluster);
+            return new Testbed(environment, cluster, operator);
         } catch (IOException e) {
-            laboratory.close();
-            throw new UncheckedIOException("A temporary folder can't be made", e);
+            environment.close();
+            throw new UncheckedIOException("Cannot create a temporary directory", e);
         } catch (RuntimeException e) {
-            laboratory.close();
+            environment.close();
             throw e;
         }
     }
 
-    /** Why {@code nemesis} can't be had on this machine, if it can't. */
+    /** Returns the reason if this machine does not support {@code nemesis}. */
     public Optional<String> missing(Nemesis nemesis) {
-        return nemesis.needs().stream()
-                .filter(laboratory.missing::containsKey)
+        return nemesis.requirements().stream()
+                .filter(environment.missing::containsKey)
                 .sorted()
                 .findFirst()
-                .map(laboratory.missing::get);
+                .map(environment.missing::get);
     }
 
-    /** The processes themselves. */
+    /** Returns the node processes. */
     public LocalCluster cluster() {
         return cluster;
     }
 
     /** The ids of the nodes. */
     public List<String> nodes() {
-        return laboratory.nodes();
+        return environment.nodes();
     }
 
     void kill(String node) {
         cluster.kill(node);
     }
 
-    /** Starts {@code node}, unless it runs. */
+    /** Starts {@code node}, unless it is running. */
     public void start(String node) {
         cluster.start(node);
     }
 
-    /** Kills {@code node} and starts it again: what an operator does with one that takes no part any more. */
+    /** Kills and restarts {@code node}, as an operator does with a halted node. */
     public void restart(String node) {
         cluster.kill(node);
         cluster.start(node);
@@ -119,106 +119,106 @@ public final class Testbed implements AutoCloseable {
         }
     }
 
-    /** Stops {@code node} in good order and waits until it has. */
+    /** Stops {@code node} gracefully and waits until it has exited. */
     void stop(String node) throws InterruptedException {
         cluster.stop(node);
-        long deadlineNanos = System.nanoTime() + STOPS_WITHIN.toNanos();
+        long deadlineNanos = System.nanoTime() + STOP_TIMEOUT.toNanos();
         while (cluster.isRunning(node)) {
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new IllegalStateException(
-                        "node " + node + " did not stop within " + STOPS_WITHIN.toSeconds() + " s after SIGTERM");
+                        "node " + node + " did not stop within " + STOP_TIMEOUT.toSeconds() + " s after SIGTERM");
             }
-            TimeUnit.NANOSECONDS.sleep(LOOK_EVERY.toNanos());
+            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
         }
     }
 
-    /** Waits for {@code quiet}, and then until {@code node} takes part, for a while. */
-    void awaitPart(String node, Duration quiet) throws InterruptedException {
+    /** Sleeps for {@code quiet}, then waits up to a timeout until {@code node} takes part in consensus. */
+    void awaitActive(String node, Duration quiet) throws InterruptedException {
         TimeUnit.NANOSECONDS.sleep(quiet.toNanos());
-        long deadlineNanos = System.nanoTime() + TAKES_PART_WITHIN.toNanos();
-        while (!takesPart(node) && System.nanoTime() - deadlineNanos < 0 && !cluster.isClosed()) {
-            TimeUnit.NANOSECONDS.sleep(LOOK_EVERY.toNanos());
+        long deadlineNanos = System.nanoTime() + ACTIVE_TIMEOUT.toNanos();
+        while (!isActive(node) && System.nanoTime() - deadlineNanos < 0 && !cluster.isClosed()) {
+            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
         }
     }
 
-    private boolean takesPart(String node) {
-        return operator.get().filter(each -> each.takesPart(node)).isPresent();
+    private boolean isActive(String node) {
+        return operator.get().filter(each -> each.isActive(node)).isPresent();
     }
 
-    /** Has {@code node} leave all groups. */
+    /** Removes {@code node} from all groups. */
     void leave(String node) throws InterruptedException {
         operator.get().orElseThrow().leave(node);
     }
 
-    /** Has {@code node} join all groups again. */
+    /** Adds {@code node} to all groups again. */
     void join(String node) throws InterruptedException {
         operator.get().orElseThrow().join(node);
     }
 
-    /** Deletes all data of {@code node}, whose process is gone. */
+    /** Deletes all data of the stopped {@code node}. */
     void wipe(String node) {
         deleteContents(cluster.dataOf(node));
         makeDurable(cluster.dataOf(node));
     }
 
-    /** Keeps a copy of the data of {@code node}, whose process is gone. */
+    /** Saves a copy of the data of the stopped {@code node}. */
     void copyData(String node) {
         deleteContents(backupOf(node));
         copyContents(cluster.dataOf(node), backupOf(node));
     }
 
-    /** Puts what {@link #copyData} has kept in the place of the data of {@code node}, whose process is gone. */
-    void setDataBack(String node) {
+    /** Replaces the data of the stopped {@code node} with the copy from {@link #copyData}. */
+    void rollBackData(String node) {
         deleteContents(cluster.dataOf(node));
         copyContents(backupOf(node), cluster.dataOf(node));
         makeDurable(cluster.dataOf(node));
     }
 
-    /** A node takes what it finds at its start for durable; a power loss later on must not take what we have done to it. */
+    /** A node assumes that its data is durable at startup, so a later power loss must not undo these changes. */
     private static void makeDurable(Path folder) {
         ExternalCommand.tryToRun("sync", "-f", folder.toString());
     }
 
     private Path backupOf(String node) {
-        return laboratory.folder().resolve("backup-" + node);
+        return environment.folder().resolve("backup-" + node);
     }
 
     void cut(Topology.Link link) {
-        laboratory.namespaces().cut(link);
+        environment.namespaces().cut(link);
     }
 
     void degrade(String node, LinkQuality quality) {
-        laboratory.namespaces().degrade(node, quality);
+        environment.namespaces().degrade(node, quality);
     }
 
     void heal() {
-        laboratory.namespaces().heal();
+        environment.namespaces().heal();
     }
 
     void fillDisk(String node) {
-        laboratory.disks().fill(node);
+        environment.disks().fill(node);
     }
 
     void freeDisk(String node) {
-        laboratory.disks().free(node);
+        environment.disks().free(node);
     }
 
-    /** The power of {@code nodes} fails: all of them die, and then what was not on disk is gone. */
+    /** Simulates a power loss: kills all {@code nodes}, then discards their unsynced data. */
     void losePower(List<String> nodes) {
         nodes.forEach(cluster::kill);
-        nodes.forEach(laboratory.disks()::losePower);
+        nodes.forEach(environment.disks()::losePower);
     }
 
     void failSyncs(String node) {
-        laboratory.syncs().fail(node);
+        environment.syncs().fail(node);
     }
 
     void slowSyncs(String node, Duration delay) {
-        laboratory.syncs().delay(node, delay);
+        environment.syncs().delay(node, delay);
     }
 
-    void mendSyncs(String node) {
-        laboratory.syncs().mend(node);
+    void healSyncs(String node) {
+        environment.syncs().heal(node);
     }
 
     @Override
@@ -237,7 +237,7 @@ public final class Testbed implements AutoCloseable {
                 Files.delete(file);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("What is in " + folder + " can't be deleted", e);
+            throw new UncheckedIOException("Cannot delete the contents of " + folder, e);
         }
     }
 
@@ -259,43 +259,43 @@ public final class Testbed implements AutoCloseable {
                 }
             });
         } catch (IOException e) {
-            throw new UncheckedIOException("What is in " + from + " can't be copied to " + to, e);
+            throw new UncheckedIOException("Cannot copy the contents of " + from + " to " + to, e);
         }
     }
 
-    /** Where the nodes run, and what was prepared for their faults. */
-    private static final class Laboratory implements Placement {
+    /** The nodes' placement, and the resources prepared for their faults. */
+    private static final class FaultEnvironment implements Placement {
         private final List<String> nodes;
-        private final Map<Need, String> missing = new EnumMap<>(Need.class);
+        private final Map<Requirement, String> missing = new EnumMap<>(Requirement.class);
         private Optional<Path> folder = Optional.empty();
         private Optional<Namespaces> namespaces = Optional.empty();
         private Optional<DiskImages> disks = Optional.empty();
         private Optional<SyncLibrary> syncs = Optional.empty();
 
-        Laboratory(List<String> nodes) {
+        FaultEnvironment(List<String> nodes) {
             this.nodes = List.copyOf(nodes);
         }
 
-        /** Prepares what {@code nemeses} need, as far as it can be had, before the cluster is there. */
+        /** Prepares the supported requirements of {@code nemeses}, before the cluster is created. */
         synchronized void prepare(Set<Nemesis> nemeses) throws IOException {
             folder = Optional.of(Files.createTempDirectory("uitto-faults-"));
-            if (need(nemeses, Need.NAMESPACES)) {
-                attempt(Need.NAMESPACES, () -> namespaces = Optional.of(Namespaces.open(nodes)));
+            if (need(nemeses, Requirement.NAMESPACES)) {
+                attempt(Requirement.NAMESPACES, () -> namespaces = Optional.of(Namespaces.open(nodes)));
             }
-            if (need(nemeses, Need.PACKET_QUEUE) && namespaces.isPresent()) {
-                attempt(Need.PACKET_QUEUE, () -> namespaces().prepareQueues(folder()));
+            if (need(nemeses, Requirement.PACKET_QUEUE) && namespaces.isPresent()) {
+                attempt(Requirement.PACKET_QUEUE, () -> namespaces().prepareQueues(folder()));
             }
-            if (need(nemeses, Need.SYNC_LIBRARY)) {
-                attempt(Need.SYNC_LIBRARY, () -> syncs = Optional.of(SyncLibrary.compile(folder())));
+            if (need(nemeses, Requirement.SYNC_LIBRARY)) {
+                attempt(Requirement.SYNC_LIBRARY, () -> syncs = Optional.of(SyncLibrary.compile(folder())));
             }
         }
 
-        /** Gives the nodes of {@code cluster} disks of their own, if they are needed and can be had. */
+        /** Gives each node its own disk, if that is required and supported. */
         synchronized void mount(Set<Nemesis> nemeses, LocalCluster cluster) {
-            if (need(nemeses, Need.DISK_IMAGES)) {
+            if (need(nemeses, Requirement.DISK_IMAGES)) {
                 DiskImages images = new DiskImages(folder());
                 disks = Optional.of(images);
-                attempt(Need.DISK_IMAGES, () -> {
+                attempt(Requirement.DISK_IMAGES, () -> {
                     for (String node : nodes) {
                         images.mount(node, cluster.dataOf(node));
                     }
@@ -303,20 +303,20 @@ public final class Testbed implements AutoCloseable {
             }
         }
 
-        private static boolean need(Set<Nemesis> nemeses, Need need) {
-            return nemeses.stream().anyMatch(nemesis -> nemesis.needs().contains(need));
+        private static boolean need(Set<Nemesis> nemeses, Requirement need) {
+            return nemeses.stream().anyMatch(nemesis -> nemesis.requirements().contains(need));
         }
 
-        private void attempt(Need need, Attempt attempt) {
+        private void attempt(Requirement need, Attempt attempt) {
             try {
-                attempt.make();
+                attempt.run();
             } catch (Unavailable e) {
                 missing.put(need, String.valueOf(e.getMessage()));
             }
         }
 
         private interface Attempt {
-            void make() throws Unavailable;
+            void run() throws Unavailable;
         }
 
         Path folder() {
@@ -364,12 +364,12 @@ public final class Testbed implements AutoCloseable {
         public synchronized void close() {
             disks.ifPresent(DiskImages::close);
             namespaces.ifPresent(Namespaces::close);
-            folder.ifPresent(made -> {
-                deleteContents(made);
+            folder.ifPresent(directory -> {
+                deleteContents(directory);
                 try {
-                    Files.deleteIfExists(made);
+                    Files.deleteIfExists(directory);
                 } catch (IOException e) {
-                    throw new UncheckedIOException("The folder " + made + " can't be deleted", e);
+                    throw new UncheckedIOException("Cannot delete the directory " + directory, e);
                 }
             });
         }

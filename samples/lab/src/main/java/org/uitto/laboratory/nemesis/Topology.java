@@ -8,15 +8,15 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
-/** Which links between nodes are cut, decided before anybody knows who leads. Clients reach every node all the same. */
+/** A pattern of cut links, chosen before the leader is known. Clients can still reach every node. */
 public sealed interface Topology {
-    /** Packets of {@code from} don't reach {@code to}. */
+    /** A directed link whose packets are dropped. */
     record Link(String from, String to) {}
 
     /**
-     * What is cut.
+     * The links to cut.
      *
-     * @param nodes those who are cut off
+     * @param nodes the nodes that are cut off
      */
     record Links(Set<Link> cut, List<String> nodes, String description) {
         public Links {
@@ -25,7 +25,7 @@ public sealed interface Topology {
         }
     }
 
-    /** What is cut if {@code leader} leads {@code nodes}. */
+    /** Resolves the pattern for {@code nodes} and their current {@code leader}. */
     Links of(List<String> nodes, Optional<String> leader);
 
     /** {@code victims} on one side, all others on the other. */
@@ -40,12 +40,12 @@ public sealed interface Topology {
         }
     }
 
-    /** Two sides that only one node, the bridge, reaches both of (scenario B11 of partial partitions). */
-    record Bridge(long draw) implements Topology {
+    /** Two sides, and one bridge node that reaches both (scenario B11 of partial partitions). */
+    record Bridge(long seed) implements Topology {
         @Override
         public Links of(List<String> nodes, Optional<String> leader) {
             List<String> shuffled = new ArrayList<>(nodes);
-            Collections.shuffle(shuffled, new Random(draw));
+            Collections.shuffle(shuffled, new Random(seed));
             int half = nodes.size() / 2;
             List<String> left = shuffled.subList(1, 1 + half);
             List<String> right = shuffled.subList(1 + half, nodes.size());
@@ -53,11 +53,12 @@ public sealed interface Topology {
                     both(left, right),
                     shuffled.subList(1, nodes.size()),
                     Fault.named(left, leader) + " and " + Fault.named(right, leader)
-                            + " reach each other no more, but both " + Fault.named(shuffled.subList(0, 1), leader));
+                            + " cannot reach each other, but both reach "
+                            + Fault.named(shuffled.subList(0, 1), leader));
         }
     }
 
-    /** What {@code victims} send is lost, or else what is sent to them. */
+    /** Drops either the outgoing or the incoming packets of {@code victims}. */
     record OneWay(Victims victims, boolean outgoing) implements Topology {
         @Override
         public Links of(List<String> nodes, Optional<String> leader) {
@@ -70,12 +71,12 @@ public sealed interface Topology {
                 }
             }
             String who = Fault.named(side, leader);
-            String what = outgoing ? "what " + who + " sends to other nodes" : "what other nodes send to " + who;
+            String what = outgoing ? "traffic from " + who + " to other nodes" : "traffic from other nodes to " + who;
             return new Links(cut, side, what + " is lost");
         }
     }
 
-    /** All links between the two sides, both ways. */
+    /** Returns all links between the two sides, in both directions. */
     private static Set<Link> both(List<String> side, List<String> other) {
         Set<Link> links = new LinkedHashSet<>();
         for (String one : side) {

@@ -1,6 +1,6 @@
 package org.uitto.laboratory.nemesis;
 
-/** This machine can't do what a fault takes. The message says what is missing, and what would help. */
+/** Signals that this machine does not support a fault. The message names what is missing and the remedy. */
 public final class Unavailable extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -7,32 +7,32 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Who is to suffer, decided before anybody knows who leads.
+ * The targets of a fault, chosen before the leader is known.
  *
- * @param who by their part
- * @param draw decides between those who could be meant
+ * @param role selects them by role
+ * @param seed chooses among the matching nodes
  */
-public record Victims(Who who, long draw) {
-    /** The parts that nodes can have. */
-    public enum Who {
-        /** Whoever leads; anyone if nobody does. */
+public record Victims(Selector role, long seed) {
+    /** The ways to select targets. */
+    public enum Selector {
+        /** The leader; a random node if there is none. */
         LEADER,
-        /** One that does not lead. */
+        /** One node other than the leader. */
         FOLLOWER,
-        /** As many as a cluster can spare. */
+        /** The largest minority. */
         MINORITY,
-        /** One more than a cluster can spare. */
+        /** The smallest majority. */
         MAJORITY,
-        /** All. */
+        /** All nodes. */
         ALL
     }
 
-    /** The nodes that are meant, in a drawn order, if {@code leader} leads {@code nodes}. */
+    /** Returns the targets among {@code nodes}, in random order, given the current {@code leader}. */
     List<String> among(List<String> nodes, Optional<String> leader) {
         List<String> shuffled = new ArrayList<>(nodes);
-        Collections.shuffle(shuffled, new Random(draw));
+        Collections.shuffle(shuffled, new Random(seed));
         int spare = (nodes.size() - 1) / 2;
-        return switch (who) {
+        return switch (role) {
             case LEADER -> List.of(leader.orElse(shuffled.get(0)));
             case FOLLOWER ->
                 shuffled.stream()

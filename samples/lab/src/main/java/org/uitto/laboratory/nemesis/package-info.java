@@ -1,7 +1,7 @@
 /**
- * Faults for real node processes: what is done to which node, when, and for how long, is drawn from a seed ({@link
- * org.uitto.laboratory.nemesis.Schedule}); the {@link org.uitto.laboratory.nemesis.Testbed} does it, with signals, network
- * namespaces, disk images and a preloaded library, and undoes it.
+ * Fault injection for real node processes. A {@link org.uitto.laboratory.nemesis.Schedule} generates the faults, their
+ * targets and their timing from a seed; the {@link org.uitto.laboratory.nemesis.Testbed} injects and undoes them with
+ * signals, network namespaces, disk images and a preloaded library.
  */
 @NullMarked
 package org.uitto.laboratory.nemesis;

@@ -5,26 +5,26 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.uitto.laboratory.queue.Connection.Refusal;
+import org.uitto.laboratory.queue.Connection.ErrorReply;
 
-/** A client that finds the leader by what nodes say, as clients of a Redis Cluster do. Used by one thread. */
+/** A client that finds the leader by following redirections, as Redis Cluster clients do. Used by one thread. */
 final class ClusterClient implements AutoCloseable {
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(10);
-    private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(20);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
     private final List<String> nodes;
     private int next;
     private @Nullable Connection connection;
 
-    /** @param nodes where they serve clients, as {@code host:port} */
+    /** @param nodes the client addresses, as {@code host:port} */
     ClusterClient(List<String> nodes) {
         this.nodes = List.copyOf(nodes);
     }
 
     /**
-     * Asks until somebody takes the command.
+     * Retries the command until a node accepts it.
      *
-     * @throws IOException if nobody can tell whether it has had an effect
+     * @throws IOException if the outcome is unknown
      */
     Object call(String... command) throws IOException, InterruptedException {
         while (true) {
@@ -39,12 +39,12 @@ final class ClusterClient implements AutoCloseable {
                 disconnect();
                 throw e;
             }
-            if (!(reply instanceof Refusal refusal)) {
+            if (!(reply instanceof ErrorReply refusal)) {
                 return reply;
             } else if (refusal.movedTo().isPresent()) {
                 disconnect();
                 connect(refusal.movedTo().get());
-            } else if (refusal.isPassing()) {
+            } else if (refusal.isTransient()) {
                 disconnect();
                 pause();
             } else {
@@ -55,15 +55,15 @@ final class ClusterClient implements AutoCloseable {
 
     private @Nullable Connection connect(String address) throws InterruptedException {
         try {
-            connection = new Connection(address, ANSWER_WITHIN);
-        } catch (IOException e) { // It's dead, or not up yet.
+            connection = new Connection(address, REPLY_TIMEOUT);
+        } catch (IOException e) { // The node is down or still starting.
             pause();
         }
         return connection;
     }
 
     private static void pause() throws InterruptedException {
-        TimeUnit.NANOSECONDS.sleep(ASK_AGAIN_AFTER.toNanos());
+        TimeUnit.NANOSECONDS.sleep(RETRY_DELAY.toNanos());
     }
 
     private void disconnect() {

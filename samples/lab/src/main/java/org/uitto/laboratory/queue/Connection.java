@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A client's connection to one node, which speaks Redis' protocol as it has always been (RESP2). Used by one thread. */
+/** A minimal RESP2 client connection to one node. Used by one thread. */
 public final class Connection implements AutoCloseable {
     private final Socket socket = new Socket();
     private final InputStream input;
@@ -36,9 +36,10 @@ public final class Connection implements AutoCloseable {
     }
 
     /**
-     * Gives the reply: a text, a number, a list of replies, {@link Nothing}, or a {@link Refusal}.
+     * Sends a command and returns the reply: a string, a number, a list of replies, {@link Nothing}, or an
+     * {@link ErrorReply}.
      *
-     * @throws IOException if there is none: nobody can tell whether the command has had an effect
+     * @throws IOException if there is no reply, in which case the outcome is unknown
      */
     public Object call(List<String> words) throws IOException {
         StringBuilder command = new StringBuilder("*" + words.size() + "\r\n");
@@ -53,20 +54,20 @@ public final class Connection implements AutoCloseable {
         return read();
     }
 
-    /** There is none of what was asked for. */
+    /** The null reply. */
     public enum Nothing {
         NOTHING
     }
 
-    /** An error that the node has answered: the command has had no effect. */
-    public record Refusal(String text) {
-        /** Where to ask instead, as {@code host:port}, if it says so. */
+    /** An error reply; the command had no effect. */
+    public record ErrorReply(String text) {
+        /** Returns the {@code host:port} of a {@code MOVED} redirection. */
         public Optional<String> movedTo() {
             return text.startsWith("MOVED ") ? Optional.of(text.split(" ", 3)[2]) : Optional.empty();
         }
 
-        /** Whether it has to do with how the nodes are at the moment, not with the command. */
-        public boolean isPassing() {
+        /** Returns whether the error is caused by the current state of the cluster, not by the command. */
+        public boolean isTransient() {
             return text.matches("(MOVED|CLUSTERDOWN|TRYAGAIN|UNBLOCKED) .*");
         }
     }
@@ -76,11 +77,11 @@ public final class Connection implements AutoCloseable {
         String line = line();
         return switch (type) {
             case '+' -> line;
-            case '-' -> new Refusal(line);
+            case '-' -> new ErrorReply(line);
             case ':' -> Long.parseLong(line);
             case '$' -> text(Integer.parseInt(line));
             case '*' -> list(Integer.parseInt(line));
-            default -> throw new EOFException("The connection has ended");
+            default -> throw new EOFException("The connection was closed");
         };
     }
 
@@ -88,7 +89,7 @@ public final class Connection implements AutoCloseable {
         StringBuilder line = new StringBuilder();
         for (int next = input.read(); next != '\r'; next = input.read()) {
             if (next < 0) {
-                throw new EOFException("The connection has ended");
+                throw new EOFException("The connection was closed");
             }
             line.append((char) next);
         }

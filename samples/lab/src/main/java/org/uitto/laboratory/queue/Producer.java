@@ -5,39 +5,39 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.uitto.laboratory.queue.QueueChecker.JobId;
 
-/** Adds one job after another until it is interrupted. */
+/** Adds jobs until it is interrupted. */
 final class Producer implements Runnable {
-    /** As many entries as are kept: many more than workers ever leave undone. */
-    private static final String KEPT = "100000";
+    /** The stream's maximum length, far more than the workers' backlog. */
+    private static final String MAX_LENGTH = "100000";
 
-    private final ClusterClient access;
+    private final ClusterClient client;
     private final Duration pause;
-    private final QueueChecker witness;
+    private final QueueChecker checker;
 
-    Producer(ClusterClient access, Duration pause, QueueChecker witness) {
-        this.access = access;
+    Producer(ClusterClient client, Duration pause, QueueChecker checker) {
+        this.client = client;
         this.pause = pause;
-        this.witness = witness;
+        this.checker = checker;
     }
 
     @Override
     public void run() {
-        try (access) {
+        try (client) {
             for (int job = 0; ; job++) {
-                JobId before = witness.lastAdded();
+                JobId before = checker.lastAdded();
                 try {
-                    Object id = access.call(
-                            "XADD", QueueClients.STREAM, "MAXLEN", "~", KEPT, "*", "job", Integer.toString(job));
-                    witness.added(JobId.of(id), before);
+                    Object id = client.call(
+                            "XADD", QueueClients.STREAM, "MAXLEN", "~", MAX_LENGTH, "*", "job", Integer.toString(job));
+                    checker.added(JobId.of(id), before);
                 } catch (IOException e) {
-                    witness.addedPerhaps();
+                    checker.addedWithUnknownOutcome();
                 }
                 TimeUnit.NANOSECONDS.sleep(pause.toNanos());
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // It ends.
+            Thread.currentThread().interrupt(); // The run is over.
         } catch (RuntimeException e) {
-            witness.failed(e);
+            checker.failed(e);
         }
     }
 }

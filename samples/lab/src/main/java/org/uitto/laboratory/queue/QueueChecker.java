@@ -15,9 +15,9 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** What producers and workers have been told, and whether it goes together. Thread-safe. */
+/** Checks the replies that producers and workers receive for consistency. Thread-safe. */
 final class QueueChecker {
-    /** The id of an entry; those of one stream are in order. */
+    /** The id of a stream entry; ids are ordered. */
     record JobId(long millis, long number) implements Comparable<JobId> {
         static final JobId NONE = new JobId(0, 0);
         private static final Comparator<JobId> ORDER =
@@ -40,58 +40,58 @@ final class QueueChecker {
     }
 
     private final NavigableSet<JobId> added = new ConcurrentSkipListSet<>();
-    private final Set<JobId> given = ConcurrentHashMap.newKeySet();
+    private final Set<JobId> delivered = ConcurrentHashMap.newKeySet();
     private final Map<JobId, Long> acknowledgedAtNanos = new ConcurrentHashMap<>();
     private final AtomicReference<JobId> lastAdded = new AtomicReference<>(JobId.NONE);
-    private final AtomicReference<JobId> lastGiven = new AtomicReference<>(JobId.NONE);
+    private final AtomicReference<JobId> lastDelivered = new AtomicReference<>(JobId.NONE);
     private final AtomicLong unknown = new AtomicLong();
     private final AtomicLong repeated = new AtomicLong();
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
 
-    /** The latest entry that a producer has been told of. Whatever is added after this was asked comes behind it. */
+    /** Returns the highest id acknowledged to a producer. Any entry sent after this call must get a higher id. */
     JobId lastAdded() {
         return requireNonNull(lastAdded.get());
     }
 
-    /** @param before what {@link #lastAdded} said when the entry was sent */
+    /** @param before the value of {@link #lastAdded} when the entry was sent */
     void added(JobId id, JobId before) {
         if (id.compareTo(before) <= 0) {
-            violations.add("entry " + id + " was added after " + before + " and is before it");
+            violations.add("entry " + id + " was added after " + before + " but does not have a higher id");
         }
         added.add(id);
         lastAdded.accumulateAndGet(id, (one, other) -> one.compareTo(other) < 0 ? other : one);
     }
 
-    /** An entry was sent, and nobody can tell whether it was added. */
-    void addedPerhaps() {
+    /** Records an addition with an unknown outcome. */
+    void addedWithUnknownOutcome() {
         unknown.incrementAndGet();
     }
 
-    /** The latest entry that a worker was given as a new one. */
-    JobId lastGiven() {
-        return requireNonNull(lastGiven.get());
+    /** Returns the highest id delivered to a worker as a new entry. */
+    JobId lastDelivered() {
+        return requireNonNull(lastDelivered.get());
     }
 
     /**
-     * A worker was given an entry that nobody had before.
+     * Records the first delivery of an entry.
      *
-     * @param before what {@link #lastGiven} said when it asked
+     * @param before the value of {@link #lastDelivered} when the worker sent its request
      */
-    void given(JobId id, JobId before) {
-        if (!given.add(id)) {
-            violations.add("entry " + id + " was given to a second worker as a new one");
+    void delivered(JobId id, JobId before) {
+        if (!delivered.add(id)) {
+            violations.add("entry " + id + " was delivered as new to a second worker");
         } else if (id.compareTo(before) <= 0) {
-            violations.add("entry " + id + " was given after " + before + " and is before it");
+            violations.add("entry " + id + " was delivered after " + before + " but does not have a higher id");
         }
-        lastGiven.accumulateAndGet(id, (one, other) -> one.compareTo(other) < 0 ? other : one);
+        lastDelivered.accumulateAndGet(id, (one, other) -> one.compareTo(other) < 0 ? other : one);
     }
 
-    /** A worker was given an entry that it, or somebody else, has had already. */
-    void givenAgain(JobId id, long askedAtNanos) {
+    /** Records a redelivery. */
+    void redelivered(JobId id, long requestedAtNanos) {
         repeated.incrementAndGet();
         Long acknowledged = acknowledgedAtNanos.get(id);
-        if (acknowledged != null && acknowledged - askedAtNanos < 0) {
-            violations.add("entry " + id + " was given again after its acknowledgement was answered");
+        if (acknowledged != null && acknowledged - requestedAtNanos < 0) {
+            violations.add("entry " + id + " was redelivered after its XACK had succeeded");
         }
     }
 
@@ -99,25 +99,25 @@ final class QueueChecker {
         acknowledgedAtNanos.putIfAbsent(id, System.nanoTime());
     }
 
-    /** How many entries have been acknowledged. */
+    /** Returns the number of acknowledged entries. */
     long done() {
         return acknowledgedAtNanos.size();
     }
 
-    /** Whether every entry that a producer was told of has been acknowledged by a worker. */
+    /** Returns whether workers have acknowledged every entry that was acknowledged to a producer. */
     boolean isComplete() {
         return acknowledgedAtNanos.keySet().containsAll(added);
     }
 
-    /** A client has ended before its time. */
+    /** Records that a client has failed unexpectedly. */
     void failed(RuntimeException failure) {
         violations.add("a client has failed: " + failure);
     }
 
     /**
-     * What should not be; nothing if all is well.
+     * Returns the violations found.
      *
-     * @param isOver whether everybody has ended: then all jobs must be done
+     * @param isOver whether all clients have stopped, in which case all jobs must be done
      */
     List<String> violations(boolean isOver) {
         List<String> all = new ArrayList<>(violations);

@@ -7,66 +7,66 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** Producers and workers of one stream, each in a thread of its own, and what they have seen. */
+/** The producers and workers of one stream, each on its own thread, and their checker. */
 public final class QueueClients implements AutoCloseable {
     static final String STREAM = "jobs";
     static final String GROUP = "workers";
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final long LOOK_EVERY_MILLIS = 25;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final long POLL_MILLIS = 25;
 
     private final List<String> nodes;
-    private final QueueChecker witness = new QueueChecker();
+    private final QueueChecker checker = new QueueChecker();
     private final ExecutorService producers = Executors.newCachedThreadPool();
     private final ExecutorService workers = Executors.newCachedThreadPool();
 
-    /** @param nodes where they serve clients, as {@code host:port} */
+    /** @param nodes the client addresses, as {@code host:port} */
     public QueueClients(List<String> nodes) {
         this.nodes = List.copyOf(nodes);
     }
 
     /**
-     * Makes the stream, and begins.
+     * Creates the stream and starts the clients.
      *
-     * @param pause of each producer between two jobs
+     * @param pause each producer's delay between jobs
      */
     public void start(int producerCount, Duration pause, int workerCount) throws IOException, InterruptedException {
-        try (ClusterClient access = new ClusterClient(nodes)) {
-            access.call("XGROUP", "CREATE", STREAM, GROUP, "0", "MKSTREAM");
+        try (ClusterClient client = new ClusterClient(nodes)) {
+            client.call("XGROUP", "CREATE", STREAM, GROUP, "0", "MKSTREAM");
         }
         for (int i = 0; i < producerCount; i++) {
-            producers.execute(new Producer(new ClusterClient(nodes), pause, witness));
+            producers.execute(new Producer(new ClusterClient(nodes), pause, checker));
         }
         for (int i = 0; i < workerCount; i++) {
-            workers.execute(new Worker(i, new ClusterClient(nodes), witness));
+            workers.execute(new Worker(i, new ClusterClient(nodes), checker));
         }
     }
 
-    QueueChecker witness() {
-        return witness;
+    QueueChecker checker() {
+        return checker;
     }
 
-    /** Adds no more, and gives the workers time to do the rest. Gives what should not be; nothing if all is well. */
+    /** Stops the producers, lets the workers finish, and returns the violations found. */
     public List<String> finish() throws InterruptedException {
-        end(producers);
+        stop(producers);
         long startNanos = System.nanoTime();
-        while (!witness.isComplete() && System.nanoTime() - startNanos < PATIENCE.toNanos()) {
-            TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
+        while (!checker.isComplete() && System.nanoTime() - startNanos < TIMEOUT.toNanos()) {
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
-        end(workers);
-        return witness.violations(true);
+        stop(workers);
+        return checker.violations(true);
     }
 
-    private static void end(ExecutorService threads) throws InterruptedException {
+    private static void stop(ExecutorService threads) throws InterruptedException {
         threads.shutdownNow();
-        if (!threads.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-            throw new IllegalStateException("A client does not end");
+        if (!threads.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+            throw new IllegalStateException("A client did not stop in time");
         }
     }
 
-    /** How many jobs were added and done. */
+    /** Returns the numbers of added and completed jobs, as text. */
     public String counts() {
-        return witness.toString();
+        return checker.toString();
     }
 
     @Override

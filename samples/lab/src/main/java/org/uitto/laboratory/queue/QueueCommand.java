@@ -11,14 +11,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code queue}: a queue by Redis' protocol, whose leaders are killed. */
+/** {@code queue}: runs a job queue over the Redis protocol while leaders are killed. */
 @Command(
         name = "queue",
-        description =
-                "Starts three nodes that serve Redis' clients, each in a process of its own. Producers add jobs to a stream"
-                        + " (XADD), and the workers of a group do them (XREADGROUP, XACK), while one leader after another is killed."
-                        + " Ends with a verdict: no job that was acknowledged to its producer may be lost, none given again after its"
-                        + " acknowledgement by a worker was answered, and all must be given in their order.")
+        description = "Starts three Redis-compatible nodes, each in its own process. Producers add jobs to a stream"
+                + " (XADD), and the workers of a consumer group process them (XREADGROUP, XACK), while leaders are killed repeatedly."
+                + " Ends with a verdict: no acknowledged job may be lost, none may be redelivered after a"
+                + " successful XACK, and all must be delivered in order.")
 public final class QueueCommand implements Callable<Integer> {
     private static final int SHOWN = 20;
 
@@ -29,7 +28,7 @@ public final class QueueCommand implements Callable<Integer> {
             names = "--kills",
             defaultValue = "20",
             paramLabel = "N",
-            description = "How many. Default: ${DEFAULT-VALUE}.")
+            description = "The number of leader kills. Default: ${DEFAULT-VALUE}.")
     private int kills = 20;
 
     @Option(names = "--producers", defaultValue = "2", paramLabel = "N", description = "Default: ${DEFAULT-VALUE}.")

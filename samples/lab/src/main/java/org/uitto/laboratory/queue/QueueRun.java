@@ -14,29 +14,29 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
-import org.uitto.laboratory.queue.Connection.Refusal;
+import org.uitto.laboratory.queue.Connection.ErrorReply;
 
 /** One run of the queue command: kills leaders under producers and workers. Used by one thread. */
 final class QueueRun implements AutoCloseable {
-    /** What is asked for. */
+    /** The parameters of a run. */
     record Plan(int kills, int producers, int workers) {}
 
     /**
-     * What came of it.
+     * The result of a run.
      *
-     * @param violations what should not be; none if all is well
-     * @param failovers from each kill until something new was added, the shortest first
+     * @param violations the violated properties; empty on success
+     * @param failovers the times from each kill to the next successful addition, shortest first
      */
-    record Outcome(List<String> violations, QueueChecker witness, List<Duration> failovers) {
+    record Outcome(List<String> violations, QueueChecker checker, List<Duration> failovers) {
         boolean isOk() {
             return violations.isEmpty();
         }
 
-        /** One line for people and scripts. */
+        /** Returns the verdict line, for people and scripts. */
         @Override
         public String toString() {
             int count = failovers.size();
-            return "verdict: " + (isOk() ? "ok" : "VIOLATED") + " kills=" + count + " " + witness
+            return "verdict: " + (isOk() ? "ok" : "VIOLATED") + " kills=" + count + " " + checker
                     + " failover-p50-ms="
                     + (count == 0 ? 0 : failovers.get(count / 2).toMillis())
                     + " failover-max-ms="
@@ -44,11 +44,11 @@ final class QueueRun implements AutoCloseable {
         }
     }
 
-    private static final Duration BETWEEN_JOBS = Duration.ofMillis(2);
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(2);
-    private static final long LOOK_EVERY_MILLIS = 25;
-    private static final int SAY_EVERY = 10;
+    private static final Duration JOB_INTERVAL = Duration.ofMillis(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
+    private static final long POLL_MILLIS = 25;
+    private static final int KILLS_PER_REPORT = 10;
 
     private final Plan plan;
     private final Consumer<String> out;
@@ -67,45 +67,45 @@ final class QueueRun implements AutoCloseable {
         this.out = out;
     }
 
-    /** @throws TimeoutException if the queue stands still */
+    /** @throws TimeoutException if the queue stalls */
     Outcome run() throws InterruptedException, IOException, TimeoutException {
         cluster.startAll();
-        await("the nodes did not find a leader", () -> leader().isPresent());
+        await("the nodes did not elect a leader", () -> leader().isPresent());
         List<Duration> failovers = new ArrayList<>();
         try (QueueClients clients =
                 new QueueClients(cluster.nodes().stream().map(cluster::redis).toList())) {
-            QueueChecker witness = clients.witness();
-            clients.start(plan.producers(), BETWEEN_JOBS, plan.workers());
-            for (int i = 1; i <= plan.kills() && witness.violations(false).isEmpty(); i++) {
-                failovers.add(kill(witness));
-                if (i % SAY_EVERY == 0) {
-                    out.accept(i + " kills: " + witness);
+            QueueChecker checker = clients.checker();
+            clients.start(plan.producers(), JOB_INTERVAL, plan.workers());
+            for (int i = 1; i <= plan.kills() && checker.violations(false).isEmpty(); i++) {
+                failovers.add(kill(checker));
+                if (i % KILLS_PER_REPORT == 0) {
+                    out.accept(i + " kills: " + checker);
                 }
             }
             Collections.sort(failovers);
-            return new Outcome(clients.finish(), witness, failovers);
+            return new Outcome(clients.finish(), checker, failovers);
         } catch (TimeoutException e) {
             out.accept(cluster.lastOutput());
             throw e;
         }
     }
 
-    /** Kills the leader, and brings it back when the others go on. Gives how long that took. */
-    private Duration kill(QueueChecker witness) throws InterruptedException, TimeoutException {
-        await("the nodes did not find a leader", () -> leader().isPresent());
+    /** Kills the leader, restarts it after the failover, and returns the failover time. */
+    private Duration kill(QueueChecker checker) throws InterruptedException, TimeoutException {
+        await("the nodes did not elect a leader", () -> leader().isPresent());
         String leader = leader().orElse(cluster.nodes().get(0));
         cluster.kill(leader);
         long killedAtNanos = System.nanoTime();
-        QueueChecker.JobId last = witness.lastAdded();
-        long done = witness.done();
-        await("nothing was added after a kill", () -> witness.lastAdded().compareTo(last) > 0);
+        QueueChecker.JobId last = checker.lastAdded();
+        long done = checker.done();
+        await("nothing was added after a kill", () -> checker.lastAdded().compareTo(last) > 0);
         Duration took = Duration.ofNanos(System.nanoTime() - killedAtNanos);
         cluster.start(leader);
-        await("nothing was done after a kill", () -> witness.done() > done);
+        await("no job was completed after a kill", () -> checker.done() > done);
         return took;
     }
 
-    /** Who leads, if all nodes are there and know it. */
+    /** Returns the leader, if all nodes are up and exactly one reports being the master. */
     private Optional<String> leader() {
         Map<String, List<String>> roles = cluster.nodes().stream().collect(Collectors.groupingBy(this::roleOf));
         List<String> leaders = roles.getOrDefault("master", List.of());
@@ -115,24 +115,24 @@ final class QueueRun implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** What {@code node} says it is; nothing if it does not answer. */
+    /** Returns the role that {@code node} reports; empty if it does not reply. */
     private String roleOf(String node) {
-        try (Connection connection = new Connection(cluster.redis(node), ANSWER_WITHIN)) {
+        try (Connection connection = new Connection(cluster.redis(node), REPLY_TIMEOUT)) {
             Object role = connection.call(List.of("ROLE"));
-            return role instanceof Refusal ? "" : ((List<?>) role).get(0).toString();
+            return role instanceof ErrorReply ? "" : ((List<?>) role).get(0).toString();
         } catch (IOException e) {
             return "";
         }
     }
 
-    private static void await(String otherwise, BooleanSupplier condition)
+    private static void await(String failureMessage, BooleanSupplier condition)
             throws InterruptedException, TimeoutException {
         long startNanos = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - startNanos > PATIENCE.toNanos()) {
-                throw new TimeoutException(otherwise + ", within " + PATIENCE.toMinutes() + " minutes");
+            if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
+                throw new TimeoutException(failureMessage + ", within " + TIMEOUT.toMinutes() + " minutes");
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
 

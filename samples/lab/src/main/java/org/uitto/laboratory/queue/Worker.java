@@ -8,35 +8,36 @@ import java.util.Random;
 import org.uitto.laboratory.queue.QueueChecker.JobId;
 
 /**
- * Does jobs until it is interrupted, as a worker of a group should: after a lost connection it first asks for what it has been given and
- * has not acknowledged, and now and then it takes over what others leave lying about. Some of its own it forgets.
+ * Processes jobs until it is interrupted, as a well-behaved consumer does: after a lost connection it first rereads its
+ * pending entries, and periodically it claims entries that others have left idle. It deliberately fails to acknowledge
+ * a few of its own.
  */
 final class Worker implements Runnable {
     private static final String NEW = ">";
-    private static final int FORGETS_ONE_OF = 200;
-    private static final int LOOKS_AROUND_EVERY = 50;
-    private static final String LEFT_FOR_MILLIS = "2000";
+    private static final int SKIP_ACK_ONE_IN = 200;
+    private static final int ROUNDS_PER_CLAIM = 50;
+    private static final String MIN_IDLE_MILLIS = "2000";
 
     private final String name;
-    private final ClusterClient access;
-    private final QueueChecker witness;
+    private final ClusterClient client;
+    private final QueueChecker checker;
     private final Random random;
 
-    Worker(int number, ClusterClient access, QueueChecker witness) {
+    Worker(int number, ClusterClient client, QueueChecker checker) {
         this.name = "worker-" + number;
-        this.access = access;
-        this.witness = witness;
+        this.client = client;
+        this.checker = checker;
         this.random = new Random(number);
     }
 
     @Override
     public void run() {
         boolean isResuming = true;
-        try (access) {
+        try (client) {
             for (int round = 1; !Thread.currentThread().isInterrupted(); round++) {
                 try {
-                    if (round % LOOKS_AROUND_EVERY == 0) {
-                        takeOver();
+                    if (round % ROUNDS_PER_CLAIM == 0) {
+                        claimIdle();
                     }
                     boolean hasFound = work(isResuming);
                     isResuming = isResuming && hasFound;
@@ -45,17 +46,17 @@ final class Worker implements Runnable {
                 }
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // It ends.
+            Thread.currentThread().interrupt(); // The run is over.
         } catch (RuntimeException e) {
-            witness.failed(e);
+            checker.failed(e);
         }
     }
 
-    /** Whether there was something to do. */
+    /** Reads and acknowledges one batch; returns whether it had any jobs. */
     private boolean work(boolean isResuming) throws IOException, InterruptedException {
-        JobId before = witness.lastGiven();
-        long askedAtNanos = System.nanoTime();
-        Object reply = access.call(
+        JobId before = checker.lastDelivered();
+        long requestedAtNanos = System.nanoTime();
+        Object reply = client.call(
                 "XREADGROUP",
                 "GROUP",
                 QueueClients.GROUP,
@@ -70,20 +71,20 @@ final class Worker implements Runnable {
         List<JobId> jobs = reply instanceof List<?> streams ? idsOf(((List<?>) streams.get(0)).get(1)) : List.of();
         for (JobId job : jobs) {
             if (isResuming) {
-                witness.givenAgain(job, askedAtNanos);
+                checker.redelivered(job, requestedAtNanos);
             } else {
-                witness.given(job, before);
+                checker.delivered(job, before);
             }
         }
         acknowledge(jobs, !isResuming);
         return !jobs.isEmpty();
     }
 
-    private void takeOver() throws IOException, InterruptedException {
-        long askedAtNanos = System.nanoTime();
-        Object reply = access.call("XAUTOCLAIM", QueueClients.STREAM, QueueClients.GROUP, name, LEFT_FOR_MILLIS, "0");
+    private void claimIdle() throws IOException, InterruptedException {
+        long requestedAtNanos = System.nanoTime();
+        Object reply = client.call("XAUTOCLAIM", QueueClients.STREAM, QueueClients.GROUP, name, MIN_IDLE_MILLIS, "0");
         List<JobId> jobs = idsOf(((List<?>) reply).get(1));
-        jobs.forEach(job -> witness.givenAgain(job, askedAtNanos));
+        jobs.forEach(job -> checker.redelivered(job, requestedAtNanos));
         acknowledge(jobs, false);
     }
 
@@ -92,25 +93,25 @@ final class Worker implements Runnable {
                 .stream().map(entry -> JobId.of(((List<?>) entry).get(0))).toList();
     }
 
-    private void acknowledge(List<JobId> jobs, boolean mayForget) throws InterruptedException {
+    private void acknowledge(List<JobId> jobs, boolean maySkip) throws InterruptedException {
         List<JobId> done = jobs.stream()
-                .filter(job -> !mayForget || random.nextInt(FORGETS_ONE_OF) > 0)
+                .filter(job -> !maySkip || random.nextInt(SKIP_ACK_ONE_IN) > 0)
                 .toList();
         if (!done.isEmpty()) {
             List<String> command = new ArrayList<>(Arrays.asList("XACK", QueueClients.STREAM, QueueClients.GROUP));
             done.forEach(job -> command.add(job.toString()));
-            boolean isAnswered = false;
-            while (!isAnswered) {
-                isAnswered = say(command); // It does no harm to say it twice.
+            boolean hasReply = false;
+            while (!hasReply) {
+                hasReply = trySend(command); // XACK is idempotent.
             }
-            done.forEach(witness::acknowledged);
+            done.forEach(checker::acknowledged);
         }
     }
 
-    /** Whether there was an answer. */
-    private boolean say(List<String> command) throws InterruptedException {
+    /** Sends a command; returns whether it got a reply. */
+    private boolean trySend(List<String> command) throws InterruptedException {
         try {
-            access.call(command.toArray(String[]::new));
+            client.call(command.toArray(String[]::new));
             return true;
         } catch (IOException e) {
             return false;

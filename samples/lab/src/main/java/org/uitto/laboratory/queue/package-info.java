@@ -1,6 +1,6 @@
 /**
- * A queue of jobs under kills: {@link org.uitto.laboratory.queue.QueueCommand} has producers and workers use a stream by Redis' protocol while
- * leaders die, and judges what they have seen.
+ * A job queue under leader kills: {@link org.uitto.laboratory.queue.QueueCommand} runs producers and workers on a Redis
+ * stream, and checks their observations.
  */
 @NullMarked
 package org.uitto.laboratory.queue;

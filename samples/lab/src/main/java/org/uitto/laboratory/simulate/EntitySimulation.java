@@ -25,33 +25,33 @@ import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.SequentialModel;
 import org.uitto.testkit.SequentialSemantics;
 
-/** A few diaries on simulated nodes, under all faults, while their replicas move. */
+/** Simulates a few test entities under all faults, while their replicas move. */
 final class EntitySimulation {
     private static final List<String> IDS = List.of("anna", "bert", "cleo");
 
-    /** So many that none is drawn twice. */
+    /** Large enough that no number is generated twice. */
     private static final long NUMBERS = 999_999_999_999L;
 
     private static final long LAST_REMINDER_MILLIS = 9_000;
-    private static final int PATIENCE_SECONDS = 120;
+    private static final int TIMEOUT_SECONDS = 120;
 
     private EntitySimulation() {}
 
-    /** @param made what each diary is */
-    static ReplicatedTestKit<EntityCommand<Command>, EntityEvent, Entities> kit(Supplier<TestEntity> made) {
+    /** @param factory creates each entity's behavior */
+    static ReplicatedTestKit<EntityCommand<Command>, EntityEvent, Entities> kit(Supplier<TestEntity> factory) {
         return ReplicatedTestKit.in(
                         "diaries",
-                        system ->
-                                Entity.of(TestEntity.KEY, context -> made.get()).together(system))
+                        system -> Entity.of(TestEntity.KEY, context -> factory.get())
+                                .together(system))
                 .config(TestEntity.REGISTRATIONS)
                 .clients(4)
-                .commands(12, EntitySimulation::drawn)
+                .commands(12, EntitySimulation::randomCommand)
                 .faults(Faults.random().and(Faults.Kind.MOVE))
                 .afterwards(EntitySimulation::awaitReminders)
                 .withoutExamination();
     }
 
-    private static EntityCommand<Command> drawn(SeededRandom random, ActorRef<Object> replyTo) {
+    private static EntityCommand<Command> randomCommand(SeededRandom random, ActorRef<Object> replyTo) {
         String id = IDS.get(random.below(IDS.size()));
         long remindAtMillis = random.chance(0.6) ? random.between(1, LAST_REMINDER_MILLIS) : 0;
         return new ShardingEnvelope<>(
@@ -64,8 +64,8 @@ final class EntitySimulation {
     private static void awaitReminders(ScriptedRun<EntityCommand<Command>> run) {
         for (String id : IDS) {
             for (int seconds = 0; !isFinished(run, id); seconds++) {
-                if (seconds == PATIENCE_SECONDS) {
-                    throw new AssertionError("A timer of " + id + " does not ring");
+                if (seconds == TIMEOUT_SECONDS) {
+                    throw new AssertionError("A timer of " + id + " did not fire");
                 }
                 run.runFor(Duration.ofSeconds(1));
             }
@@ -78,12 +78,14 @@ final class EntitySimulation {
         return !asked.hasFailed();
     }
 
-    /** What clients have to see: each diary by itself, and nothing of its reminders. */
+    /**
+     * Returns the sequential specification that clients must observe: independent entities, with invisible reminders.
+     */
     static SequentialSemantics<EntityCommand<Command>> semantics() {
-        return Models.of(new Numbers());
+        return Models.of(new NumberListModel());
     }
 
-    private static final class Numbers implements SequentialModel<List<Long>, EntityCommand<Command>, Object> {
+    private static final class NumberListModel implements SequentialModel<List<Long>, EntityCommand<Command>, Object> {
         @Override
         public List<Long> initial() {
             return List.of();
@@ -91,17 +93,18 @@ final class EntitySimulation {
 
         @Override
         public Step<List<Long>, Object> apply(List<Long> numbers, EntityCommand<Command> command) {
-            Command told = told(command);
-            if (told instanceof Write write) {
+            Command message = message(command);
+            if (message instanceof Write write) {
                 List<Long> more = new ArrayList<>(numbers);
                 more.add(write.number());
                 return new Step<>(List.copyOf(more), new Contents(more));
             }
             return new Step<>(
-                    told instanceof Tear ? List.of() : numbers, told instanceof Finish ? true : new Contents(numbers));
+                    message instanceof Tear ? List.of() : numbers,
+                    message instanceof Finish ? true : new Contents(numbers));
         }
 
-        private static Command told(EntityCommand<Command> command) {
+        private static Command message(EntityCommand<Command> command) {
             return ((ShardingEnvelope<Command>) command).message();
         }
 
@@ -112,7 +115,7 @@ final class EntitySimulation {
 
         @Override
         public boolean isRead(EntityCommand<Command> command) {
-            return told(command) instanceof Read || told(command) instanceof Finish;
+            return message(command) instanceof Read || message(command) instanceof Finish;
         }
     }
 }

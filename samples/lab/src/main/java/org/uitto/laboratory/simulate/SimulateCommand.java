@@ -31,18 +31,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code simulate}: searches seeds of the simulation for one that breaks a promise of Raft, or of entities. */
+/** {@code simulate}: searches for a seed whose simulation violates a guarantee of Raft or of entities. */
 @Command(
         name = "simulate",
         description =
-                "Runs whole groups of replicas, with their clients, on a simulated network, disks and clocks, under"
-                        + " faults that are drawn from a seed, and checks the promises of Raft at every step, and with"
-                        + " --entities those of entities. Ends with 1 at the first seed that breaks one, and says how to"
-                        + " run that seed again.")
+                "Runs replica groups and their clients deterministically on a simulated network, disks and clocks, under"
+                        + " faults generated from a seed, and checks Raft's invariants at every step, and with"
+                        + " --entities those of entities. Exits with 1 at the first seed that violates one, and prints how to"
+                        + " replay that seed.")
 public final class SimulateCommand implements Callable<Integer> {
     private static final long ENDLESS = Long.MAX_VALUE / 2;
     private static final Duration FOREVER = Duration.ofDays(10_000);
-    private static final Duration PROGRESS_EVERY = Duration.ofSeconds(5);
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -50,12 +50,12 @@ public final class SimulateCommand implements Callable<Integer> {
     @ArgGroup
     private @Nullable Extent extent;
 
-    /** How much is searched: one or the other. */
+    /** The extent of the search; the options are mutually exclusive. */
     static final class Extent {
         @Option(names = "--seeds", paramLabel = "N", description = "How many seeds to run. Default: 1000.")
         private @Nullable Long seeds;
 
-        @Option(names = "--minutes", paramLabel = "M", description = "For how long to run one seed after the other.")
+        @Option(names = "--minutes", paramLabel = "M", description = "How long to run consecutive seeds.")
         private @Nullable Double minutes;
     }
 
@@ -68,14 +68,14 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(
             names = "--threads",
             paramLabel = "T",
-            description = "How many seeds to run at a time. Default: as many as there are processors.")
+            description = "How many seeds to run in parallel. Default: the number of processors.")
     private int threads = Runtime.getRuntime().availableProcessors();
 
     @Option(
             names = "--entities",
             description =
-                    "Runs entities with timers instead of a keyed store, while the balancer moves their replicas over"
-                            + " five nodes: an entity lives once, each command takes effect once, each timer rings once.")
+                    "Runs entities with timers instead of a keyed store, while the balancer moves their replicas across"
+                            + " five nodes. Checks that each entity has a single instance, each command takes effect once, and each timer fires once.")
     private boolean entities;
 
     @Option(
@@ -85,7 +85,7 @@ public final class SimulateCommand implements Callable<Integer> {
                             + " event readers keep running: no acknowledged command is lost, and no event is skipped silently.")
     private boolean operators;
 
-    @Option(names = "--json", description = "Prints the result as one line of JSON, and nothing of the progress.")
+    @Option(names = "--json", description = "Prints the result as one line of JSON, without progress lines.")
     private boolean json;
 
     @Option(
@@ -98,30 +98,30 @@ public final class SimulateCommand implements Callable<Integer> {
             names = "--events",
             defaultValue = "400",
             paramLabel = "COUNT",
-            description = "How many events a trace has. Default: ${DEFAULT-VALUE}.")
+            description = "The number of events in a trace. Default: ${DEFAULT-VALUE}.")
     private int events = 400;
 
     @Option(
             names = "--history",
             paramLabel = "FILE",
-            description = "Writes instead what the clients of one run under faults did and saw, one line of JSON an"
-                    + " operation.")
+            description =
+                    "Writes instead the client history of one run under faults, one line of JSON per" + " operation.")
     private @Nullable Path history;
 
     @Option(
             names = "--operations",
             defaultValue = "5000",
             paramLabel = "COUNT",
-            description = "How many operations a history has, or a few more. Default: ${DEFAULT-VALUE}.")
+            description = "The minimum number of operations in a history. Default: ${DEFAULT-VALUE}.")
     private int operations = 5_000;
 
     @Override
     public Integer call() throws InterruptedException, IOException {
-        Silence silence = new Silence();
+        MutedLogs muted = new MutedLogs();
         try {
             return callSilently();
         } finally {
-            silence.end();
+            muted.restore();
         }
     }
 
@@ -151,7 +151,7 @@ public final class SimulateCommand implements Callable<Integer> {
         if (extent != null || entities || operators || firstSeed() < 1 || tooFewOrMany || operations < 1) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--trace and --history are of one seed, which is more than 0, and not of --entities or --operators; --events must be from "
+                    "--trace and --history need a single seed greater than 0, and cannot be combined with --entities or --operators; --events must be from "
                             + ProtocolTraceRun.MIN_EVENTS + " to " + ProtocolTraceRun.MAX_EVENTS
                             + ", and --operations more than 0.");
         }
@@ -176,7 +176,7 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private int search(SimulationSearch.Plan plan) throws InterruptedException, JsonProcessingException {
         PrintWriter out = spec.commandLine().getOut();
-        SearchText text = new SearchText(plan, again(), !operators);
+        SearchReport text = new SearchReport(plan, replayPrefix(), !operators);
         Consumer<SimulationSearch.Result> progress = soFar -> {
             if (!json) {
                 out.println(text.progress(soFar));
@@ -184,15 +184,15 @@ public final class SimulateCommand implements Callable<Integer> {
             }
         };
         SimulationSearch.Result result = operators
-                ? SimulationSearch.runOperators(plan, PROGRESS_EVERY, progress)
+                ? SimulationSearch.runOperators(plan, PROGRESS_INTERVAL, progress)
                 : entities
                         ? SimulationSearch.run(
                                 plan,
                                 EntitySimulation.kit(TestEntity::new),
                                 EntitySimulation.semantics(),
-                                PROGRESS_EVERY,
+                                PROGRESS_INTERVAL,
                                 progress)
-                        : SimulationSearch.run(plan, PROGRESS_EVERY, progress);
+                        : SimulationSearch.run(plan, PROGRESS_INTERVAL, progress);
         if (json) {
             out.println(new ObjectMapper().writeValueAsString(text.fields(result)));
         } else {
@@ -207,12 +207,12 @@ public final class SimulateCommand implements Callable<Integer> {
     private void explain(Violation violation) {
         PrintWriter err = spec.commandLine().getErr();
         LinePrinter.lines(err, String.valueOf(violation.failure().getMessage()));
-        err.println("Run it again with: " + again() + violation.seed());
+        err.println("Run it again with: " + replayPrefix() + violation.seed());
         err.flush();
     }
 
-    /** What a seed is run again with, but for its number. */
-    private String again() {
+    /** Returns the command that replays a seed, without the seed's number. */
+    private String replayPrefix() {
         return "simulate " + (operators ? "--operators " : entities ? "--entities " : "") + "--seed ";
     }
 
@@ -235,11 +235,11 @@ public final class SimulateCommand implements Callable<Integer> {
         return new SimulationSearch.Plan(firstSeed(), seeds, limit, threads);
     }
 
-    /** What simulated nodes log of their troubles would drown everything else, and takes time. */
-    private static final class Silence {
+    /** Turns off the logs of simulated nodes, which would flood the output and slow down the search. */
+    private static final class MutedLogs {
         private final Map<Logger, Optional<Level>> before = new HashMap<>();
 
-        Silence() {
+        MutedLogs() {
             for (String name : List.of("org.uitto", "org.apache.pekko")) {
                 if (LoggerFactory.getLogger(name) instanceof Logger logger) {
                     before.put(logger, Optional.ofNullable(logger.getLevel()));
@@ -248,8 +248,8 @@ public final class SimulateCommand implements Callable<Integer> {
             }
         }
 
-        @SuppressWarnings("NullAway") // No level of its own is null in logback.
-        void end() {
+        @SuppressWarnings("NullAway") // In logback, null means that the level is inherited.
+        void restore() {
             before.forEach((logger, level) -> logger.setLevel(level.orElse(null)));
         }
     }

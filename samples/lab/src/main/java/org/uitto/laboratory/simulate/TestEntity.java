@@ -16,8 +16,8 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
 
 /**
- * An entity to be searched for faults. It keeps numbers, each written once, and reminds itself of some. Whatever replica applies one of its
- * events sees whether entities are what they are said to be; an {@link AssertionError} ends the run.
+ * An entity for the simulation. It stores unique numbers and sets timers for some of them. Its event handler checks the
+ * guarantees of entities on every replica; an {@link AssertionError} ends the run.
  */
 class TestEntity extends ReplicatedBehavior<TestEntity.Command, TestEntity.Event, TestEntity.Pages>
         implements Deletable<TestEntity.Pages> {
@@ -33,7 +33,7 @@ class TestEntity extends ReplicatedBehavior<TestEntity.Command, TestEntity.Event
             }
             """);
 
-    /** What a diary is told. */
+    /** The commands of the entity. */
     sealed interface Command extends KryoSerializable {}
 
     /** @param remindAtMillis 0 for no reminder */
@@ -41,18 +41,18 @@ class TestEntity extends ReplicatedBehavior<TestEntity.Command, TestEntity.Event
 
     record Read(ActorRef<Contents> replyTo) implements Command {}
 
-    /** Ends it, and says what was in it. Whoever writes next begins another one. */
+    /** Deletes the entity and returns its contents. The next write creates a new one. */
     record Tear(ActorRef<Contents> replyTo) implements Command {}
 
-    /** Comes by itself. */
+    /** Sent by a timer. */
     record Remind(long number) implements Command {}
 
-    /** Is rejected as long as a reminder is to come. */
+    /** Rejected while a reminder is pending. */
     record Finish(ActorRef<Boolean> replyTo) implements Command {}
 
-    /** What has happened to a diary. */
+    /** The events of the entity. */
     sealed interface Event extends KryoSerializable {
-        /** How many events there were when this was decided. */
+        /** Returns the number of events that preceded this one when its command was handled. */
         long page();
     }
 
@@ -62,10 +62,10 @@ class TestEntity extends ReplicatedBehavior<TestEntity.Command, TestEntity.Event
 
     record Torn(long page) implements Event {}
 
-    /** @param remindAtMillis 0 if no reminder is to come */
+    /** @param remindAtMillis 0 if no reminder is pending */
     record Note(long number, long remindAtMillis) implements KryoSerializable {}
 
-    /** @param page how many events there were */
+    /** @param page the number of events so far */
     record Pages(long page, List<Note> notes, boolean isTorn) implements KryoSerializable {
         Contents contents() {
             return new Contents(notes.stream().map(Note::number).toList());
@@ -76,10 +76,10 @@ class TestEntity extends ReplicatedBehavior<TestEntity.Command, TestEntity.Event
         }
     }
 
-    /** The numbers in it, the oldest first. */
+    /** The stored numbers, oldest first. */
     record Contents(List<Long> numbers) implements KryoSerializable {}
 
-    /** The page on which the next event goes. */
+    /** Returns the position of the next event. */
     long nextPage(Pages pages) {
         return pages.page();
     }
@@ -137,8 +137,8 @@ class TestEntity extends ReplicatedBehavior<TestEntity.Command, TestEntity.Event
     @Override
     protected EventHandler<Pages, Event> eventHandler() {
         return (pages, event) -> {
-            // Of two lives of one entity the second to decide would not know what the first has decided.
-            require(event.page() == pages.page(), "An entity lives once", event, pages);
+            // With two instances of one entity, the second would handle a command without the first one's event.
+            require(event.page() == pages.page(), "An entity has a single instance", event, pages);
             if (event instanceof Written written) {
                 boolean isNew = pages.notes().stream().noneMatch(note -> note.number() == written.number());
                 require(isNew, "A command takes effect once", event, pages);
@@ -146,7 +146,7 @@ class TestEntity extends ReplicatedBehavior<TestEntity.Command, TestEntity.Event
                 notes.add(new Note(written.number(), written.remindAtMillis()));
                 return new Pages(pages.page() + 1, List.copyOf(notes), false);
             } else if (event instanceof Reminded reminded) {
-                require(pages.waitsFor(reminded.number()), "A timer rings once", event, pages);
+                require(pages.waitsFor(reminded.number()), "A timer fires once", event, pages);
                 List<Note> notes = pages.notes().stream()
                         .map(note -> note.number() == reminded.number() ? new Note(note.number(), 0) : note)
                         .toList();
@@ -156,9 +156,9 @@ class TestEntity extends ReplicatedBehavior<TestEntity.Command, TestEntity.Event
         };
     }
 
-    private static void require(boolean holds, String promise, Event event, Pages pages) {
+    private static void require(boolean holds, String guarantee, Event event, Pages pages) {
         if (!holds) {
-            throw new AssertionError(promise + ": " + event + " has come to " + pages);
+            throw new AssertionError(guarantee + ": " + event + " was applied to " + pages);
         }
     }
 }

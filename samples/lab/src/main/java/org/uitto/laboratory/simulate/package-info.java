@@ -1,4 +1,4 @@
-/** The simulation of Raft and of entities, from the command line: searches, replays, traces and histories. */
+/** The {@code simulate} command: seed searches, replays, traces and histories of the Raft and entity simulations. */
 @NullMarked
 package org.uitto.laboratory.simulate;
 

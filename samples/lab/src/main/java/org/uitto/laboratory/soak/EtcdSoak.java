@@ -29,39 +29,39 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 
-/** Puts by etcd's API, on a few keys without end, while nobody compacts anything by hand. Used by one thread. */
+/** A soak test that keeps putting to a few keys through etcd's API, without manual compaction. Used by one thread. */
 final class EtcdSoak implements AutoCloseable {
     /**
-     * What is asked for.
+     * The parameters of a run.
      *
-     * @param inFlight how many at a time
+     * @param inFlight the number of puts in flight
      * @param javaOptions of each node
      */
     record Plan(long puts, int keys, int inFlight, List<String> javaOptions) {}
 
     /**
-     * What came of it.
+     * The result of a run.
      *
-     * @param longestPause the longest time for which nothing at all was acknowledged
-     * @param longPauses those of more than 200 ms, in their order
+     * @param longestPause the longest time without any acknowledgement
+     * @param longPauses the pauses of more than 200 ms, in order
      */
     record Outcome(
-            List<Sample> samples,
+            List<ResourceSample> samples,
             Duration lasted,
             Histogram latencyNanos,
             long failed,
             Duration longestPause,
             List<Pause> longPauses) {}
 
-    /** For so long nothing was acknowledged, after so many puts. */
+    /** A period without acknowledgements, and the number of puts before it. */
     record Pause(Duration lasted, long afterPuts) {}
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration LONG_PAUSE = Duration.ofMillis(200);
     private static final int VALUE_BYTES = 100;
 
     private final Plan plan;
-    private final Consumer<Sample> watcher;
+    private final Consumer<ResourceSample> watcher;
     private final LocalCluster cluster;
     private final List<ManagedChannel> channels;
     private final List<KVFutureStub> nodes;
@@ -72,9 +72,9 @@ final class EtcdSoak implements AutoCloseable {
     private final AtomicLong lastNanos = new AtomicLong();
     private final AtomicLong longestPauseNanos = new AtomicLong();
     private final Queue<Pause> longPauses = new ConcurrentLinkedQueue<>();
-    private final CompletableFuture<Void> over = new CompletableFuture<>();
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
-    EtcdSoak(Plan plan, Consumer<Sample> watcher) {
+    EtcdSoak(Plan plan, Consumer<ResourceSample> watcher) {
         this.plan = plan;
         this.watcher = watcher;
         this.toSend = new AtomicLong(plan.puts());
@@ -95,18 +95,19 @@ final class EtcdSoak implements AutoCloseable {
     }
 
     Outcome run() throws InterruptedException, ExecutionException, TimeoutException {
-        for (KVFutureStub node : nodes) { // All of them are there.
-            node.put(put()).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        for (KVFutureStub node : nodes) { // Wait until every node is ready.
+            node.put(put()).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
         long startNanos = System.nanoTime();
         lastNanos.set(startNanos);
         for (int i = 0; i < plan.inFlight(); i++) {
             next(nodes.get(i % nodes.size()));
         }
-        List<Sample> samples = new ArrayList<>();
-        while (!over.isDone()) {
+        List<ResourceSample> samples = new ArrayList<>();
+        while (!finished.isDone()) {
             TimeUnit.SECONDS.sleep(1);
-            Sample sample = Sample.of(cluster, (System.nanoTime() - startNanos) / 1e9, "puts", acknowledged.sum());
+            ResourceSample sample =
+                    ResourceSample.of(cluster, (System.nanoTime() - startNanos) / 1e9, "puts", acknowledged.sum());
             samples.add(sample);
             watcher.accept(sample);
         }
@@ -119,7 +120,7 @@ final class EtcdSoak implements AutoCloseable {
                 List.copyOf(longPauses));
     }
 
-    private void notePause(long nanos) {
+    private void recordPause(long nanos) {
         longestPauseNanos.accumulateAndGet(nanos, Math::max);
         if (nanos > LONG_PAUSE.toNanos()) {
             longPauses.add(new Pause(Duration.ofNanos(nanos), acknowledged.sum()));
@@ -138,7 +139,7 @@ final class EtcdSoak implements AutoCloseable {
 
     private void next(KVFutureStub node) {
         if (toSend.getAndDecrement() <= 0) {
-            over.complete(null);
+            finished.complete(null);
             return;
         }
         long sentNanos = System.nanoTime();
@@ -150,7 +151,7 @@ final class EtcdSoak implements AutoCloseable {
                         long now = System.nanoTime();
                         latencies.recordValue(now - sentNanos);
                         acknowledged.increment();
-                        notePause(now - lastNanos.getAndSet(now));
+                        recordPause(now - lastNanos.getAndSet(now));
                         next(node);
                     }
 

@@ -24,46 +24,54 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.samples.counter.Counter;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** A counter that is added to without a pause, while one follower is there, sleeps, and catches up. Used by one thread. */
+/**
+ * A soak test that increments a counter continuously while one follower is killed, restarted and catches up. Used by
+ * one thread.
+ */
 final class Soak implements AutoCloseable {
-    /** What is asked for. */
+    /** The parameters of a run. */
     record Plan(long additions, int inFlight, String settings, List<String> javaOptions) {}
 
-    /** How long commands took in one phase. */
+    /** The command latencies of one phase. */
     record Phase(String name, Duration lasted, Histogram latencyNanos) {}
 
     /**
-     * What came of it.
+     * The result of a run.
      *
-     * @param acknowledged how many additions were
-     * @param failed how many were not, as far as the client knows
-     * @param value what the counter says in the end
-     * @param agreed whether all replicas came to the same state
+     * @param acknowledged the number of acknowledged additions
+     * @param failed the number of additions that the client saw fail
+     * @param value the final value of the counter
+     * @param agreed whether all replicas reached the same state
      */
     record Outcome(
-            List<Phase> phases, List<Sample> samples, long acknowledged, long failed, long value, boolean agreed) {
+            List<Phase> phases,
+            List<ResourceSample> samples,
+            long acknowledged,
+            long failed,
+            long value,
+            boolean agreed) {
         boolean isOk() {
             return agreed && value >= acknowledged && value <= acknowledged + failed;
         }
     }
 
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(30);
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private final Plan plan;
-    private final Consumer<Sample> watcher;
+    private final Consumer<ResourceSample> watcher;
     private final LocalCluster cluster;
     private final ActorSystem<Void> client;
     private final ActorRef<Counter.Command> counter;
     private final Recorder latencies = new Recorder(3);
     private final LongAdder acknowledged = new LongAdder();
     private final LongAdder failed = new LongAdder();
-    private final List<Sample> samples = new ArrayList<>();
+    private final List<ResourceSample> samples = new ArrayList<>();
     private final List<Phase> phases = new ArrayList<>();
     private final long startNanos = System.nanoTime();
 
-    Soak(Plan plan, Consumer<Sample> watcher) {
+    Soak(Plan plan, Consumer<ResourceSample> watcher) {
         this.plan = plan;
         this.watcher = watcher;
         this.cluster =
@@ -75,9 +83,9 @@ final class Soak implements AutoCloseable {
 
     /** Runs the plan: a third of the additions with all nodes, a third while one is down, the rest while it catches up. */
     Outcome run() throws InterruptedException, ExecutionException, TimeoutException {
-        await("the nodes find a leader", "start", () -> replicas().areComplete());
+        await("the nodes elect a leader", "start", () -> replicas().areComplete());
         ClosedLoop<Counter.Command, Counter.Value> load = new ClosedLoop<>(
-                client, counter, replyTo -> new Counter.Add(1, replyTo), ANSWER_WITHIN, new Listener());
+                client, counter, replyTo -> new Counter.Add(1, replyTo), REPLY_TIMEOUT, new Listener());
         long third = plan.additions() / 3;
         load.start(plan.inFlight());
         phase("warm-up", () -> acknowledged.sum() >= plan.additions() / 8);
@@ -89,7 +97,7 @@ final class Soak implements AutoCloseable {
         long target = acknowledged.sum();
         phase("the follower catches up", () -> applied(follower) >= target);
         phase("all nodes again", () -> acknowledged.sum() >= plan.additions());
-        load.stop().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        load.stop().get(STALL_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         await("the replicas agree", "end", () -> replicas().haveAppliedTheSame());
         return new Outcome(
                 phases,
@@ -101,27 +109,30 @@ final class Soak implements AutoCloseable {
     }
 
     private void phase(String name, BooleanSupplier isOver) throws InterruptedException, TimeoutException {
-        latencies.getIntervalHistogram(); // What was before belongs to the phase before.
-        long begunNanos = System.nanoTime();
+        latencies.getIntervalHistogram(); // Discard the previous phase's latencies.
+        long phaseStartNanos = System.nanoTime();
         await(name, name, isOver);
-        phases.add(new Phase(name, Duration.ofNanos(System.nanoTime() - begunNanos), latencies.getIntervalHistogram()));
+        phases.add(new Phase(
+                name, Duration.ofNanos(System.nanoTime() - phaseStartNanos), latencies.getIntervalHistogram()));
     }
 
-    private void await(String what, String phase, BooleanSupplier isSo) throws InterruptedException, TimeoutException {
+    private void await(String what, String phase, BooleanSupplier condition)
+            throws InterruptedException, TimeoutException {
         long lastCount = -1;
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
-        while (!isSo.getAsBoolean()) {
-            Sample sample = Sample.of(cluster, (System.nanoTime() - startNanos) / 1e9, phase, acknowledged.sum());
+        long deadlineNanos = System.nanoTime() + STALL_TIMEOUT.toNanos();
+        while (!condition.getAsBoolean()) {
+            ResourceSample sample =
+                    ResourceSample.of(cluster, (System.nanoTime() - startNanos) / 1e9, phase, acknowledged.sum());
             samples.add(sample);
             watcher.accept(sample);
             if (sample.acknowledged() > lastCount) {
                 lastCount = sample.acknowledged();
-                deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+                deadlineNanos = System.nanoTime() + STALL_TIMEOUT.toNanos();
             } else if (System.nanoTime() - deadlineNanos > 0) {
-                throw new TimeoutException(
-                        "nothing was acknowledged for " + PATIENCE.toMinutes() + " minutes, waiting until " + what);
+                throw new TimeoutException("nothing was acknowledged for " + STALL_TIMEOUT.toMinutes()
+                        + " minutes, waiting until " + what);
             }
-            TimeUnit.NANOSECONDS.sleep(LOOK_EVERY.toNanos());
+            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
         }
     }
 
@@ -144,14 +155,14 @@ final class Soak implements AutoCloseable {
 
     private long value() throws InterruptedException, ExecutionException, TimeoutException {
         return AskPattern.<Counter.Command, Counter.Value>ask(
-                        counter, Counter.Get::new, ANSWER_WITHIN, client.scheduler())
+                        counter, Counter.Get::new, REPLY_TIMEOUT, client.scheduler())
                 .toCompletableFuture()
-                .get(ANSWER_WITHIN.toSeconds(), TimeUnit.SECONDS)
+                .get(REPLY_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .value();
     }
 
-    /** What the nodes have said last. */
-    String lastWords() {
+    /** Returns the last output of the nodes. */
+    String lastOutput() {
         return cluster.lastOutput();
     }
 

@@ -19,13 +19,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code soak}: shows that disk and memory stay bounded, and how a node that slept catches up. */
+/** {@code soak}: shows that disk and memory use stay bounded, and that a restarted node catches up. */
 @Command(
         name = "soak",
         description =
-                "Adds to a counter on three nodes, each in a process of its own with a small log. After a third of the"
-                        + " additions a follower is killed; after another third it is started again and catches up by a snapshot while"
-                        + " the additions go on. Prints what disk and memory the nodes take, and how long commands took in each phase.")
+                "Increments a counter on three nodes, each in its own process with a small log. After a third of the"
+                        + " additions a follower is killed; after another third it is restarted and catches up from a snapshot under"
+                        + " load. Prints the nodes' disk and memory use, and the latency in each phase.")
 public final class SoakCommand implements Callable<Integer> {
     private static final String SETTINGS = """
             uitto.snapshot { after-log-bytes = %d KiB, retained-log-bytes = %d KiB }
@@ -41,21 +41,21 @@ public final class SoakCommand implements Callable<Integer> {
             names = "--additions",
             defaultValue = "2000000",
             paramLabel = "COUNT",
-            description = "How many. Default: ${DEFAULT-VALUE}.")
+            description = "The number of additions. Default: ${DEFAULT-VALUE}.")
     private long additions = 2_000_000;
 
     @Option(
             names = "--in-flight",
             defaultValue = "256",
             paramLabel = "COUNT",
-            description = "How many at a time. Default: ${DEFAULT-VALUE}.")
+            description = "The number of commands in flight. Default: ${DEFAULT-VALUE}.")
     private int inFlight = 256;
 
     @Option(
             names = "--log-kib",
             defaultValue = "8192",
             paramLabel = "KIB",
-            description = "How large the log of a node may become. Default: ${DEFAULT-VALUE}.")
+            description = "The maximum size of a node's log. Default: ${DEFAULT-VALUE}.")
     private int logKib = 8192;
 
     @Option(
@@ -68,9 +68,8 @@ public final class SoakCommand implements Callable<Integer> {
     @Option(
             names = "--etcd-puts",
             paramLabel = "COUNT",
-            description =
-                    "Makes instead so many puts by etcd's API, on 10,000 keys, while nobody compacts anything. Needs"
-                            + " --heap-mib 512 or more.")
+            description = "Runs instead COUNT puts through etcd's API on 10,000 keys, without manual compaction. Needs"
+                    + " --heap-mib 512 or more.")
     private long etcdPuts;
 
     @Option(names = "--json", description = "Prints one line of JSON per sample and phase instead of a table.")
@@ -88,7 +87,7 @@ public final class SoakCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         if (etcdPuts > 0) {
-            return putByEtcdsApi(out);
+            return runEtcdSoak(out);
         }
         String settings = SETTINGS.formatted(logKib * 3L / 4, logKib / 4L);
         Soak.Plan plan = new Soak.Plan(additions, inFlight, settings, List.of("-Xmx" + heapMib + "m"));
@@ -96,7 +95,7 @@ public final class SoakCommand implements Callable<Integer> {
         try (Soak soak = new Soak(plan, sample -> print(out, mapper, sample))) {
             Soak.Outcome outcome = soak.run();
             for (Soak.Phase phase : outcome.phases()) {
-                out.println(inWords(phase));
+                out.println(describe(phase));
             }
             out.printf(
                     Locale.ROOT,
@@ -113,13 +112,13 @@ public final class SoakCommand implements Callable<Integer> {
         }
     }
 
-    private int putByEtcdsApi(PrintWriter out)
+    private int runEtcdSoak(PrintWriter out)
             throws InterruptedException, ExecutionException, TimeoutException, IOException {
         EtcdSoak.Plan plan = new EtcdSoak.Plan(etcdPuts, ETCD_KEYS, inFlight, List.of("-Xmx" + heapMib + "m"));
         ObjectMapper mapper = new ObjectMapper();
         try (EtcdSoak soak = new EtcdSoak(plan, sample -> print(out, mapper, sample))) {
             EtcdSoak.Outcome outcome = soak.run();
-            out.println(inWords(new Soak.Phase("puts", outcome.lasted(), outcome.latencyNanos())));
+            out.println(describe(new Soak.Phase("puts", outcome.lasted(), outcome.latencyNanos())));
             outcome.longPauses()
                     .forEach(pause -> out.println(
                             "a pause of " + pause.lasted().toMillis() + " ms after " + pause.afterPuts() + " puts"));
@@ -137,13 +136,13 @@ public final class SoakCommand implements Callable<Integer> {
         }
     }
 
-    private void draw(List<Sample> samples) throws IOException {
+    private void draw(List<ResourceSample> samples) throws IOException {
         if (plot != null) {
             Files.writeString(plot, new SoakPlot(samples).svg());
         }
     }
 
-    private static double largest(List<Sample> samples, boolean disk) {
+    private static double largest(List<ResourceSample> samples, boolean disk) {
         return samples.stream()
                         .flatMap(sample -> (disk ? sample.diskBytes() : sample.memoryBytes()).values().stream())
                         .mapToLong(Long::longValue)
@@ -152,16 +151,16 @@ public final class SoakCommand implements Callable<Integer> {
                 / 1048576.0;
     }
 
-    private void print(PrintWriter out, ObjectMapper mapper, Sample sample) {
+    private void print(PrintWriter out, ObjectMapper mapper, ResourceSample sample) {
         try {
             out.println(json ? mapper.writeValueAsString(sample.fields()) : sample.fields());
             out.flush();
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Numbers and texts can always be written as JSON", e);
+            throw new IllegalStateException("Unexpected failure writing JSON", e);
         }
     }
 
-    private static String inWords(Soak.Phase phase) {
+    private static String describe(Soak.Phase phase) {
         double seconds = phase.lasted().toNanos() / 1e9;
         return String.format(
                 Locale.ROOT,

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.uitto.laboratory.cluster.LocalCluster;
 
-/** Disk and memory of each node over time, as a picture. */
+/** Plots the disk and memory use of each node over time. */
 final class SoakPlot {
     private static final int WIDTH = 800;
     private static final int HEIGHT = 220;
@@ -15,16 +15,16 @@ final class SoakPlot {
     private static final Map<String, String> COLORS = Map.of("a", "#0072b2", "b", "#d55e00", "c", "#009e73");
     private static final double MIB = 1048576.0;
 
-    private final List<Sample> samples;
+    private final List<ResourceSample> samples;
     private final double seconds;
 
-    SoakPlot(List<Sample> samples) {
+    SoakPlot(List<ResourceSample> samples) {
         this.samples = samples;
-        this.seconds =
-                Math.max(1, samples.stream().mapToDouble(Sample::seconds).max().orElse(1));
+        this.seconds = Math.max(
+                1, samples.stream().mapToDouble(ResourceSample::seconds).max().orElse(1));
     }
 
-    /** The picture as SVG. */
+    /** Renders the plot as SVG. */
     String svg() {
         return String.format(
                         Locale.ROOT,
@@ -32,12 +32,12 @@ final class SoakPlot {
                                 + " font-size=\"12\"><rect width=\"100%%\" height=\"100%%\" fill=\"white\"/>%n",
                         LEFT + WIDTH + 20,
                         2 * (HEIGHT + GAP))
-                + panel("Disk, MiB", GAP / 2, Sample::diskBytes)
-                + panel("Memory of the process, MiB", HEIGHT + GAP + GAP / 2, Sample::memoryBytes)
+                + panel("Disk, MiB", GAP / 2, ResourceSample::diskBytes)
+                + panel("Memory of the process, MiB", HEIGHT + GAP + GAP / 2, ResourceSample::memoryBytes)
                 + "</svg>\n";
     }
 
-    private String panel(String title, int top, Function<Sample, Map<String, Long>> values) {
+    private String panel(String title, int top, Function<ResourceSample, Map<String, Long>> values) {
         double largest = samples.stream()
                 .flatMap(sample -> values.apply(sample).values().stream())
                 .mapToDouble(bytes -> bytes / MIB)
@@ -66,9 +66,9 @@ final class SoakPlot {
         return panel.toString();
     }
 
-    private String line(String node, int top, double scale, Function<Sample, Map<String, Long>> values) {
+    private String line(String node, int top, double scale, Function<ResourceSample, Map<String, Long>> values) {
         StringBuilder points = new StringBuilder();
-        for (Sample sample : samples) {
+        for (ResourceSample sample : samples) {
             Long bytes = values.apply(sample).get(node);
             if (bytes != null) {
                 double x = LEFT + sample.seconds() / seconds * WIDTH;

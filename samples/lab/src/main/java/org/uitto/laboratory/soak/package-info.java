@@ -1,4 +1,7 @@
-/** The sample cluster under load for long: whether disk and memory stay bounded, and how a node that slept catches up. */
+/**
+ * Soak tests, which check that disk and memory use stay bounded under sustained load, and that a restarted node catches
+ * up.
+ */
 @NullMarked
 package org.uitto.laboratory.soak;
 

@@ -7,27 +7,27 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Immutable;
 import org.uitto.replicated.ReplicatedBehavior;
 
-/** Takes bytes that mean nothing to it, and counts: what a command of a given size costs, and nothing else. */
+/** A replicated actor that only counts opaque payloads, to measure the bare cost of a command of a given size. */
 public final class AppendLog extends ReplicatedBehavior<AppendLog.Command, AppendLog.Appended, AppendLog.Total> {
     /** The name of the actor on every node. */
     public static final String NAME = "ledger";
 
-    /** What the ledger is told. */
+    /** The commands of the actor. */
     public sealed interface Command extends KryoSerializable {}
 
-    /** Appends {@code payload}; the answer comes when it is committed. */
+    /** Appends {@code payload}; the reply is sent once it is committed. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     public record Append(byte[] payload, ActorRef<Total> replyTo) implements Command {}
 
-    /** Asks how much there is: a linearizable read. */
+    /** Requests the totals, as a linearizable read. */
     public record Count(ActorRef<Total> replyTo) implements Command {}
 
-    /** What is replicated. */
+    /** The replicated event. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     @Immutable
     public record Appended(byte[] payload) implements KryoSerializable {}
 
-    /** How much was appended. */
+    /** The number and total size of the appended payloads. */
     public record Total(long appends, long bytes) implements KryoSerializable {}
 
     @Override

@@ -10,31 +10,34 @@ import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.Immutable;
 
-/** The state of the hoard: an immutable list of runs of bytes, of which a changed one shares all but a few nodes. */
+/**
+ * The state of {@link LargeStore}: an immutable list of byte arrays. Each version shares all but a few nodes with the
+ * previous one.
+ */
 @Immutable
 public final class BlobList implements KryoSerializable {
     static final BlobList NONE = new BlobList(TreePVector.empty(), 0);
 
-    private final PVector<byte[]> shelves;
+    private final PVector<byte[]> blobs;
     private final long byteCount;
 
-    private BlobList(PVector<byte[]> shelves, long byteCount) {
-        this.shelves = shelves;
+    private BlobList(PVector<byte[]> blobs, long byteCount) {
+        this.blobs = blobs;
         this.byteCount = byteCount;
     }
 
     int count() {
-        return shelves.size();
+        return blobs.size();
     }
 
     long byteCount() {
         return byteCount;
     }
 
-    BlobList with(int shelf, byte[] bytes) {
-        return shelf == shelves.size()
-                ? new BlobList(shelves.plus(bytes), byteCount + bytes.length)
-                : new BlobList(shelves.with(shelf, bytes), byteCount + bytes.length - shelves.get(shelf).length);
+    BlobList with(int index, byte[] bytes) {
+        return index == blobs.size()
+                ? new BlobList(blobs.plus(bytes), byteCount + bytes.length)
+                : new BlobList(blobs.with(index, bytes), byteCount + bytes.length - blobs.get(index).length);
     }
 
     @Override
@@ -42,18 +45,18 @@ public final class BlobList implements KryoSerializable {
         return count() + " shelves, " + byteCount + " bytes";
     }
 
-    /** How a snapshot holds the shelves: their count, then the length and the bytes of each. */
-    static final class Layout extends ImmutableSerializer<BlobList> {
+    /** Writes the number of blobs, then the length and bytes of each. */
+    static final class BlobListSerializer extends ImmutableSerializer<BlobList> {
         private final KryoLimits limits;
 
-        Layout(KryoLimits limits) {
+        BlobListSerializer(KryoLimits limits) {
             this.limits = limits;
         }
 
         @Override
         public void write(Kryo kryo, Output output, BlobList state) {
             limits.writeCount(output, state.count());
-            for (byte[] bytes : state.shelves) {
+            for (byte[] bytes : state.blobs) {
                 limits.writeCount(output, bytes.length);
                 output.writeBytes(bytes);
             }

@@ -7,24 +7,24 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Immutable;
 import org.uitto.replicated.ReplicatedBehavior;
 
-/** Keeps the bytes that it is given, on numbered shelves. */
+/** A replicated actor that stores byte arrays by index, to build a state of any size. */
 public final class LargeStore extends ReplicatedBehavior<LargeStore.Command, LargeStore.Kept, BlobList> {
     /** The name of the actor on every node. */
     public static final String NAME = "hoard";
 
-    /** What the hoard is told. */
+    /** The commands of the actor. */
     public sealed interface Command extends KryoSerializable {}
 
-    /** Puts {@code bytes} on a shelf, in the place of what is there. The shelf behind the last one is new. */
+    /** Stores {@code bytes} at index {@code shelf}, replacing the blob there. The index after the last one appends. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     public record Keep(int shelf, byte[] bytes, ActorRef<Held> replyTo) implements Command {}
 
-    /** What is replicated. */
+    /** The replicated event. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     @Immutable
     public record Kept(int shelf, byte[] bytes) implements KryoSerializable {}
 
-    /** How much there is. */
+    /** The number and total size of the stored blobs. */
     public record Held(int shelves, long bytes) implements KryoSerializable {}
 
     @Override
@@ -38,8 +38,8 @@ public final class LargeStore extends ReplicatedBehavior<LargeStore.Command, Lar
                 .forAnyState()
                 .onCommand(Keep.class, (state, keep) -> {
                     if (keep.shelf() < 0 || keep.shelf() > state.count()) {
-                        throw new IllegalArgumentException(
-                                "There is no shelf " + keep.shelf() + ": the next new one is " + state.count());
+                        throw new IllegalArgumentException("Blob index " + keep.shelf()
+                                + " is out of range: the next free index is " + state.count());
                     }
                     return Effect()
                             .persist(new Kept(keep.shelf(), keep.bytes()))

@@ -8,21 +8,21 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Immutable;
 import org.uitto.replicated.ReplicatedBehavior;
 
-/** An entity that keeps the last bytes that it was given, which mean nothing to it: what an entity of a given size costs, and nothing else. */
+/** An entity that stores the last opaque payload, to measure the bare cost of an entity of a given size. */
 public final class TextEntity extends ReplicatedBehavior<TextEntity.Write, TextEntity.Written, TextEntity.Text> {
-    /** All leaves. */
+    /** The entity type. */
     public static final EntityTypeKey<Write> KEY = EntityTypeKey.create(Write.class, "TextEntity");
 
-    /** Puts {@code payload} in the place of what is there; the answer says how often that was done. */
+    /** Replaces the stored payload; the reply is the number of writes so far. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     public record Write(byte[] payload, ActorRef<Long> replyTo) implements KryoSerializable {}
 
-    /** What is replicated. */
+    /** The replicated event. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     @Immutable
     public record Written(byte[] payload) implements KryoSerializable {}
 
-    /** What is there, and how often it was written. */
+    /** The stored payload and the number of writes. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     @Immutable
     public record Text(long writes, byte[] payload) implements KryoSerializable {}

@@ -1,4 +1,7 @@
-/** The replicated actors that benchmarks and tests write to: one that only counts, an entity, and one whose state is as large as one likes. */
+/**
+ * The replicated actors that benchmarks and tests write to: one that only counts, an entity, and one with an
+ * arbitrarily large state.
+ */
 @NullMarked
 package org.uitto.laboratory.workload;
 

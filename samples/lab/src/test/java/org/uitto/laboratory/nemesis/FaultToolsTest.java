@@ -78,7 +78,7 @@ class FaultToolsTest {
             assume(() -> own.mount("a", ownMountPoint));
             Files.writeString(ownMountPoint.resolve("file"), "x");
 
-            DiskImages.removeWhatWasLeft();
+            DiskImages.removeOrphans();
 
             assertEquals(List.of(), contents(mountPoint));
             assertTrue(Files.exists(ownMountPoint.resolve("file")), "what is in use stays");
@@ -99,7 +99,7 @@ class FaultToolsTest {
         long begunNanos = System.nanoTime();
         assertEquals(0, sync(syncs, folder));
         assertTrue(System.nanoTime() - begunNanos >= Duration.ofMillis(400).toNanos());
-        syncs.mend("a");
+        syncs.heal("a");
         assertEquals(0, sync(syncs, folder));
     }
 

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.uitto.laboratory.nemesis.Topology.Link;
-import org.uitto.laboratory.nemesis.Victims.Who;
+import org.uitto.laboratory.nemesis.Victims.Selector;
 
 /** What is decided before anything is done. */
 class ScheduleTest {
@@ -59,26 +59,32 @@ class ScheduleTest {
 
     @Test
     void findsItsVictimsByTheirPart() {
-        assertEquals(List.of("b"), new Victims(Who.LEADER, 1).among(THREE, Optional.of("b")));
+        assertEquals(List.of("b"), new Victims(Selector.LEADER, 1).among(THREE, Optional.of("b")));
         assertEquals(
-                1, new Victims(Who.LEADER, 1).among(THREE, Optional.empty()).size());
+                1,
+                new Victims(Selector.LEADER, 1).among(THREE, Optional.empty()).size());
         for (long draw = 0; draw < 20; draw++) {
-            assertNotEquals(List.of("b"), new Victims(Who.FOLLOWER, draw).among(THREE, Optional.of("b")));
+            assertNotEquals(List.of("b"), new Victims(Selector.FOLLOWER, draw).among(THREE, Optional.of("b")));
         }
         assertEquals(
-                1, new Victims(Who.MINORITY, 1).among(THREE, Optional.empty()).size());
+                1,
+                new Victims(Selector.MINORITY, 1).among(THREE, Optional.empty()).size());
         assertEquals(
-                2, new Victims(Who.MINORITY, 1).among(FIVE, Optional.empty()).size());
+                2,
+                new Victims(Selector.MINORITY, 1).among(FIVE, Optional.empty()).size());
         assertEquals(
-                2, new Victims(Who.MAJORITY, 1).among(THREE, Optional.empty()).size());
+                2,
+                new Victims(Selector.MAJORITY, 1).among(THREE, Optional.empty()).size());
         assertEquals(
-                3, new Victims(Who.MAJORITY, 1).among(FIVE, Optional.empty()).size());
-        assertEquals(5, new Victims(Who.ALL, 1).among(FIVE, Optional.empty()).size());
+                3,
+                new Victims(Selector.MAJORITY, 1).among(FIVE, Optional.empty()).size());
+        assertEquals(
+                5, new Victims(Selector.ALL, 1).among(FIVE, Optional.empty()).size());
     }
 
     @Test
     void halvesCantReachEachOther() {
-        Topology halves = new Topology.Halves(new Victims(Who.LEADER, 1));
+        Topology halves = new Topology.Halves(new Victims(Selector.LEADER, 1));
 
         assertEquals(
                 Set.of(new Link("b", "a"), new Link("a", "b"), new Link("b", "c"), new Link("c", "b")),
@@ -102,7 +108,7 @@ class ScheduleTest {
 
     @Test
     void aOneWayFaultLeavesTheOtherWayOpen() {
-        Victims leader = new Victims(Who.LEADER, 1);
+        Victims leader = new Victims(Selector.LEADER, 1);
 
         assertEquals(
                 Set.of(new Link("a", "b"), new Link("a", "c")),

@@ -17,8 +17,8 @@ class QueueWitnessTest {
     @Test
     void isContentWithWhatWasGivenAgainBeforeItsAcknowledgement() {
         ledger.added(ONE, ledger.lastAdded());
-        ledger.given(ONE, ledger.lastGiven());
-        ledger.givenAgain(ONE, System.nanoTime());
+        ledger.delivered(ONE, ledger.lastDelivered());
+        ledger.redelivered(ONE, System.nanoTime());
         assertFalse(ledger.isComplete());
         ledger.acknowledged(ONE);
 
@@ -28,13 +28,13 @@ class QueueWitnessTest {
 
     @Test
     void noticesWhatIsGivenAgainAfterItsAcknowledgement() {
-        ledger.given(ONE, ledger.lastGiven());
+        ledger.delivered(ONE, ledger.lastDelivered());
         long askedBefore = System.nanoTime();
         ledger.acknowledged(ONE);
-        ledger.givenAgain(ONE, askedBefore); // Both were under way.
+        ledger.redelivered(ONE, askedBefore); // Both were under way.
         assertEquals(List.of(), ledger.violations(true));
 
-        ledger.givenAgain(ONE, System.nanoTime() + 1);
+        ledger.redelivered(ONE, System.nanoTime() + 1);
 
         assertEquals(
                 List.of("entry 1-0 was given again after its acknowledgement was answered"), ledger.violations(true));
@@ -44,9 +44,9 @@ class QueueWitnessTest {
     void noticesWhatIsLostOrOutOfOrder() {
         ledger.added(TWO, ledger.lastAdded());
         ledger.added(ONE, ledger.lastAdded());
-        ledger.given(TWO, ledger.lastGiven());
-        ledger.given(ONE, ledger.lastGiven());
-        ledger.given(ONE, JobId.NONE);
+        ledger.delivered(TWO, ledger.lastDelivered());
+        ledger.delivered(ONE, ledger.lastDelivered());
+        ledger.delivered(ONE, JobId.NONE);
         ledger.acknowledged(TWO);
 
         assertEquals(

@@ -13,93 +13,97 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.tools.commandline.SettingsRefused;
 
-/** Notices when the replica that a node serves clients from takes no part any more. */
+/** Detects when the replica from which a node serves clients has halted. */
 public final class ReplicaWatch {
-    private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /** How long the replica may take no part: when a fault has passed, it starts over by itself. */
-    private static final Duration PASSING = Duration.ofSeconds(10);
+    /** The time for which a replica may stay halted, since it restarts by itself after a transient fault. */
+    private static final Duration HALT_GRACE_PERIOD = Duration.ofSeconds(10);
 
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(5);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private final CompletableFuture<?> caughtUp;
     private final CompletableFuture<String> halted = new CompletableFuture<>();
-    private volatile long lastSoundNanos = System.nanoTime();
+    private volatile long lastHealthyNanos = System.nanoTime();
 
     /**
-     * Begins to watch.
+     * Starts watching.
      *
-     * @param look asks how the replica stands
-     * @param caughtUp done when the node serves
+     * @param status queries the replica's status
+     * @param caughtUp completes when the node is ready
      */
     public ReplicaWatch(
-            ActorSystem<?> system, Supplier<CompletionStage<ReplicaStatus>> look, CompletionStage<?> caughtUp) {
+            ActorSystem<?> system, Supplier<CompletionStage<ReplicaStatus>> status, CompletionStage<?> caughtUp) {
         this.caughtUp = caughtUp.toCompletableFuture();
         halted().thenRun(system.scheduler()
                 .scheduleWithFixedDelay(
-                        LOOK_EVERY,
-                        LOOK_EVERY,
-                        () -> look.get().thenAccept(replica -> heed(replica.group())),
+                        POLL_INTERVAL,
+                        POLL_INTERVAL,
+                        () -> status.get().thenAccept(replica -> onStatus(replica.group())),
                         system.executionContext())::cancel);
     }
 
     /**
-     * Begins to watch this node's replicas of {@code groups}: it is of no use without any of them.
+     * Starts watching this node's replicas of {@code groups}, all of which it needs.
      *
-     * @param listening done when the node listens for clients
-     * @param ask asks the groups something: the node serves once that is answered too
+     * @param listening completes when the node is listening for clients
+     * @param probe queries the groups; the node is ready once this succeeds too
      */
     public static ReplicaWatch of(
             ActorSystem<?> system,
             List<String> groups,
             CompletionStage<?> listening,
-            Supplier<CompletionStage<?>> ask) {
+            Supplier<CompletionStage<?>> probe) {
         return new ReplicaWatch(
                 system,
                 () -> Raft.get(system)
                         .operations()
-                        .statuses(ANSWER_WITHIN)
+                        .statuses(STATUS_TIMEOUT)
                         .thenApply(all -> all.groups().stream()
                                 .filter(replica ->
                                         groups.contains(replica.group().group().value()))
-                                .max(Comparator.comparing(replica -> troubleOf(replica.group())))
+                                .max(Comparator.comparing(replica -> severityOf(replica.group())))
                                 .orElseThrow()),
-                listening.thenCompose(listens -> answered(system, ask)));
+                listening.thenCompose(listens -> retryUntilReply(system, probe)));
     }
 
-    private static int troubleOf(GroupStatus replica) {
+    private static int severityOf(GroupStatus replica) {
         return replica.role() == GroupStatus.Role.HALTED ? 2 : replica.role() == GroupStatus.Role.RECOVERING ? 1 : 0;
     }
 
-    private static CompletionStage<Object> answered(ActorSystem<?> system, Supplier<CompletionStage<?>> ask) {
-        return ask.get()
-                .<Object>thenApply(answer -> answer)
+    private static CompletionStage<Object> retryUntilReply(ActorSystem<?> system, Supplier<CompletionStage<?>> probe) {
+        return probe.get()
+                .<Object>thenApply(reply -> reply)
                 .exceptionallyCompose(failure ->
                         system.getWhenTerminated().toCompletableFuture().isDone()
                                 ? CompletableFuture.failedStage(failure)
-                                : Stages.after(system, RETRY_DELAY).thenCompose(waited -> answered(system, ask)));
+                                : Stages.after(system, RETRY_DELAY)
+                                        .thenCompose(waited -> retryUntilReply(system, probe)));
     }
 
-    /** Done when this node serves; fails with {@link SettingsRefused} if it never will. */
+    /** Completes when this node is ready; fails with {@link SettingsRefused} if it never will be. */
     public CompletableFuture<Object> ready() {
-        return CompletableFuture.anyOf(caughtUp, halted.thenApply(trouble -> {
-            throw new SettingsRefused(trouble);
+        return CompletableFuture.anyOf(caughtUp, halted.thenApply(reason -> {
+            throw new SettingsRefused(reason);
         }));
     }
 
-    /** Done when this node's replica takes no part any more, with the reason: its disk is lost, say, or its data are not its own. */
+    /**
+     * Completes with the reason when this node's replica has halted, for example after a disk failure or with another
+     * node's data.
+     */
     public CompletionStage<String> halted() {
         return halted;
     }
 
-    private void heed(GroupStatus replica) {
+    private void onStatus(GroupStatus replica) {
         if (replica.role() == GroupStatus.Role.HALTED) {
-            if (!caughtUp.isDone() || System.nanoTime() - lastSoundNanos > PASSING.toNanos()) {
-                halted.complete(replica.trouble().orElse("nobody knows why"));
+            if (!caughtUp.isDone() || System.nanoTime() - lastHealthyNanos > HALT_GRACE_PERIOD.toNanos()) {
+                halted.complete(replica.trouble().orElse("unknown reason"));
             }
         } else if (replica.role() != GroupStatus.Role.RECOVERING) {
-            lastSoundNanos = System.nanoTime();
+            lastHealthyNanos = System.nanoTime();
         }
     }
 }

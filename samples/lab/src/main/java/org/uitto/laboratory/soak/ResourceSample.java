@@ -12,23 +12,23 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.tools.metrics.ResidentMemory;
 
 /**
- * How the cluster was at one moment.
+ * The cluster's resource use at one point in time.
  *
- * @param acknowledged how many commands were by then
- * @param diskBytes what the files of each node's data take
- * @param memoryBytes what each node's process holds in memory; without those that were down, or where that is not known
+ * @param acknowledged the number of commands acknowledged so far
+ * @param diskBytes the size of each node's data files
+ * @param memoryBytes the resident memory of each node; omits nodes that are down or for which it is unknown
  */
-public record Sample(
+public record ResourceSample(
         double seconds, String phase, long acknowledged, Map<String, Long> diskBytes, Map<String, Long> memoryBytes) {
-    /** Looks at {@code cluster} now. */
-    public static Sample of(LocalCluster cluster, double seconds, String phase, long acknowledged) {
+    /** Samples {@code cluster}. */
+    public static ResourceSample of(LocalCluster cluster, double seconds, String phase, long acknowledged) {
         Map<String, Long> disk = new LinkedHashMap<>();
         Map<String, Long> memory = new LinkedHashMap<>();
         for (String node : LocalCluster.NODES) {
             disk.put(node, sizeOf(cluster.dataOf(node)));
             ResidentMemory.bytes(cluster.pid(node)).ifPresent(bytes -> memory.put(node, bytes));
         }
-        return new Sample(seconds, phase, acknowledged, disk, memory);
+        return new ResourceSample(seconds, phase, acknowledged, disk, memory);
     }
 
     private static long sizeOf(Path folder) {
@@ -37,10 +37,10 @@ public record Sample(
         }
         try (Stream<Path> files = Files.walk(folder)) {
             return files.filter(Files::isRegularFile)
-                    .mapToLong(Sample::lengthOf)
+                    .mapToLong(ResourceSample::lengthOf)
                     .sum();
         } catch (IOException | UncheckedIOException e) {
-            return 0; // A file went while it was looked at: the next sample counts again.
+            return 0; // A file was deleted during the scan; the next sample counts again.
         }
     }
 
@@ -48,13 +48,13 @@ public record Sample(
         try {
             return Files.size(file);
         } catch (NoSuchFileException e) {
-            return 0; // It has gone since it was listed, as files do here.
+            return 0; // The file was deleted after it was listed.
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** By name, in their order. */
+    /** Returns the figures by name, in output order. */
     Map<String, Object> fields() {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("seconds", Math.round(seconds * 10) / 10.0);

@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import org.uitto.testkit.Coverage;
 import org.uitto.testkit.SimulationSearch;
 
-/** A search in words, or as the fields of a JSON object. */
-final class SearchText {
+/** Formats the progress and result of a simulation search, as text or JSON fields. */
+final class SearchReport {
     private static final Map<Coverage.Kind, String> NAMES = Map.of(
             Coverage.Kind.RULE, "rules by role",
             Coverage.Kind.MESSAGE, "messages by role and term",
@@ -18,20 +18,20 @@ final class SearchText {
             Coverage.Kind.FAULT, "faults by step");
 
     private final SimulationSearch.Plan plan;
-    private final String again;
+    private final String replayPrefix;
     private final boolean measuresCoverage;
 
     /**
-     * @param again what a seed is run again with, but for its number
+     * @param replayPrefix the command that replays a seed, without the seed's number
      * @param measuresCoverage whether the runs record which Raft rules they reach
      */
-    SearchText(SimulationSearch.Plan plan, String again, boolean measuresCoverage) {
+    SearchReport(SimulationSearch.Plan plan, String replayPrefix, boolean measuresCoverage) {
         this.plan = plan;
-        this.again = again;
+        this.replayPrefix = replayPrefix;
         this.measuresCoverage = measuresCoverage;
     }
 
-    /** One line on how far it has come. */
+    /** Returns a progress line. */
     String progress(SimulationSearch.Result soFar) {
         return String.format(
                 Locale.ROOT,
@@ -44,7 +44,7 @@ final class SearchText {
                 measuresCoverage ? ", coverage " + shares(soFar.coverage()) : "");
     }
 
-    /** What was reached and what was not. */
+    /** Returns the counts of faults and messages, and the coverage. */
     String covered(SimulationSearch.Result result) {
         StringBuilder text = new StringBuilder();
         text.append(table("Faults", result.faults())).append(table("Messages", result.messages()));
@@ -78,7 +78,7 @@ final class SearchText {
                         .collect(Collectors.joining());
     }
 
-    /** The result in one line. */
+    /** Returns the verdict line. */
     String verdict(SimulationSearch.Result result) {
         return String.format(
                 Locale.ROOT,
@@ -101,14 +101,14 @@ final class SearchText {
                 result.fingerprint());
     }
 
-    /** The result as the fields of a JSON object. */
+    /** Returns the result as the fields of a JSON object. */
     Map<String, Object> fields(SimulationSearch.Result result) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("verdict", result.violation().isEmpty() ? "ok" : "not ok");
         result.violation().ifPresent(violation -> {
             fields.put("seed", violation.seed());
             fields.put("violation", String.valueOf(violation.failure().getMessage()));
-            fields.put("replay", again + violation.seed());
+            fields.put("replay", replayPrefix + violation.seed());
         });
         fields.put("first-seed", plan.firstSeed());
         fields.put("seeds", result.seedCount());

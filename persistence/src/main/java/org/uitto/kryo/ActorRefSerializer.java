@@ -11,12 +11,13 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.serialization.Serialization;
-import org.uitto.kryo.internal.builtin.InlineLayout;
+import org.uitto.kryo.internal.builtin.InlineSerializer;
 
 /**
- * An actor reference as its path with address and uid, a string; see {@link AskHome} for a shorter one. Thread-safe.
+ * Serializes an actor reference as a string: its path with address and uid, or the shorter form of {@link AskHome}.
+ * Thread-safe.
  *
- * <p>Nothing is remembered here: with remoting, Pekko itself keeps the references that a thread resolved last.
+ * <p>There is no cache here: with remoting, Pekko itself caches the references that a thread has resolved.
  */
 public final class ActorRefSerializer extends ImmutableSerializer<ActorRef<?>> {
     private final ExtendedActorSystem system;
@@ -29,13 +30,13 @@ public final class ActorRefSerializer extends ImmutableSerializer<ActorRef<?>> {
 
     /** Writes a reference. */
     public void writeRef(Output output, ActorRef<?> ref) {
-        output.writeString(AskHome.written(ref, resolver::toSerializationFormat));
+        output.writeString(AskHome.encode(ref, resolver::toSerializationFormat));
     }
 
     /**
      * Reads a reference.
      *
-     * @param <T> what the actor takes, which the bytes don't say and nothing can check
+     * @param <T> the actor's message type, which is not serialized and cannot be checked
      */
     public <T> ActorRef<T> readRef(Input input) {
         return AskHome.read(
@@ -54,9 +55,9 @@ public final class ActorRefSerializer extends ImmutableSerializer<ActorRef<?>> {
         return readRef(input);
     }
 
-    /** The layout of classic actor references: the same string. */
+    /** Returns the serializer of classic actor references, which uses the same string. */
     Serializer<org.apache.pekko.actor.ActorRef> classic() {
-        return new InlineLayout<>(
+        return new InlineSerializer<>(
                 (output, ref) -> output.writeString(Serialization.serializedActorPath(ref)),
                 input -> Adapter.toClassic(resolver.resolveActorRef(readPath(input))));
     }

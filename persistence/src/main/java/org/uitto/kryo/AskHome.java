@@ -12,57 +12,58 @@ import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * The actor system that a run of bytes comes from, for the references in it to whoever asks there. While a thread has {@link
- * #enter entered} a home, it writes such a reference as the name alone, and reads a name as such a reference. Writer and reader
- * must both know the home, by what travels beside the bytes.
+ * Compresses the paths of actor references in a batch of serialized values from one actor system, the <em>home</em>.
+ * While a thread has {@link #enter entered} a home, it writes the reference of a temporary ask actor as its name alone,
+ * and resolves such a name in the home. Writer and reader must both know the home from data that is sent with the
+ * batch.
  *
- * <p>Every ask has an actor of its own, so a full path would be another each time: nothing that was resolved before helps, and
- * taking it apart costs more than all the rest of a small command. Any other reference that a run holds again and again, such as
- * that of a stream, is written in full once, with a number, and then as that number.
+ * <p>Every ask has its own actor, so its full path is never cached, and parsing it costs more than all the rest of a
+ * small command. Any other reference that recurs in a batch, such as that of a stream, is written in full once, with a
+ * number, and then as that number.
  *
- * <p>One instance writes or reads one run of bytes after another. Not thread-safe.
+ * <p>An instance writes or reads one batch after another. Not thread-safe.
  */
 public final class AskHome {
-    /** Before the name of an ask. No full path begins like this, and no name holds it. */
+    /** The prefix of an ask actor's name. No full path starts with it, and no name contains it. */
     private static final String ASK = "/";
 
-    /** Before the number of a reference that the run has in full. */
-    private static final String AGAIN = "//";
+    /** The prefix of the number of a reference that was written earlier in the batch. */
+    private static final String BACK_REFERENCE = "//";
 
-    /** Before a reference in full that is numbered: in the order of these, from 0. */
+    /** The prefix of a full reference that is assigned the next number, starting at 0. */
     private static final String NUMBERED = "//=";
 
-    /** Between the number and the reference in full. */
-    private static final char BEHIND_NUMBER = '=';
+    /** Separates the number from the full reference. */
+    private static final char SEPARATOR = '=';
 
-    /** Who holds more different references than this doesn't hold them again and again. */
+    /** A batch with more distinct references than this is unlikely to repeat them. */
     private static final int MAX_NUMBERED = 16;
 
-    /** Where Pekko has the actors of asks. */
-    private static final String FOLDER = "temp";
+    /** The path element under which Pekko creates ask actors. */
+    private static final String TEMP = "temp";
 
     private static final ThreadLocal<Optional<AskHome>> ENTERED = ThreadLocal.withInitial(Optional::empty);
 
-    private final ActorPath folder;
+    private final ActorPath tempPath;
     private final Optional<AskHome> self = Optional.of(this);
     private final List<ActorRef<?>> written = new ArrayList<>();
     private final Map<String, ActorRef<?>> read = new HashMap<>();
 
-    private AskHome(ActorPath folder) {
-        this.folder = folder;
+    private AskHome(ActorPath tempPath) {
+        this.tempPath = tempPath;
     }
 
-    /** The actor system in which {@code ref} is. */
+    /** Returns a home for the actor system of {@code ref}. */
     public static AskHome of(ActorRef<?> ref) {
-        return new AskHome(new RootActorPath(ref.path().address(), "/").child(FOLDER));
+        return new AskHome(new RootActorPath(ref.path().address(), "/").child(TEMP));
     }
 
-    /** What this thread writes and reads from now on comes from here, until it {@link #leave leaves}. */
+    /** Makes this the home of everything that the current thread writes and reads, until it {@link #leave leaves}. */
     public void enter() {
         ENTERED.set(self);
     }
 
-    /** The thread is in no home any more. */
+    /** Clears the home of the current thread. */
     public static void leave() {
         ENTERED.set(Optional.empty());
     }
@@ -78,29 +79,29 @@ public final class AskHome {
         }
     }
 
-    /** Whether this thread is in a home. */
+    /** Returns whether the current thread has a home. */
     static boolean isEntered() {
         return ENTERED.get().isPresent();
     }
 
-    /** What was written before is not part of what is written from now on. */
+    /** Starts a new batch, which does not refer to references written earlier. */
     public void beginRun() {
         written.clear();
     }
 
-    /** The last that was written is taken back, since a part of it can't be: none of its references counts as written. */
+    /** Handles a write that failed and is discarded: no reference so far counts as written. */
     public void takeBack() {
         for (int i = 0; i < written.size(); i++) {
-            written.set(i, null); // The numbers are not given again.
+            written.set(i, null); // The numbers are not reused.
         }
     }
 
     /**
-     * How {@code ref} is written by this thread.
+     * Returns the text that the current thread writes for {@code ref}.
      *
-     * @param inFull the path with address and uid
+     * @param inFull returns the path with address and uid
      */
-    static String written(ActorRef<?> ref, Function<ActorRef<?>, String> inFull) {
+    static String encode(ActorRef<?> ref, Function<ActorRef<?>, String> inFull) {
         Optional<AskHome> home = ENTERED.get();
         if (home.isEmpty() || !ref.path().address().hasLocalScope()) {
             return inFull.apply(ref);
@@ -109,47 +110,48 @@ public final class AskHome {
     }
 
     private static boolean isAsk(ActorPath path) {
-        return path.parent().name().equals(FOLDER) && path.parent().parent() instanceof RootActorPath;
+        return path.parent().name().equals(TEMP) && path.parent().parent() instanceof RootActorPath;
     }
 
     private String numbered(ActorRef<?> ref, Function<ActorRef<?>, String> inFull) {
         for (int number = 0; number < written.size(); number++) {
             if (written.get(number) == ref) {
-                return AGAIN + number;
+                return BACK_REFERENCE + number;
             }
         }
         if (written.size() == MAX_NUMBERED) {
             return inFull.apply(ref);
         }
         written.add(ref);
-        return NUMBERED + (written.size() - 1) + BEHIND_NUMBER + inFull.apply(ref);
+        return NUMBERED + (written.size() - 1) + SEPARATOR + inFull.apply(ref);
     }
 
     /**
-     * The reference that {@link #written} wrote as {@code text}.
+     * Resolves the {@code text} that {@link #encode} returned.
      *
-     * @param byPath finds an ask's
-     * @param inFull finds one by its path as a string
-     * @throws KryoException if it needs to know the home and this thread is in none, or the run lacks what it refers to
+     * @param byPath resolves the path of an ask actor
+     * @param inFull resolves a full path
+     * @throws KryoException if the text needs a home and the thread has none, or if it refers to a reference that is
+     *     not in the batch
      */
-    @SuppressWarnings("unchecked") // Nobody can check what the actor takes.
+    @SuppressWarnings("unchecked") // The actor's message type cannot be checked.
     static <T> ActorRef<T> read(
             String text, Function<ActorPath, ActorRef<T>> byPath, Function<String, ActorRef<T>> inFull) {
         if (!text.startsWith(ASK)) {
             return inFull.apply(text);
         }
         AskHome home = ENTERED.get().orElseThrow(() -> new KryoException("An actor reference has no address."));
-        if (!text.startsWith(AGAIN)) {
-            return byPath.apply(home.folder.child(text.substring(ASK.length())));
+        if (!text.startsWith(BACK_REFERENCE)) {
+            return byPath.apply(home.tempPath.child(text.substring(ASK.length())));
         } else if (text.startsWith(NUMBERED)) {
-            int behind = text.indexOf(BEHIND_NUMBER, NUMBERED.length());
-            ActorRef<T> ref = inFull.apply(text.substring(behind + 1));
-            home.read.put(AGAIN + text.substring(NUMBERED.length(), behind), ref);
+            int separator = text.indexOf(SEPARATOR, NUMBERED.length());
+            ActorRef<T> ref = inFull.apply(text.substring(separator + 1));
+            home.read.put(BACK_REFERENCE + text.substring(NUMBERED.length(), separator), ref);
             return ref;
         }
         ActorRef<?> known = home.read.get(text);
         if (known == null) {
-            throw new KryoException("An actor reference says it was written before, and was not.");
+            throw new KryoException("An actor reference refers to an earlier one that was not written.");
         }
         return (ActorRef<T>) known;
     }

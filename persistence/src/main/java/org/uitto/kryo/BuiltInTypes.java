@@ -38,17 +38,17 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
 import org.uitto.kryo.internal.LibraryType;
-import org.uitto.kryo.internal.builtin.ArrayLayout;
+import org.uitto.kryo.internal.builtin.ArraySerializer;
 import org.uitto.kryo.internal.builtin.BuiltInTimes;
-import org.uitto.kryo.internal.builtin.CollectionLayout;
-import org.uitto.kryo.internal.builtin.EnumCollectionLayout;
-import org.uitto.kryo.internal.builtin.InlineLayout;
+import org.uitto.kryo.internal.builtin.CollectionSerializer;
+import org.uitto.kryo.internal.builtin.EnumCollectionSerializers;
+import org.uitto.kryo.internal.builtin.InlineSerializer;
 import org.uitto.kryo.internal.builtin.LibrarySerializer;
 import org.uitto.kryo.internal.builtin.MapLayout;
 
 /**
- * The values of the JDK and of Pekko that every message may hold, under ids 1 to 99. Each layout is released and pinned by a
- * test: it never changes, and its id is never used for another.
+ * Registers the built-in types of the JDK and Pekko, with ids 1 to 99. Each format is released and pinned by a test: it
+ * never changes, and its id is never reused.
  */
 final class BuiltInTypes implements BuiltInTimes.Sink {
     private final RegistrationTableBuilder table;
@@ -74,7 +74,7 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
                 81, org.apache.pekko.actor.ActorRef.class, table.actorRefs().classic());
         inline(82, Done.class, (output, done) -> {}, input -> Done.getInstance());
         table.writtenAs(Done.getInstance().getClass(), Done.class);
-        table.builtInUnlessRegistered(83, StatusReply.class, new SuccessLayout());
+        table.builtInUnlessRegistered(83, StatusReply.class, new SuccessSerializer());
         table.builtIn(LibrarySerializer.ID, LibraryType.class, new LibrarySerializer(limits.counts()));
     }
 
@@ -95,8 +95,8 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
         table.writtenAs(long.class, Long.class);
         table.writtenAs(float.class, Float.class);
         table.writtenAs(double.class, Double.class);
-        // Null has a form of its own in a string, which fields of type String rely on.
-        ImmutableSerializer<String> string = new InlineLayout<>(Output::writeString, Input::readString);
+        // Strings have their own encoding of null, which fields of type String rely on.
+        ImmutableSerializer<String> string = new InlineSerializer<>(Output::writeString, Input::readString);
         string.setAcceptsNull(true);
         table.builtIn(9, String.class, string);
     }
@@ -152,8 +152,8 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
                 array -> array.length,
                 (output, array) -> output.writeDoubles(array, 0, array.length),
                 Input::readDoubles);
-        table.builtIn(18, String[].class, new ArrayLayout(String[].class, limits.counts()));
-        table.builtIn(19, Object[].class, new ArrayLayout(Object[].class, limits.counts()));
+        table.builtIn(18, String[].class, new ArraySerializer(String[].class, limits.counts()));
+        table.builtIn(19, Object[].class, new ArraySerializer(Object[].class, limits.counts()));
     }
 
     private void registerNumbers() {
@@ -183,7 +183,7 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
     }
 
     private void registerOptionals() {
-        table.builtIn(40, Optional.class, new OptionalLayout());
+        table.builtIn(40, Optional.class, new OptionalSerializer());
         inline(
                 41,
                 OptionalInt.class,
@@ -210,12 +210,16 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
                 input -> input.readBoolean() ? OptionalDouble.of(input.readDouble()) : OptionalDouble.empty());
     }
 
-    /** Unmodifiable views and the JDK's immutable collections have private classes: an instance of each shows its own. */
-    @SuppressWarnings("JdkObsolete") // Only the class of its unmodifiable view is of interest.
+    /**
+     * The JDK's unmodifiable views and immutable collections have private classes, which are obtained from instances.
+     */
+    @SuppressWarnings("JdkObsolete") // Only the class of its unmodifiable view is needed.
     private void registerImmutableCollections() {
         List<Integer> list = List.of(1, 2, 3);
         table.builtIn(
-                50, list.getClass(), new CollectionLayout<List<Object>>(limits.counts(), BuiltInTypes::immutableList));
+                50,
+                list.getClass(),
+                new CollectionSerializer<List<Object>>(limits.counts(), BuiltInTypes::immutableList));
         for (List<?> other : List.of(
                 List.of(1),
                 list.subList(0, 1),
@@ -227,7 +231,7 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
             table.writtenAs(other.getClass(), list.getClass());
         }
         Class<?> set = Set.of(1, 2, 3).getClass();
-        table.builtIn(51, set, new CollectionLayout<Set<Object>>(limits.counts(), Set::copyOf));
+        table.builtIn(51, set, new CollectionSerializer<Set<Object>>(limits.counts(), Set::copyOf));
         table.writtenAs(Set.of(1).getClass(), set);
         Class<?> map = Map.of(1, 1, 2, 2).getClass();
         table.builtIn(52, map, new MapLayout(limits.counts(), HashMap::new, Map::copyOf));
@@ -237,7 +241,7 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
         table.builtIn(
                 53,
                 setView,
-                new CollectionLayout<Set<Object>>(
+                new CollectionSerializer<Set<Object>>(
                         limits.counts(), elements -> Collections.unmodifiableSet(new LinkedHashSet<>(elements))));
         table.writtenAs(Collections.emptySet().getClass(), setView);
         table.writtenAs(Collections.singleton(1).getClass(), setView);
@@ -247,26 +251,29 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
         table.writtenAs(Collections.singletonMap(1, 1).getClass(), mapView);
     }
 
-    @SuppressWarnings("JdkObsolete") // Whoever uses a LinkedList gets one back.
+    @SuppressWarnings("JdkObsolete") // A LinkedList is deserialized as one.
     private void registerMutableCollections() {
-        table.builtIn(60, ArrayList.class, new CollectionLayout<ArrayList<Object>>(limits.counts(), ArrayList::new));
-        table.builtIn(61, LinkedList.class, new CollectionLayout<LinkedList<Object>>(limits.counts(), LinkedList::new));
-        table.builtIn(62, ArrayDeque.class, new CollectionLayout<ArrayDeque<Object>>(limits.counts(), ArrayDeque::new));
-        table.builtIn(63, HashSet.class, new CollectionLayout<HashSet<Object>>(limits.counts(), HashSet::new));
+        table.builtIn(
+                60, ArrayList.class, new CollectionSerializer<ArrayList<Object>>(limits.counts(), ArrayList::new));
+        table.builtIn(
+                61, LinkedList.class, new CollectionSerializer<LinkedList<Object>>(limits.counts(), LinkedList::new));
+        table.builtIn(
+                62, ArrayDeque.class, new CollectionSerializer<ArrayDeque<Object>>(limits.counts(), ArrayDeque::new));
+        table.builtIn(63, HashSet.class, new CollectionSerializer<HashSet<Object>>(limits.counts(), HashSet::new));
         table.builtIn(
                 64,
                 LinkedHashSet.class,
-                new CollectionLayout<LinkedHashSet<Object>>(limits.counts(), LinkedHashSet::new));
-        table.builtIn(65, TreeSet.class, new CollectionLayout.Sorted(limits.counts()));
+                new CollectionSerializer<LinkedHashSet<Object>>(limits.counts(), LinkedHashSet::new));
+        table.builtIn(65, TreeSet.class, new CollectionSerializer.Sorted(limits.counts()));
         table.builtIn(66, HashMap.class, new MapLayout(limits.counts(), HashMap::new, map -> map));
         table.builtIn(67, LinkedHashMap.class, new MapLayout(limits.counts(), LinkedHashMap::new, map -> map));
         table.builtIn(68, TreeMap.class, new MapLayout.Sorted(limits.counts()));
-        table.builtIn(69, EnumSet.class, new EnumCollectionLayout.Elements(limits.counts()));
-        table.builtIn(70, EnumMap.class, new EnumCollectionLayout.Entries(limits.counts()));
+        table.builtIn(69, EnumSet.class, new EnumCollectionSerializers.OfSet(limits.counts()));
+        table.builtIn(70, EnumMap.class, new EnumCollectionSerializers.OfMap(limits.counts()));
         table.builtIn(
                 71,
                 Arrays.asList(1).getClass(),
-                new CollectionLayout<List<Object>>(limits.counts(), elements -> Arrays.asList(elements.toArray())));
+                new CollectionSerializer<List<Object>>(limits.counts(), elements -> Arrays.asList(elements.toArray())));
     }
 
     private void registerComparators() {
@@ -290,12 +297,12 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
     }
 
     private void constant(int id, Object value) {
-        table.builtIn(id, value.getClass(), InlineLayout.constant(value));
+        table.builtIn(id, value.getClass(), InlineSerializer.constant(value));
     }
 
     @Override
     public <T> void inline(int id, Class<T> type, BiConsumer<Output, T> writer, Function<Input, ? extends T> reader) {
-        table.builtIn(id, type, new InlineLayout<>(writer, reader));
+        table.builtIn(id, type, new InlineSerializer<>(writer, reader));
     }
 
     private <A> void array(
@@ -315,12 +322,15 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
                 input -> reader.apply(input, limits.readCount(input, bytesEach)));
     }
 
-    /** A reply that is no refusal: its content with its class. Pekko's serializer has only contents that Pekko has one for. */
-    private static final class SuccessLayout extends ImmutableSerializer<StatusReply<?>> {
+    /**
+     * Serializes a successful StatusReply as its value with its class. Pekko's own serializer supports only values that
+     * have a Pekko serializer.
+     */
+    private static final class SuccessSerializer extends ImmutableSerializer<StatusReply<?>> {
         @Override
         public void write(Kryo kryo, Output output, StatusReply<?> reply) {
             if (!reply.isSuccess()) {
-                throw new KryoException("A refusal goes by Pekko's own serializer.");
+                throw new KryoException("A StatusReply with an error must use Pekko's own serializer.");
             }
             kryo.writeClassAndObject(output, reply.getValue());
         }
@@ -331,8 +341,8 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
         }
     }
 
-    /** An optional value: its content with its class, null for nothing. */
-    private static final class OptionalLayout extends ImmutableSerializer<Optional<?>> {
+    /** Serializes an Optional as its value with its class, or null if it is empty. */
+    private static final class OptionalSerializer extends ImmutableSerializer<Optional<?>> {
         @Override
         public void write(Kryo kryo, Output output, Optional<?> value) {
             kryo.writeClassAndObject(output, value.orElse(null));

@@ -9,40 +9,39 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.io.GuardedInput;
-import org.uitto.kryo.internal.schema.ClassShape;
+import org.uitto.kryo.internal.schema.ClassSchema;
 
 /**
- * The shapes of the classes by which some bytes were written: what their records, fields and constants were called, of which kind
- * they were, and in which order they stand. They travel beside the bytes, so that whoever has other versions of these classes reads
- * each value as what it was. Immutable.
+ * The schemas of the classes with which some data was serialized: the names, types and order of their fields. They are
+ * stored or sent with the data, so that a reader with other versions of these classes interprets each value correctly.
+ * Immutable.
  *
- * <p>Layout: version (1 byte), then the classes to the end of the bytes.
+ * <p>Layout: version (1 byte), then the class schemas up to the end of the bytes.
  */
-@SuppressWarnings(
-        "ReferenceEquality") // Most often they are the same, which is found out sooner than that they are equal.
+@SuppressWarnings("ReferenceEquality") // The instances are usually identical, which is faster to test than equality.
 public final class ClassShapes {
-    /** The shapes of values that hold no object of a class that may change: there are none. */
+    /** The empty set of schemas, for values without objects of a class that can evolve. */
     public static final ClassShapes NONE = new ClassShapes(List.of());
 
     private static final byte VERSION = 1;
 
-    private final ClassShape[] byId;
+    private final ClassSchema[] byId;
     private final byte[] bytes;
     private volatile @Nullable Union latestUnion;
-    /** Others that these are known to hold: the same are asked for again and again. Whichever thread sees which does not matter. */
-    private @Nullable ClassShapes latestHeld;
+    /** Caches the last argument for which {@link #holds(ClassShapes)} was true. Data races on it are harmless. */
+    private @Nullable ClassShapes lastContained;
 
-    /** What came of joining these with others: the same are joined again and again. */
+    /** Caches the last result of {@link #and}, which is usually called with the same argument. */
     private record Union(ClassShapes others, ClassShapes all) {}
 
-    private ClassShapes(List<ClassShape> shapes) {
-        this.byId = shapes.toArray(ClassShape[]::new);
-        Arrays.sort(byId, Comparator.comparingInt(ClassShape::id));
+    private ClassShapes(List<ClassSchema> schemas) {
+        this.byId = schemas.toArray(ClassSchema[]::new);
+        Arrays.sort(byId, Comparator.comparingInt(ClassSchema::id));
         this.bytes = encoded();
     }
 
-    static ClassShapes of(List<ClassShape> shapes) {
-        return shapes.isEmpty() ? NONE : new ClassShapes(shapes);
+    static ClassShapes of(List<ClassSchema> schemas) {
+        return schemas.isEmpty() ? NONE : new ClassShapes(schemas);
     }
 
     private byte[] encoded() {
@@ -51,13 +50,13 @@ public final class ClassShapes {
         }
         Output output = new Output(64, -1);
         output.writeByte(VERSION);
-        for (ClassShape shape : byId) {
-            shape.write(output);
+        for (ClassSchema schema : byId) {
+            schema.write(output);
         }
         return output.toBytes();
     }
 
-    ClassShapes each(UnaryOperator<ClassShape> change) {
+    ClassShapes map(UnaryOperator<ClassSchema> change) {
         return of(Arrays.stream(byId).map(change).toList());
     }
 
@@ -65,27 +64,27 @@ public final class ClassShapes {
         return byId.length;
     }
 
-    /** The {@code i}th, counted from 0, in the order of the classes' ids. */
-    ClassShape at(int i) {
+    /** Returns the schema at 0-based position {@code i}, in the order of the class ids. */
+    ClassSchema at(int i) {
         return byId[i];
     }
 
-    /** Whether there is none. */
+    /** Returns whether there are no schemas. */
     public boolean isEmpty() {
         return byId.length == 0;
     }
 
-    /** How many bytes {@link #toBytes()} has. */
+    /** Returns the length of {@link #toBytes()}. */
     public int lengthBytes() {
         return bytes.length;
     }
 
-    /** These shapes as bytes; none if it is {@link #isEmpty() empty}. */
+    /** Returns the serialized schemas; no bytes if they are {@link #isEmpty() empty}. */
     public byte[] toBytes() {
         return bytes.clone();
     }
 
-    /** Writes what {@link #toBytes()} returns. */
+    /** Writes the bytes of {@link #toBytes()}. */
     public void write(Output output) {
         output.writeBytes(bytes);
     }
@@ -95,9 +94,9 @@ public final class ClassShapes {
     }
 
     /**
-     * What {@link #toBytes()} made.
+     * Parses the result of {@link #toBytes()}.
      *
-     * @throws IllegalArgumentException if the bytes are nothing of the kind
+     * @throws IllegalArgumentException if the bytes are invalid
      */
     public static ClassShapes ofBytes(byte[] array, int offset, int length) {
         if (length == 0) {
@@ -108,22 +107,22 @@ public final class ClassShapes {
         try {
             byte version = input.readByte();
             if (version != VERSION) {
-                throw new KryoException("Shapes of classes in layout " + version + " are not known: update this node.");
+                throw new KryoException("Class schemas in format " + version + " are not supported: update this node.");
             }
-            TreeMap<Integer, ClassShape> shapes = new TreeMap<>();
+            TreeMap<Integer, ClassSchema> schemas = new TreeMap<>();
             while (input.remaining() > 0) {
-                ClassShape shape = ClassShape.read(input);
-                shapes.put(shape.id(), shape);
+                ClassSchema schema = ClassSchema.read(input);
+                schemas.put(schema.id(), schema);
             }
-            return of(List.copyOf(shapes.values()));
+            return of(List.copyOf(schemas.values()));
         } catch (KryoException e) {
-            throw new IllegalArgumentException("The shapes of classes can't be read: " + e.getMessage(), e);
+            throw new IllegalArgumentException("The class schemas cannot be read: " + e.getMessage(), e);
         }
     }
 
-    /** The shape of the class with this id, or null. */
+    /** Returns the schema of the class with this id, or null. */
     @Nullable
-    ClassShape find(int id) {
+    ClassSchema find(int id) {
         int low = 0;
         int high = byId.length - 1;
         while (low <= high) {
@@ -140,31 +139,33 @@ public final class ClassShapes {
         return null;
     }
 
-    /** Whether these hold all of {@code others}. Costs nothing worth mentioning if they were asked before. */
+    /**
+     * Returns whether these schemas include all of {@code others}. A repeated call with the same argument is cached.
+     */
     public boolean holds(ClassShapes others) {
-        if (others == latestHeld) {
+        if (others == lastContained) {
             return true;
         }
-        for (ClassShape shape : others.byId) {
-            ClassShape own = find(shape.id());
-            if (own != shape && !shape.equals(own)) {
+        for (ClassSchema schema : others.byId) {
+            ClassSchema own = find(schema.id());
+            if (own != schema && !schema.equals(own)) {
                 return false;
             }
         }
-        latestHeld = others;
+        lastContained = others;
         return true;
     }
 
-    boolean holds(ClassShape[] shapes, int count) {
+    boolean holds(ClassSchema[] schemas, int count) {
         for (int i = 0; i < count; i++) {
-            if (find(shapes[i].id()) != shapes[i]) {
+            if (find(schemas[i].id()) != schemas[i]) {
                 return false;
             }
         }
         return true;
     }
 
-    /** These and {@code others}, which count for a class that both have. */
+    /** Returns the union with {@code others}, whose schema wins for a class that both have. */
     public ClassShapes and(ClassShapes others) {
         if (isEmpty() || others.isEmpty()) {
             return isEmpty() ? others : this;
@@ -178,12 +179,12 @@ public final class ClassShapes {
     }
 
     private ClassShapes union(ClassShapes others) {
-        TreeMap<Integer, ClassShape> all = new TreeMap<>();
-        for (ClassShape shape : byId) {
-            all.put(shape.id(), shape);
+        TreeMap<Integer, ClassSchema> all = new TreeMap<>();
+        for (ClassSchema schema : byId) {
+            all.put(schema.id(), schema);
         }
-        for (ClassShape shape : others.byId) {
-            all.put(shape.id(), shape);
+        for (ClassSchema schema : others.byId) {
+            all.put(schema.id(), schema);
         }
         return of(List.copyOf(all.values()));
     }
@@ -200,6 +201,6 @@ public final class ClassShapes {
 
     @Override
     public String toString() {
-        return "shapes of " + Arrays.stream(byId).map(ClassShape::id).toList();
+        return "schemas of " + Arrays.stream(byId).map(ClassSchema::id).toList();
     }
 }

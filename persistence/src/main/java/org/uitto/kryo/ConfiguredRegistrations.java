@@ -38,7 +38,7 @@ final class ConfiguredRegistrations {
         this.table = table;
     }
 
-    /** Registers all that the block {@code uitto.kryo} names: what the registrars know first. */
+    /** Registers everything that the block {@code uitto.kryo} names, starting with the registrars. */
     void register(Config kryo) {
         for (Map.Entry<String, ConfigValue> registrar : new TreeMap<>(kryo.getObject("registrars")).entrySet()) {
             callRegistrar(REGISTRARS + "." + registrar.getKey(), registrar.getValue());
@@ -57,7 +57,7 @@ final class ConfiguredRegistrations {
         }
     }
 
-    /** What {@code line} says, or each member of its family, where it is a number. */
+    /** Returns the numeric ids in {@code line}, or in the members of its sealed family. */
     private static IntStream ids(ConfigValue line) {
         Stream<ConfigValue> members = line instanceof ConfigObject family ? family.values().stream() : Stream.of(line);
         return members.map(ConfigValue::unwrapped)
@@ -77,8 +77,8 @@ final class ConfiguredRegistrations {
             registrar = (KryoRegistrar) type.getConstructor().newInstance();
         } catch (ReflectiveOperationException e) {
             throw new ConfigurationException(
-                    origin + ": the class could not be made. It must be public, with a public constructor without"
-                            + " parameters that does not fail.",
+                    origin + ": the class could not be instantiated. It must be public and have a public no-argument"
+                            + " constructor that does not throw.",
                     e);
         }
         registrar.register(table.from(origin));
@@ -87,8 +87,9 @@ final class ConfiguredRegistrations {
     private void registerFamily(String origin, String name, ConfigObject family) {
         Class<?> sealed = load(origin, name);
         if (!sealed.isSealed()) {
-            throw new ConfigurationException(origin + ": \"" + name + "\" is not sealed, so its classes are not known."
-                    + " Give each of them a line of its own, \"<class>\" = <id>.");
+            throw new ConfigurationException(
+                    origin + ": \"" + name + "\" is not sealed, so its subclasses are not known."
+                            + " Give each of them a line of its own, \"<class>\" = <id>.");
         }
         Map<String, Class<?>> permitted = PermittedClasses.of(sealed);
         for (String member : new TreeMap<>(family).keySet()) {
@@ -97,18 +98,18 @@ final class ConfiguredRegistrations {
                         + ". It permits " + String.join(", ", permitted.keySet()) + ".");
             }
         }
-        List<String> forgotten = new ArrayList<>();
+        List<String> withoutId = new ArrayList<>();
         permitted.forEach((member, type) -> {
             ConfigValue id = family.get(member);
             if (id == null) {
-                forgotten.add(member);
+                withoutId.add(member);
             } else {
                 table.register(type, id(origin, member, id));
             }
         });
-        if (!forgotten.isEmpty()) {
-            throw new ConfigurationException(origin + ": \"" + name + "\" permits " + String.join(", ", forgotten)
-                    + " too, without an id. Add " + forgotten.get(0) + " = " + table.freeId() + ".");
+        if (!withoutId.isEmpty()) {
+            throw new ConfigurationException(origin + ": \"" + name + "\" permits " + String.join(", ", withoutId)
+                    + " too, without an id. Add " + withoutId.get(0) + " = " + table.freeId() + ".");
         }
     }
 

@@ -14,76 +14,77 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.internal.schema.RegisteredType;
 
 /**
- * The classes without an id among those that values of some types are made of, as far as declarations tell: what an open interface
- * stands for only the values show.
+ * Finds the unregistered classes that are reachable from the declarations of some types. The implementations of an open
+ * interface cannot be found this way.
  */
 final class DeclaredClasses {
-    private final KnownShapes known;
+    private final KnownShapes schemas;
     private final Set<Type> seen = new HashSet<>();
     private final Set<Class<?>> unregistered = new LinkedHashSet<>();
 
-    DeclaredClasses(KnownShapes known) {
-        this.known = known;
+    DeclaredClasses(KnownShapes schemas) {
+        this.schemas = schemas;
     }
 
     Set<Class<?>> unregistered() {
         return unregistered;
     }
 
-    void see(Type type) {
+    void visit(Type type) {
         if (!seen.add(type)) {
             return;
         }
         if (type instanceof Class<?> plain) {
-            seeClass(plain);
+            visitClass(plain);
         } else if (type instanceof ParameterizedType generic) {
             Class<?> raw = (Class<?>) generic.getRawType();
-            see(raw);
-            if (!ActorRef.class.isAssignableFrom(raw)) { // Of what an actor takes nothing is in a reference.
-                seeAll(generic.getActualTypeArguments());
+            visit(raw);
+            if (!ActorRef.class.isAssignableFrom(raw)) { // A reference does not contain the actor's messages.
+                visitAll(generic.getActualTypeArguments());
             }
         } else if (type instanceof WildcardType wildcard) {
-            seeAll(wildcard.getUpperBounds());
+            visitAll(wildcard.getUpperBounds());
         } else if (type instanceof GenericArrayType array) {
-            see(array.getGenericComponentType());
+            visit(array.getGenericComponentType());
         }
     }
 
-    private void seeAll(Type[] types) {
+    private void visitAll(Type[] types) {
         for (Type type : types) {
-            see(type);
+            visit(type);
         }
     }
 
-    private void seeClass(Class<?> type) {
+    private void visitClass(Class<?> type) {
         if (type.isPrimitive()) {
             return;
         }
-        RegisteredType registered = known.table().of(type);
+        RegisteredType registered = schemas.table().of(type);
         if (registered != null) {
-            if (registered.type() == type && known.hasParts(registered.id())) {
-                seeParts(type);
+            if (registered.type() == type && schemas.hasParts(registered.id())) {
+                visitFields(type);
             }
         } else if (type.isSealed() && !type.isEnum()) {
-            seeAll(type.getPermittedSubclasses());
-        } else if (isItself(type)) {
+            visitAll(type.getPermittedSubclasses());
+        } else if (isExact(type)) {
             unregistered.add(type);
-            seeParts(type); // So that all that is missing is said at once.
+            visitFields(type); // So that all missing classes are reported at once.
         }
         if (type.isArray()) {
-            see(type.getComponentType());
+            visit(type.getComponentType());
         }
     }
 
-    /** Whether values of this type are of exactly this class. */
-    private static boolean isItself(Class<?> type) {
-        return type.isEnum() || Modifier.isFinal(type.getModifiers()); // An array is as final as its elements.
+    /** Returns whether the values of this type have exactly this class. */
+    private static boolean isExact(Class<?> type) {
+        return type.isEnum()
+                || Modifier.isFinal(type.getModifiers()); // An array class is final if its element class is.
     }
 
-    private void seeParts(Class<?> type) {
+    private void visitFields(Class<?> type) {
         if (type.isRecord()) {
             for (RecordComponent component : type.getRecordComponents()) {
-                see(component.getGenericType());
+                visit(component.getGenericType());
             }
         } else if (!type.isEnum() && !type.isArray() && !type.getName().startsWith("java.")) {
             for (Class<?> holder = type; holder != null && holder != Object.class; holder = holder.getSuperclass()) {
@@ -92,7 +93,7 @@ final class DeclaredClasses {
                             && !Modifier.isTransient(field.getModifiers())
                             && !field.isSynthetic();
                     if (isWritten) {
-                        see(field.getGenericType());
+                        visit(field.getGenericType());
                     }
                 }
             }

@@ -13,8 +13,8 @@ import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 
 /**
- * Writes a class as its id plus 1, and null as 0, in a variable-length int. Knows no names: a name in the bytes cannot make
- * it load a class. One per Kryo instance, whose serializers it makes when they are first needed.
+ * Writes a class as a varint: its id plus 1, or 0 for null. Class names are never read, so input cannot make it load a
+ * class. One per Kryo instance; creates the serializers lazily.
  */
 @SuppressWarnings("rawtypes")
 final class FixedClassResolver implements ClassResolver {
@@ -23,7 +23,9 @@ final class FixedClassResolver implements ClassResolver {
     private final RegistrationTable table;
     private final Map<Class<?>, Registration> byClass = new HashMap<>();
     private final Map<Integer, Registration> byId = new HashMap<>();
-    /** Those of {@link #byId} with the lowest ids, found sooner: all of Uitto's and most of an application's. */
+    /**
+     * A faster lookup for the lowest ids of {@link #byId}, which include all of Uitto's and most of an application's.
+     */
     private final @Nullable Registration[] byLowId = new Registration[LOW_IDS];
 
     private @Nullable Kryo kryo;
@@ -33,7 +35,7 @@ final class FixedClassResolver implements ClassResolver {
         this.table = table;
     }
 
-    /** Ends the time in which Kryo's constructor registers its own choice of classes, which is ignored. */
+    /** Ends the phase in which Kryo's constructor registers its default classes, which are ignored. */
     void open() {
         open = true;
     }
@@ -108,13 +110,13 @@ final class FixedClassResolver implements ClassResolver {
 
     @Override
     public void reset() {
-        // Nothing is remembered from one message to the next.
+        // No state is kept between messages.
     }
 
-    /** What to say of an id that is in the bytes but not in the table. */
+    /** Returns the error message for an id that is not registered. */
     static String unknownId(int id) {
         return "No class has the id " + id + " on this node. Either the sender is newer or its uitto.kryo.registrations"
-                + " differ, or the bytes are damaged: give all nodes the same registrations before any of them uses a new"
+                + " differ, or the bytes are corrupt: give all nodes the same registrations before any of them uses a new"
                 + " class.";
     }
 

@@ -6,12 +6,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Names that a component of a record, a field or a constant of an enum had before: what was written under one of them is read as
- * this one. Without it a component that has another name than before is refused.
+ * Declares the former names of a renamed record component, field or enum constant. Data that was written under one of
+ * these names is read into the annotated element. Without this annotation, a renamed component is rejected.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.RECORD_COMPONENT, ElementType.FIELD})
 public @interface Formerly {
-    /** The earlier names. */
+    /** The former names. */
     String[] value();
 }

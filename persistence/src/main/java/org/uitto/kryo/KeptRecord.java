@@ -1,4 +1,7 @@
 package org.uitto.kryo;
 
-/** What Uitto keeps on a disk of its own. It is read back however large it is: {@code max-message-bytes} may have been more then. */
+/**
+ * Marks a record that Uitto stores on its own disk. It is read regardless of its size, because
+ * {@code max-message-bytes} may have been higher when it was written.
+ */
 public interface KeptRecord {}

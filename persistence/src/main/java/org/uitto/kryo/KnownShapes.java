@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.schema.ClassShape;
+import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 import org.uitto.kryo.internal.schema.ShapePart;
@@ -16,8 +16,8 @@ final class KnownShapes {
     private static final int MAX_MET = 4096;
 
     private final RegistrationTable table;
-    private final Map<Integer, ClassShape> own = new ConcurrentHashMap<>();
-    private final Map<ClassShape, ClassShape> metClasses = new ConcurrentHashMap<>();
+    private final Map<Integer, ClassSchema> own = new ConcurrentHashMap<>();
+    private final Map<ClassSchema, ClassSchema> metClasses = new ConcurrentHashMap<>();
     private final Map<ClassShapes, ClassShapes> met = new ConcurrentHashMap<>();
 
     KnownShapes(RegistrationTable table) {
@@ -41,13 +41,13 @@ final class KnownShapes {
 
     /** Whether the class of this id is written part by part. */
     boolean hasParts(int id) {
-        ClassShape shape = own.get(id);
-        return shape != null && (shape.form() == ClassShape.Form.RECORD || shape.form() == ClassShape.Form.FIELDS);
+        ClassSchema shape = own.get(id);
+        return shape != null && (shape.form() == ClassSchema.Form.RECORD || shape.form() == ClassSchema.Form.FIELDS);
     }
 
     /** Whether this node's classes have a place for what others, or these in an earlier version, had to leave out. */
     boolean hasPlaceFor(Omission omission) {
-        ClassShape shape = own.get(omission.classId());
+        ClassSchema shape = own.get(omission.classId());
         if (omission.isAnything()) {
             return true;
         }
@@ -56,7 +56,7 @@ final class KnownShapes {
 
     /** The shape of a class of this node, or null if it is registered under no id of an application or of Uitto. */
     @Nullable
-    ClassShape own(Class<?> type, ClassShape.Form form, List<ShapePart> parts) {
+    ClassSchema own(Class<?> type, ClassSchema.Form form, List<ShapePart> parts) {
         RegisteredType registered = table.of(type);
         if (registered == null || registered.id() < RegisteredType.FIRST_UITTO_ID) {
             return null;
@@ -64,7 +64,7 @@ final class KnownShapes {
         Removed removed = type.getAnnotation(Removed.class);
         return own.computeIfAbsent(
                 registered.id(),
-                id -> unique(new ClassShape(id, form, parts, removed == null ? List.of() : List.of(removed.value()))));
+                id -> unique(new ClassSchema(id, form, parts, removed == null ? List.of() : List.of(removed.value()))));
     }
 
     /** The one instance that stands for all that are equal, as long as there are not too many. */
@@ -73,18 +73,18 @@ final class KnownShapes {
         if (earlier != null || met.size() >= MAX_MET) {
             return earlier == null ? shapes : earlier;
         }
-        ClassShapes ofUnique = shapes.each(this::unique);
+        ClassShapes ofUnique = shapes.map(this::unique);
         earlier = met.putIfAbsent(ofUnique, ofUnique);
         return earlier == null ? ofUnique : earlier;
     }
 
-    private ClassShape unique(ClassShape shape) {
-        ClassShape earlier = metClasses.putIfAbsent(shape, shape);
+    private ClassSchema unique(ClassSchema shape) {
+        ClassSchema earlier = metClasses.putIfAbsent(shape, shape);
         return earlier == null ? shape : earlier;
     }
 
     /** The shapes of all of {@code noted}, up to {@code count}. */
-    ClassShapes unique(ClassShape[] noted, int count) {
+    ClassShapes unique(ClassSchema[] noted, int count) {
         return unique(ClassShapes.of(List.copyOf(Arrays.asList(noted).subList(0, count))));
     }
 }

@@ -375,7 +375,7 @@ public final class KryoCodec implements Extension {
      */
     public Optional<String> missingRegistrations(Collection<? extends Type> types) {
         DeclaredClasses declared = new DeclaredClasses(shapes);
-        types.forEach(declared::see);
+        types.forEach(declared::visit);
         return declared.unregistered().isEmpty() ? Optional.empty() : Optional.of(advice.on(declared.unregistered()));
     }
 

@@ -1,6 +1,6 @@
 package org.uitto.kryo;
 
-import org.uitto.kryo.internal.schema.ClassShape;
+import org.uitto.kryo.internal.schema.ClassSchema;
 
 /**
  * Something in the bytes that this node's classes have no place for, as those of a newer version of the application may have.
@@ -36,12 +36,12 @@ public record Omission(int classId, String part, String text) {
     }
 
     /** Whether a class of this shape has a place for it. */
-    boolean isIn(ClassShape shape) {
+    boolean isIn(ClassSchema shape) {
         if (part.startsWith(NUMBERED)) {
             return shape.parts().size() >= Integer.parseInt(part.substring(NUMBERED.length()));
         }
         return part.isEmpty()
-                || shape.form() == ClassShape.Form.CONSTANT
+                || shape.form() == ClassSchema.Form.CONSTANT
                 || shape.parts().stream()
                         .anyMatch(own ->
                                 own.name().equals(part) || own.formerNames().contains(part));

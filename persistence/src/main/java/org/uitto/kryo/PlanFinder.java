@@ -1,7 +1,7 @@
 package org.uitto.kryo;
 
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.schema.ClassShape;
+import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 
 /** Finds the plan by which a layout reads, most often the one of the object before. One per layout and Kryo instance. */
@@ -9,14 +9,14 @@ import org.uitto.kryo.internal.schema.RegistrationTable;
         "ReferenceEquality") // Most often they are the same, which is found out sooner than that they are equal.
 final class PlanFinder {
     private final Class<?> type;
-    private final @Nullable ClassShape own;
+    private final @Nullable ClassSchema own;
     private final ReadContext reading;
     private final RegistrationTable table;
     private @Nullable ClassShapes latestShapes;
-    private @Nullable ClassShape latestShape;
+    private @Nullable ClassSchema latestShape;
     private @Nullable ReadPlan latest;
 
-    PlanFinder(Class<?> type, @Nullable ClassShape own, ReadContext reading, RegistrationTable table) {
+    PlanFinder(Class<?> type, @Nullable ClassSchema own, ReadContext reading, RegistrationTable table) {
         this.type = type;
         this.own = own;
         this.reading = reading;
@@ -31,7 +31,7 @@ final class PlanFinder {
             return null;
         }
         if (shapes != latestShapes || latest == null) {
-            ClassShape written = shapes.find(own.id());
+            ClassSchema written = shapes.find(own.id());
             if (latest == null || written != latestShape) {
                 latest = ReadPlan.of(type, own, written, table);
                 latestShape = written;

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.schema.ClassShape;
+import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 import org.uitto.kryo.internal.schema.ShapePart;
 
@@ -19,14 +19,14 @@ final class ReadPlan {
     /** Stands for the index of a part that this node's class does not have. */
     static final int LEFT_OUT = -1;
 
-    private final ClassShape written;
+    private final ClassSchema written;
     private final int[] targets;
     private final boolean same;
     private final List<Omission> omissions;
     private final @Nullable String refusal;
 
     private ReadPlan(
-            ClassShape written, int[] targets, boolean same, List<Omission> omissions, @Nullable String refusal) {
+            ClassSchema written, int[] targets, boolean same, List<Omission> omissions, @Nullable String refusal) {
         this.written = written;
         this.targets = targets;
         this.same = same;
@@ -65,7 +65,7 @@ final class ReadPlan {
      * @param own the shape that the class has here
      * @param written the one that it had there; null if objects of this id were of no class with a shape
      */
-    static ReadPlan of(Class<?> type, ClassShape own, @Nullable ClassShape written, RegistrationTable table) {
+    static ReadPlan of(Class<?> type, ClassSchema own, @Nullable ClassSchema written, RegistrationTable table) {
         if (own.equals(written)) {
             return new ReadPlan(own, new int[0], true, List.of(), null);
         } else if (written == null || written.form() != own.form()) {
@@ -74,11 +74,11 @@ final class ReadPlan {
         return new Matching(type, own, written, table).plan();
     }
 
-    private static ReadPlan refused(ClassShape written, String reason) {
+    private static ReadPlan refused(ClassSchema written, String reason) {
         return new ReadPlan(written, new int[0], false, List.of(), reason);
     }
 
-    private static String anotherClass(Class<?> type, ClassShape own) {
+    private static String anotherClass(Class<?> type, ClassSchema own) {
         return "What was written under the id " + own.id() + " was no " + type.getName()
                 + ". Give the class that it was its id back, and " + type.getName()
                 + " another one, in uitto.kryo.registrations.";
@@ -87,13 +87,13 @@ final class ReadPlan {
     /** Finds out what became of each part. */
     private static final class Matching {
         private final Class<?> type;
-        private final ClassShape own;
-        private final ClassShape written;
+        private final ClassSchema own;
+        private final ClassSchema written;
         private final RegistrationTable table;
         private final int[] targets;
         private final boolean[] taken;
 
-        Matching(Class<?> type, ClassShape own, ClassShape written, RegistrationTable table) {
+        Matching(Class<?> type, ClassSchema own, ClassSchema written, RegistrationTable table) {
             this.type = type;
             this.own = own;
             this.written = written;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.pekko.ConfigurationException;
 import org.uitto.failure.internal.UserFailures;
-import org.uitto.kryo.internal.schema.ClassShape;
+import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.RecordField;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 import org.uitto.kryo.internal.schema.ShapePart;
@@ -64,7 +64,7 @@ final class RecordLayout extends ImmutableSerializer<Record> {
                     e);
         }
         RegistrationTable table = kryo.shapes().table();
-        ClassShape shape = kryo.shapes().own(type, ClassShape.Form.RECORD, parts(type, table));
+        ClassSchema shape = kryo.shapes().own(type, ClassSchema.Form.RECORD, parts(type, table));
         this.id = kryo.shapes().idOf(type);
         this.mark = new SchemaCollector.Mark(shape);
         this.plans = new PlanFinder(type, shape, reading, table);
@@ -74,7 +74,7 @@ final class RecordLayout extends ImmutableSerializer<Record> {
         return Stream.of(type.getRecordComponents())
                 .map(component -> ShapePart.of(
                         component.getName(),
-                        FieldsLayout.formerNames(component),
+                        NamedFieldSerializer.formerNames(component),
                         component.getType(),
                         component.getGenericType(),
                         table))

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.uitto.kryo.internal.LibraryType;
-import org.uitto.kryo.internal.builtin.CollectionLayout;
+import org.uitto.kryo.internal.builtin.CollectionSerializer;
 import org.uitto.kryo.internal.builtin.MapLayout;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
@@ -82,7 +82,7 @@ final class RegistrationTableBuilder implements KryoRegistrations {
     @SuppressWarnings("unchecked") // What comes in is what went out.
     public <E, C extends Collection<?>> void registerCollection(
             Class<C> type, int id, Function<List<E>, ? extends C> maker) {
-        register(type, id, new CollectionLayout<C>(limits.counts(), elements -> maker.apply((List<E>) elements)));
+        register(type, id, new CollectionSerializer<C>(limits.counts(), elements -> maker.apply((List<E>) elements)));
     }
 
     @Override

@@ -3,7 +3,7 @@ package org.uitto.kryo;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.schema.ClassShape;
+import org.uitto.kryo.internal.schema.ClassSchema;
 
 /**
  * Notes whose shapes are needed to read the object that is being written. Costs a comparison for each object of a class that may
@@ -15,12 +15,12 @@ final class SchemaCollector {
     private static final int SLOTS = 8;
 
     private final KnownShapes known;
-    private final IdentityHashMap<ClassShape, ClassShapes> byFirst = new IdentityHashMap<>();
+    private final IdentityHashMap<ClassSchema, ClassShapes> byFirst = new IdentityHashMap<>();
     /** What {@link #byFirst} has for some of the first classes, found sooner. */
-    private final @Nullable ClassShape[] latestAlone = new ClassShape[SLOTS];
+    private final @Nullable ClassSchema[] latestAlone = new ClassSchema[SLOTS];
 
     private final ClassShapes[] latestShapes = new ClassShapes[SLOTS];
-    private ClassShape[] noted = new ClassShape[8];
+    private ClassSchema[] noted = new ClassSchema[8];
     private int count;
     private long object;
     private ClassShapes latestExact = ClassShapes.NONE;
@@ -31,10 +31,10 @@ final class SchemaCollector {
 
     /** The class whose shape a layout notes whenever it writes; remembers that it has. */
     static final class Mark {
-        private final @Nullable ClassShape shape;
+        private final @Nullable ClassSchema shape;
         private long notedFor;
 
-        Mark(@Nullable ClassShape shape) {
+        Mark(@Nullable ClassSchema shape) {
             this.shape = shape;
         }
     }
@@ -61,7 +61,7 @@ final class SchemaCollector {
         }
     }
 
-    private void add(ClassShape shape) {
+    private void add(ClassSchema shape) {
         for (int i = 0; i < count; i++) {
             if (noted[i].id() == shape.id()) {
                 return; // By a mark, and with a value that was turned to bytes before.

@@ -5,7 +5,7 @@ import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
-import org.uitto.kryo.internal.schema.ClassShape;
+import org.uitto.kryo.internal.schema.ClassSchema;
 
 /** A layout without parts of its own, such as an enum's or a collection's, that notes its shape whenever it writes. */
 final class SchemaRecordingSerializer<T> extends Serializer<T> {
@@ -14,11 +14,11 @@ final class SchemaRecordingSerializer<T> extends Serializer<T> {
     private final SchemaCollector.Mark mark;
     private final PlanFinder plans;
 
-    SchemaRecordingSerializer(Class<?> type, ClassShape.Form form, Serializer<T> layout, UittoKryo kryo) {
+    SchemaRecordingSerializer(Class<?> type, ClassSchema.Form form, Serializer<T> layout, UittoKryo kryo) {
         super(layout.getAcceptsNull(), layout.isImmutable());
         this.layout = layout;
         this.notes = kryo.notes();
-        ClassShape shape = kryo.shapes().own(type, form, List.of());
+        ClassSchema shape = kryo.shapes().own(type, form, List.of());
         this.mark = new SchemaCollector.Mark(shape);
         this.plans = new PlanFinder(type, shape, kryo.reading(), kryo.shapes().table());
     }

@@ -10,13 +10,13 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.builtin.ArrayLayout;
+import org.uitto.kryo.internal.builtin.ArraySerializer;
 import org.uitto.kryo.internal.builtin.CanonicalOrder;
-import org.uitto.kryo.internal.builtin.CollectionLayout;
-import org.uitto.kryo.internal.builtin.JdkLayouts;
+import org.uitto.kryo.internal.builtin.CollectionSerializer;
+import org.uitto.kryo.internal.builtin.JdkSerializers;
 import org.uitto.kryo.internal.builtin.MapLayout;
 import org.uitto.kryo.internal.builtin.NoArgConstructor;
-import org.uitto.kryo.internal.schema.ClassShape;
+import org.uitto.kryo.internal.schema.ClassSchema;
 
 /** Kryo with fixed ids, our own layouts in place of Kryo's for all that holds a count, and no references. */
 @SuppressWarnings({"rawtypes", "unchecked"})
@@ -161,30 +161,30 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
             return new RecordLayout(type, this);
         }
         if (type.isEnum()) {
-            return noted(type, ClassShape.Form.CONSTANT, new EnumLayout(type, shapes.idOf(type)));
+            return noted(type, ClassSchema.Form.CONSTANT, new EnumByNameSerializer(type, shapes.idOf(type)));
         }
         if (type.isArray()) {
-            return noted(type, ClassShape.Form.ROW, new ArrayLayout(type, limits.counts()));
+            return noted(type, ClassSchema.Form.ROW, new ArraySerializer(type, limits.counts()));
         }
         if (Collection.class.isAssignableFrom(type)) {
-            return noted(type, ClassShape.Form.ROW, CollectionLayout.ofClass(type, limits.counts()));
+            return noted(type, ClassSchema.Form.ROW, CollectionSerializer.ofClass(type, limits.counts()));
         }
         if (Map.class.isAssignableFrom(type)) {
-            return noted(type, ClassShape.Form.PAIRS, MapLayout.ofClass(type, limits.counts()));
+            return noted(type, ClassSchema.Form.PAIRS, MapLayout.ofClass(type, limits.counts()));
         }
         return super.getDefaultSerializer(type);
     }
 
-    private Serializer noted(Class type, ClassShape.Form form, Serializer layout) {
+    private Serializer noted(Class type, ClassSchema.Form form, Serializer layout) {
         return new SchemaRecordingSerializer(type, form, layout, this);
     }
 
     @Override
     protected Serializer newDefaultSerializer(Class type) {
         try {
-            return new FieldsLayout(type, this);
+            return new NamedFieldSerializer(type, this);
         } catch (InaccessibleObjectException e) {
-            Serializer layout = JdkLayouts.of(type);
+            Serializer layout = JdkSerializers.of(type);
             if (layout == null) {
                 throw e;
             }

@@ -6,7 +6,7 @@ import com.esotericsoftware.kryo.Registration;
 import com.esotericsoftware.kryo.io.Input;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.builtin.LibrarySerializer;
-import org.uitto.kryo.internal.schema.ClassShape;
+import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.RecordField;
 import org.uitto.kryo.internal.schema.ShapePart;
 
@@ -56,7 +56,7 @@ final class UnknownValueSkipper {
         }
         int id = written - 1;
         ClassShapes shapes = reading.shapes();
-        @Nullable ClassShape shape = shapes == null ? null : shapes.find(id);
+        @Nullable ClassSchema shape = shapes == null ? null : shapes.find(id);
         if (shape != null) {
             passShaped(kryo, input, shape, depth - 1);
         } else if (!passContainer(kryo, input, id, depth - 1)) {
@@ -108,7 +108,7 @@ final class UnknownValueSkipper {
         kryo.readObject(input, registration.getType(), registration.getSerializer());
     }
 
-    private void passShaped(Kryo kryo, Input input, ClassShape shape, int depth) {
+    private void passShaped(Kryo kryo, Input input, ClassSchema shape, int depth) {
         switch (shape.form()) {
             case RECORD -> {
                 int count = input.readVarInt(true);
@@ -124,7 +124,7 @@ final class UnknownValueSkipper {
         }
     }
 
-    private void passParts(Kryo kryo, Input input, ClassShape shape, int depth) {
+    private void passParts(Kryo kryo, Input input, ClassSchema shape, int depth) {
         for (ShapePart part : shape.parts()) {
             pass(kryo, input, part.kind(), depth);
         }

@@ -90,7 +90,7 @@ final class RealDiskFaultsTest {
                 }
                 String said = String.valueOf(refused.get().getMessage());
                 assertEquals(JournalFullException.class, refused.get().getClass());
-                assertTrue(said.contains("No room in " + journal) && said.contains("uitto.journal.reserve"), said);
+                assertTrue(said.contains("No space in " + journal) && said.contains("uitto.journal.reserve"), said);
                 assertTrue(Files.getFileStore(folder).getUsableSpace() >= RESERVE_BYTES, "the reserve is left");
                 assertTrue(warnings.get(warnings.size() - 1).startsWith("The journal is full"), warnings::toString);
                 assertHasWhatWasAcknowledged(store);
@@ -100,7 +100,8 @@ final class RealDiskFaultsTest {
                 while (acknowledged[0] < before + before / 2) {
                     assertEquals(Optional.empty(), write(store));
                 }
-                assertTrue(warnings.get(warnings.size() - 1).startsWith("There is room again"), warnings::toString);
+                assertTrue(
+                        warnings.get(warnings.size() - 1).startsWith("There is free space again"), warnings::toString);
             }
             try (SegmentStore store = open(journal)) {
                 assertHasWhatWasAcknowledged(store);

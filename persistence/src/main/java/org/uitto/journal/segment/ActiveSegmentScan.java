@@ -53,7 +53,7 @@ final class ActiveSegmentScan {
                                     + checkpoint.get().end());
         }
         try {
-            new Tail(directory, file, number).cut(segment.end, scanner.group(), checkpoint, warnings);
+            new SegmentTail(directory, file, number).truncate(segment.end, scanner.group(), checkpoint, warnings);
         } catch (JournalDamagedException e) {
             throw scan.corruption(
                     directory, file, segment.end, "no complete record is there, but later groups of records exist");

@@ -101,7 +101,7 @@ public final class FileDirectory implements Directory {
         long unforcedBytes = 0;
         long offset = 0;
         while (offset < sizeBytes && !hurry.getAsBoolean()) {
-            ByteBuffer zeros = Zeros.piece(sizeBytes - offset);
+            ByteBuffer zeros = Zeros.chunk(sizeBytes - offset);
             file.write(zeros, offset);
             offset += zeros.limit();
             unforcedBytes += zeros.limit();
@@ -111,7 +111,7 @@ public final class FileDirectory implements Directory {
             }
         }
         if (offset < sizeBytes) {
-            file.write(Zeros.piece(1), sizeBytes - 1);
+            file.write(Zeros.chunk(1), sizeBytes - 1);
         }
         file.channel.force(true);
     }

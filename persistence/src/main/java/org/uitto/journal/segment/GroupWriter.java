@@ -149,7 +149,7 @@ final class GroupWriter {
 
     /** Writes a part of a group, unless another process has taken over the journal. */
     private void writeIfOwner(ByteBuffer bytes, int offset) throws IOException {
-        checkpointFile.checkAlone();
+        checkpointFile.checkNotTakenOver();
         activeFile.write(bytes, offset);
     }
 
@@ -199,7 +199,7 @@ final class GroupWriter {
         int rosterBytes = members.size() * RecordFormat.ROSTER_ENTRY_BYTES;
         int overheadBytes = SegmentHeader.BYTES + RecordFormat.OVERHEAD_BYTES + rosterBytes;
         try {
-            checkpointFile.checkAlone(); // The next file name may already belong to another process.
+            checkpointFile.checkNotTakenOver(); // The next file name may already belong to another process.
             DataFile file = allocator.take(number, overheadBytes, bytes, urgent);
             int sizeBytes = Math.toIntExact(file.sizeBytes());
             closeSealed();
@@ -246,7 +246,8 @@ final class GroupWriter {
             activeFile.force();
             isForcing = false;
             checkpointFile
-                    .checkAlone(); // Checked before acknowledging: a process that opens the journal after this point
+                    .checkNotTakenOver(); // Checked before acknowledging: a process that opens the journal after this
+                                          // point
             // reads the group.
             active.end = group.end();
             active.chain = group.chain();
@@ -309,9 +310,11 @@ final class GroupWriter {
     private void checkForOverwrites(TakenOverException takenOver) {
         try {
             boolean isOtherIntact = !group.hasWritten()
-                    || (takenOver.mark().isPresent()
+                    || (takenOver.checkpoint().isPresent()
                             && ConcurrentWriters.isIntact(
-                                    activeFile, active.number, takenOver.mark().get()));
+                                    activeFile,
+                                    active.number,
+                                    takenOver.checkpoint().get()));
             if (!isOtherIntact || !ConcurrentWriters.isIntact(activeFile, active.number, checkpoint())) {
                 ConcurrentWriters.createMarker(directory);
             }

@@ -111,7 +111,7 @@ final class JournalVerifier {
                 file.read(bytes, 0);
                 checkpoint = SyncCheckpoint.read(bytes.flip());
             }
-            boolean isClean = file.sizeBytes() == SyncCheckpoint.BYTES && SyncCheckpoint.isWhole(bytes);
+            boolean isClean = file.sizeBytes() == SyncCheckpoint.BYTES && SyncCheckpoint.isIntact(bytes);
             if (!isClean) {
                 report(
                         Severity.HARMLESS,

@@ -140,7 +140,7 @@ final class Recovery {
                 newest.put(number, begun);
                 continue;
             }
-            new Tail(directory, file, number).cut(0, 0, checkpoint, warnings);
+            new SegmentTail(directory, file, number).truncate(0, 0, checkpoint, warnings);
             if (spare != null) {
                 spare.close();
             }

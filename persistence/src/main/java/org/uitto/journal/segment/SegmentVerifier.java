@@ -20,7 +20,7 @@ final class SegmentVerifier {
     private final DataFile file;
     private final long number;
     private final int sizeBytes;
-    private final Tail tail;
+    private final SegmentTail tail;
     private final Visitor visitor;
 
     /** The known persistence ids, by their numbers in the segment. */
@@ -55,7 +55,7 @@ final class SegmentVerifier {
         this.file = file;
         this.number = number;
         this.sizeBytes = (int) Math.min(file.sizeBytes(), Integer.MAX_VALUE);
-        this.tail = new Tail(directory, file, number);
+        this.tail = new SegmentTail(directory, file, number);
         this.visitor = visitor;
         this.end = SegmentHeader.BYTES;
         this.chain = chainBefore(SegmentHeader.BYTES);
@@ -78,7 +78,7 @@ final class SegmentVerifier {
     void readSkippingCorrupt(int limit, BoundaryListener boundary) throws IOException {
         readIntact(limit, boundary);
         while (end < Math.min(limit, sizeBytes)) {
-            OptionalInt next = tail.nextWhole(end + 1, Math.min(limit, sizeBytes));
+            OptionalInt next = tail.nextIntact(end + 1, Math.min(limit, sizeBytes));
             if (next.isEmpty()) {
                 break;
             }
@@ -102,21 +102,21 @@ final class SegmentVerifier {
      */
     int endOfRecords(int from) throws IOException {
         int found = from;
-        OptionalInt next = tail.nextWhole(found, sizeBytes);
+        OptionalInt next = tail.nextIntact(found, sizeBytes);
         while (next.isPresent()) {
             RecordScanner scanner =
                     new RecordScanner(file, number, sizeBytes, next.getAsInt(), chainBefore(next.getAsInt()));
             while (scanner.next()) {
                 found = scanner.end();
             }
-            next = tail.nextWhole(found, sizeBytes);
+            next = tail.nextIntact(found, sizeBytes);
         }
         return found;
     }
 
     /** Returns how far a torn group that starts at {@code from} can reach; {@code from} if there seems to be none. */
     int endOfTorn(int from) throws IOException {
-        return tail.isTorn(from, group) ? tail.endOfUse(from) : from;
+        return tail.isTorn(from, group) ? tail.endOfData(from) : from;
     }
 
     /** Returns the offset of a record that proves that data beyond {@code from} had been synced. */

@@ -3,10 +3,10 @@ package org.uitto.journal.segment;
 import java.nio.ByteBuffer;
 
 /**
- * An atomic write as it was stored.
+ * A stored atomic write.
  *
  * @param firstSequenceNr the sequence number of its first event
  * @param lastSequenceNr the sequence number of its last event, inclusive
- * @param payload the bytes that were written; valid until the {@link Replay} goes on
+ * @param payload the bytes that were written; valid until the {@link Replay} advances
  */
 public record StoredEvents(long firstSequenceNr, long lastSequenceNr, ByteBuffer payload) {}

@@ -4,12 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * How far the journal was synced at some time: evidence, kept in a file of its own, that all before it had been
- * acknowledged. Written after each fsync and not synced itself, so after a loss of power it may be older than the truth,
- * never newer.
+ * A position up to which the journal was synced, kept in a separate file as evidence that everything before it was
+ * acknowledged. It is written after each fsync but not synced itself, so after a power loss it may be too old, but
+ * never too new.
  *
- * @param segment the segment that was written to
- * @param end the offset behind the last synced record there
+ * @param segment the active segment
+ * @param end the offset after its last synced record
  * @param chain the checksum of that record
  */
 record SyncCheckpoint(long segment, int end, int chain) {
@@ -18,23 +18,23 @@ record SyncCheckpoint(long segment, int end, int chain) {
     private static final int CHECKSUM = 20;
     private static final int RUN_CHECKSUM = 28;
 
-    /** Writes the mark, and which run of the journal it is of; 0 once that is closed. */
-    void put(ByteBuffer target, int run) {
+    /** Writes the checkpoint with the id of the journal's current opening, or 0 when the journal is closed. */
+    void put(ByteBuffer target, int runId) {
         int start = target.position();
         target.putInt(MAGIC).putLong(segment).putInt(end).putInt(chain);
         target.putInt(RecordFormat.crc32c(target.slice(start, CHECKSUM)));
-        target.putInt(run);
-        target.putInt(run == 0 ? 0 : RecordFormat.crc32c(target.slice(start, RUN_CHECKSUM)));
+        target.putInt(runId);
+        target.putInt(runId == 0 ? 0 : RecordFormat.crc32c(target.slice(start, RUN_CHECKSUM)));
     }
 
-    /** Whether nothing in {@code bytes} has changed since they were written, be it of use for {@link #read} or not. */
-    static boolean isWhole(ByteBuffer bytes) {
+    /** Returns whether all of {@code bytes} is intact, including the parts that {@link #read} ignores. */
+    static boolean isIntact(ByteBuffer bytes) {
         boolean isClosed = bytes.getLong(CHECKSUM + Integer.BYTES) == 0;
         return read(bytes).isPresent()
                 && (isClosed || bytes.getInt(RUN_CHECKSUM) == RecordFormat.crc32c(bytes.slice(0, RUN_CHECKSUM)));
     }
 
-    /** The mark in {@code bytes}, or empty if there is none that is whole. */
+    /** Parses a checkpoint; empty if it is corrupt. */
     static Optional<SyncCheckpoint> read(ByteBuffer bytes) {
         if (bytes.getInt(0) != MAGIC || bytes.getInt(CHECKSUM) != RecordFormat.crc32c(bytes.slice(0, CHECKSUM))) {
             return Optional.empty();

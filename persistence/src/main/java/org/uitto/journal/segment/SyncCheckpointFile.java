@@ -4,27 +4,27 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The file of the {@link SyncCheckpoint}, as the one who writes the journal has it. Whoever opens a journal puts a mark of their
- * own there. So a writer that finds another's mark knows that it is no longer alone, whatever became of the lock.
+ * The writer's handle on the file of the {@link SyncCheckpoint}. Each opening of the journal writes its own id there,
+ * so a writer that finds another id knows that the journal was taken over, even if the lock has failed.
  */
 final class SyncCheckpointFile {
     private final DataFile file;
-    private final int run;
+    private final int runId;
     private final ByteBuffer own = ByteBuffer.allocateDirect(SyncCheckpoint.BYTES);
     private final ByteBuffer found = ByteBuffer.allocateDirect(SyncCheckpoint.BYTES);
 
-    /** @param run tells this opening of the journal from others */
-    SyncCheckpointFile(DataFile file, int run) {
+    /** @param runId distinguishes this opening of the journal from others */
+    SyncCheckpointFile(DataFile file, int runId) {
         this.file = file;
-        this.run = run;
+        this.runId = runId;
     }
 
-    void write(SyncCheckpoint mark) throws IOException {
-        write(mark, run);
+    void write(SyncCheckpoint checkpoint) throws IOException {
+        write(checkpoint, runId);
     }
 
-    private void write(SyncCheckpoint mark, int ofRun) throws IOException {
-        mark.put(own.clear(), ofRun);
+    private void write(SyncCheckpoint checkpoint, int writerId) throws IOException {
+        checkpoint.put(own.clear(), writerId);
         file.write(own.flip().duplicate(), 0);
     }
 
@@ -32,15 +32,15 @@ final class SyncCheckpointFile {
         file.force();
     }
 
-    /** Throws if the mark is another than was written last. */
-    void checkAlone() throws IOException {
+    /** Throws if the file differs from what this writer wrote last. */
+    void checkNotTakenOver() throws IOException {
         file.read(found.clear(), 0);
         if (!found.flip().equals(own)) {
             throw new TakenOverException(SyncCheckpoint.read(found));
         }
     }
 
-    /** Leaves the last mark behind for whoever opens the journal next. */
+    /** Writes the final checkpoint and closes the file. */
     void close(SyncCheckpoint last) throws IOException {
         try (file) {
             write(last, 0);
@@ -48,7 +48,7 @@ final class SyncCheckpointFile {
         }
     }
 
-    /** Closes the file as it is. */
+    /** Closes the file without writing. */
     void abandon() throws IOException {
         file.close();
     }

@@ -3,20 +3,20 @@ package org.uitto.journal.segment;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Somebody else writes to the journal that this process has open. */
+/** Thrown when another process has opened the journal that this process is writing. */
 final class TakenOverException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    private final transient Optional<SyncCheckpoint> mark;
+    private final transient Optional<SyncCheckpoint> checkpoint;
 
-    /** @param mark the other's, if it is whole */
-    TakenOverException(Optional<SyncCheckpoint> mark) {
+    /** @param checkpoint the other process's checkpoint, if it is intact */
+    TakenOverException(Optional<SyncCheckpoint> checkpoint) {
         super("another process has opened the journal too");
-        this.mark = mark;
+        this.checkpoint = checkpoint;
     }
 
-    /** How far the other has synced the journal, if its mark is whole. */
-    Optional<SyncCheckpoint> mark() {
-        return mark;
+    /** Returns how far the other process has synced the journal, if its checkpoint is intact. */
+    Optional<SyncCheckpoint> checkpoint() {
+        return checkpoint;
     }
 }

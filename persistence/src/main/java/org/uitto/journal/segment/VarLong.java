@@ -2,7 +2,7 @@ package org.uitto.journal.segment;
 
 import java.nio.ByteBuffer;
 
-/** Longs in one to ten bytes, seven bits a byte, the lowest first. */
+/** Variable-length encoding of longs: one to ten bytes, seven bits per byte, least significant first. */
 final class VarLong {
     private VarLong() {}
 
@@ -26,7 +26,7 @@ final class VarLong {
         }
     }
 
-    /** Small negative numbers become small positive ones. */
+    /** Maps small negative numbers to small positive ones. */
     static long zigzag(long value) {
         return (value << 1) ^ (value >> 63);
     }

@@ -3,25 +3,25 @@ package org.uitto.journal.segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Bytes that mean nothing. */
+/** Fills files with zeros. */
 final class Zeros {
-    private static final int PIECE_BYTES = 1 << 20;
-    /** On the heap, so that this class is of use however little direct memory there is when it is loaded. */
-    private static final ByteBuffer PIECE = ByteBuffer.allocate(PIECE_BYTES).asReadOnlyBuffer();
+    private static final int CHUNK_BYTES = 1 << 20;
+    /** On the heap, so that loading this class cannot fail for lack of direct memory. */
+    private static final ByteBuffer CHUNK = ByteBuffer.allocate(CHUNK_BYTES).asReadOnlyBuffer();
 
     private Zeros() {}
 
-    /** So many of them; at most {@link #PIECE_BYTES}. */
-    static ByteBuffer piece(long bytes) {
-        return PIECE.duplicate().limit((int) Math.min(PIECE_BYTES, bytes));
+    /** Returns a buffer of {@code bytes} zeros, but at most {@link #CHUNK_BYTES}. */
+    static ByteBuffer chunk(long bytes) {
+        return CHUNK.duplicate().limit((int) Math.min(CHUNK_BYTES, bytes));
     }
 
-    /** Puts zeros in place of what is in {@code file} from offset {@code from} to {@code to}, exclusive. */
+    /** Overwrites {@code file} with zeros from offset {@code from} to {@code to}, exclusive. */
     static void put(DataFile file, int from, int to) throws IOException {
         for (int offset = from; offset < to; ) {
-            ByteBuffer piece = piece(to - offset);
-            file.write(piece, offset);
-            offset += piece.limit();
+            ByteBuffer chunk = chunk(to - offset);
+            file.write(chunk, offset);
+            offset += chunk.limit();
         }
     }
 }

@@ -247,12 +247,12 @@ final class SegmentStoreTest {
                                     .orElseThrow());
                 }
                 assertEquals(period, count("The journal is full and refuses writes. "));
-                assertEquals(period - 1, count("There is room again"));
+                assertEquals(period - 1, count("There is free space again"));
 
                 disk.capacity(disk.capacity() + 3L * Script.SEGMENT_BYTES);
                 write(store, "a", written + 1, written + 1);
                 written++;
-                assertEquals(period, count("There is room again"));
+                assertEquals(period, count("There is free space again"));
             }
         }
     }

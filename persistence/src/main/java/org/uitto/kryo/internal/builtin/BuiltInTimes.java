@@ -16,22 +16,22 @@ import java.time.ZonedDateTime;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** The values of {@code java.time} that every message may hold, under ids 25 to 34. */
+/** Registers the built-in {@code java.time} types, with ids 25 to 34. */
 public final class BuiltInTimes {
     private BuiltInTimes() {}
 
-    /** Takes one type. */
+    /** Registers one type. */
     public interface Sink {
         <T> void inline(int id, Class<T> type, BiConsumer<Output, T> writer, Function<Input, ? extends T> reader);
     }
 
     public static void register(Sink sink) {
-        registerPoints(sink);
+        registerDurationsAndInstants(sink);
         registerLocal(sink);
         registerZoned(sink);
     }
 
-    private static void registerPoints(Sink sink) {
+    private static void registerDurationsAndInstants(Sink sink) {
         sink.inline(
                 25,
                 Duration.class,

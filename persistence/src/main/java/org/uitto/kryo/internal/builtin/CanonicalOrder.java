@@ -17,11 +17,14 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /**
- * Writes what has no order of its own, such as the elements of a HashSet, in one that depends on nothing but what they are: so equal
- * collections have equal bytes, whichever JVM and history they come from. Nobody who reads needs to know.
+ * Writes the elements of unordered collections, such as a HashSet, in an order that depends only on their values. So
+ * equal collections have equal bytes, regardless of the JVM and the insertion history. Readers are not affected.
  */
 public final class CanonicalOrder {
-    /** Their natural order is total, agrees with equals, and is the same in every JVM. Sorting these costs no bytes. */
+    /**
+     * The classes whose natural order is total, consistent with equals and the same in every JVM. They are sorted
+     * without serializing them first.
+     */
     private static final Set<Class<?>> NATURAL = Set.of(
             String.class,
             Integer.class,
@@ -36,11 +39,11 @@ public final class CanonicalOrder {
             LocalDate.class);
 
     /**
-     * An element and where its bytes are.
+     * An element and the range of its serialized bytes.
      *
-     * @param head the first of them, so that most comparisons end here
+     * @param prefix the first eight bytes, which decide most comparisons
      */
-    private record Written(Object item, long head, int from, int to) {}
+    private record SerializedElement(Object item, long prefix, int from, int to) {}
 
     /** Implemented by the Kryo instance that writes. */
     public interface Context {
@@ -56,8 +59,8 @@ public final class CanonicalOrder {
 
     private CanonicalOrder() {}
 
-    /** Whether {@code collection} says nothing by its order. */
-    static boolean isFor(Collection<?> collection) {
+    /** Returns whether {@code collection} is unordered and has more than one element. */
+    static boolean appliesTo(Collection<?> collection) {
         return collection.size() > 1
                 && !(collection instanceof List)
                 && !collection.spliterator().hasCharacteristics(Spliterator.ORDERED);
@@ -77,26 +80,27 @@ public final class CanonicalOrder {
                         ElementSequence.writeElement(kryo, output, ((Map.Entry<?, ?>) entry).getValue(), index));
     }
 
-    /** Writes what belongs to an element behind it. */
-    private interface Rest {
+    /** Writes the data that follows an element, such as the value of a key. */
+    private interface SuffixWriter {
         void write(Object item, int index);
     }
 
-    private static void write(Kryo kryo, Output output, Object[] items, Function<Object, Object> key, Rest rest) {
-        if (isNatural(items, key)) {
+    private static void write(
+            Kryo kryo, Output output, Object[] items, Function<Object, Object> key, SuffixWriter suffix) {
+        if (hasNaturalOrder(items, key)) {
             Arrays.sort(items, Comparator.comparing(item -> natural(key.apply(item))));
         } else if (((Context) kryo).writesPositionIndependently()) {
-            writeByBytes(kryo, output, items, key, rest);
+            writeByBytes(kryo, output, items, key, suffix);
             return;
-        } // Else it is a command, whose bytes nobody compares, and whose references may name one that was written
-        // before.
+        } // Otherwise this is a command: its bytes are never compared, and its actor references may refer to
+        // earlier ones.
         for (int i = 0; i < items.length; i++) {
             ElementSequence.writeElement(kryo, output, key.apply(items[i]), i);
-            rest.write(items[i], i);
+            suffix.write(items[i], i);
         }
     }
 
-    private static boolean isNatural(Object[] items, Function<Object, Object> key) {
+    private static boolean hasNaturalOrder(Object[] items, Function<Object, Object> key) {
         Object first = key.apply(items[0]);
         if (first == null || !NATURAL.contains(first.getClass())) {
             return false;
@@ -116,32 +120,32 @@ public final class CanonicalOrder {
     }
 
     private static void writeByBytes(
-            Kryo kryo, Output output, Object[] items, Function<Object, Object> key, Rest rest) {
+            Kryo kryo, Output output, Object[] items, Function<Object, Object> key, SuffixWriter suffix) {
         Output scratch = ((Context) kryo).takeScratch();
-        Written[] written = new Written[items.length];
+        SerializedElement[] written = new SerializedElement[items.length];
         for (int i = 0; i < items.length; i++) {
             int from = scratch.position();
             ElementSequence.writeElement(kryo, scratch, key.apply(items[i]), i);
-            written[i] = new Written(
-                    items[i], head(scratch.getBuffer(), from, scratch.position()), from, scratch.position());
+            written[i] = new SerializedElement(
+                    items[i], prefix(scratch.getBuffer(), from, scratch.position()), from, scratch.position());
         }
         byte[] bytes = scratch.getBuffer();
         Arrays.sort(written, (a, b) -> {
-            int byHead = Long.compareUnsigned(a.head, b.head);
+            int byHead = Long.compareUnsigned(a.prefix, b.prefix);
             return byHead != 0 ? byHead : Arrays.compareUnsigned(bytes, a.from, a.to, bytes, b.from, b.to);
         });
         for (int i = 0; i < written.length; i++) {
             output.writeBytes(bytes, written[i].from, written[i].to - written[i].from);
-            rest.write(written[i].item, i);
+            suffix.write(written[i].item, i);
         }
         ((Context) kryo).giveBack(scratch);
     }
 
-    private static long head(byte[] bytes, int from, int to) {
-        long head = 0;
+    private static long prefix(byte[] bytes, int from, int to) {
+        long prefix = 0;
         for (int i = 0; i < Long.BYTES; i++) {
-            head = head << 8 | (from + i < to ? bytes[from + i] & 0xff : 0);
+            prefix = prefix << 8 | (from + i < to ? bytes[from + i] & 0xff : 0);
         }
-        return head;
+        return prefix;
     }
 }

@@ -4,20 +4,23 @@ import com.esotericsoftware.kryo.KryoException;
 import java.util.function.Supplier;
 import org.uitto.kryo.internal.Contents;
 
-/** Refuses collections that would come back in another order, or not at all, because their comparator is not written with them. */
+/**
+ * Rejects collections whose comparator is not serialized, because they would be deserialized in another order, or not
+ * at all.
+ */
 final class ComparatorCheck {
     private ComparatorCheck() {}
 
     /**
-     * Throws if {@code collection} has a comparator that one of its class lacks which is read.
+     * Throws if {@code collection} has a comparator that a deserialized instance would lack.
      *
-     * @param empty makes one as reading does
+     * @param empty creates an instance as deserialization does
      */
-    static void refuse(Object collection, Supplier<?> empty) {
+    static void check(Object collection, Supplier<?> empty) {
         if (Contents.comparatorOf(collection) != null && Contents.comparatorOf(empty.get()) == null) {
             throw new KryoException("A " + collection.getClass().getName()
-                    + " with a comparator would come back without it. Use a TreeSet or a TreeMap, or register the class in a"
-                    + " KryoRegistrar, by registerCollection or with a serializer of its own.");
+                    + " with a comparator would be deserialized without it. Use a TreeSet or a TreeMap, or register the class in a"
+                    + " KryoRegistrar, with registerCollection or with its own serializer.");
         }
     }
 }

@@ -8,10 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.uitto.kryo.internal.io.CountLimit;
 
-/** Objects in a row: the count, then each with its class. The common part of arrays, collections and maps. */
+/**
+ * Serializes a sequence of objects: the count, then each object with its class. Shared by arrays, collections and maps.
+ */
 record ElementSequence(CountLimit limits) {
-    /** No more room than this is made before elements have really been read, so that nested claims cannot add up. */
-    private static final int TRUSTED_COUNT = 64;
+    /**
+     * The maximum initial capacity, so that the false counts of nested collections cannot add up to a large allocation.
+     */
+    private static final int MAX_INITIAL_CAPACITY = 64;
 
     void write(Kryo kryo, Output output, int count, Iterable<?> elements) {
         limits.writeCount(output, count);
@@ -28,7 +32,7 @@ record ElementSequence(CountLimit limits) {
 
     List<Object> read(Kryo kryo, Input input) {
         int count = limits.readCount(input, 1);
-        List<Object> elements = new ArrayList<>(Math.min(count, TRUSTED_COUNT));
+        List<Object> elements = new ArrayList<>(Math.min(count, MAX_INITIAL_CAPACITY));
         for (int i = 0; i < count; i++) {
             elements.add(readElement(kryo, input, i));
         }

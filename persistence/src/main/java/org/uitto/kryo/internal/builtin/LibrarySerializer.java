@@ -17,7 +17,7 @@ import org.uitto.kryo.internal.io.CountLimit;
 
 /**
  * Serializes every {@link LibraryType} under one built-in id: its tag, whether it is a map, its comparator with its class (null
- * for none), and then its items as {@link CollectionLayout} or {@link MapLayout} writes them.
+ * for none), and then its items as {@link CollectionSerializer} or {@link MapLayout} writes them.
  */
 public final class LibrarySerializer extends Serializer<Object> {
     public static final int ID = 84;

@@ -42,7 +42,7 @@ public class MapLayout extends Serializer<Map<Object, Object>> {
         return new MapLayout(limits, constructor, map -> map) {
             @Override
             public void write(Kryo kryo, Output output, Map<Object, Object> map) {
-                ComparatorCheck.refuse(map, constructor);
+                ComparatorCheck.check(map, constructor);
                 super.write(kryo, output, map);
             }
         };
@@ -50,7 +50,7 @@ public class MapLayout extends Serializer<Map<Object, Object>> {
 
     @Override
     public void write(Kryo kryo, Output output, Map<Object, Object> map) {
-        if (CanonicalOrder.isFor(map.entrySet())) {
+        if (CanonicalOrder.appliesTo(map.entrySet())) {
             limits.writeCount(output, map.size());
             CanonicalOrder.writeEntries(kryo, output, map.entrySet());
         } else {

@@ -8,13 +8,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads from a slice of an array and believes no length before the bytes that are left can hold it. Kryo's own {@link Input}
- * allocates first, and leaves characters of an earlier string where one is not valid.
+ * An input over a slice of an array that checks every length against the remaining bytes before it allocates. Kryo's
+ * own {@link Input} allocates first, and returns characters of an earlier string in place of invalid ones.
  */
 public sealed class GuardedInput extends Input permits PiecewiseInput {
     public static final int LARGEST_ARRAY = Integer.MAX_VALUE - 8;
 
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
     private static final int INITIAL_CHARS = 32;
 
     /** The position in the buffer at which the captured bytes start; negative if nothing is captured. */
@@ -38,20 +38,20 @@ public sealed class GuardedInput extends Input permits PiecewiseInput {
         captureStart = -1;
     }
 
-    /** Forgets the slice, and the characters if they take more than {@code retainedBytes}. */
+    /** Releases the slice, and the character buffer if it is larger than {@code retainedBytes}. */
     public void release(int retainedBytes) {
-        setBuffer(NOTHING, 0, 0);
+        setBuffer(EMPTY, 0, 0);
         if (chars.length > retainedBytes / Character.BYTES) {
             chars = new char[INITIAL_CHARS];
         }
     }
 
-    /** The bytes of memory that the characters take. */
+    /** Returns the size of the character buffer in bytes. */
     public int heldBytes() {
         return chars.length * Character.BYTES;
     }
 
-    /** The bytes of the slice that have not been read. */
+    /** Returns the number of unread bytes. */
     public long remaining() {
         return (long) limit - position;
     }
@@ -72,64 +72,64 @@ public sealed class GuardedInput extends Input permits PiecewiseInput {
 
     @Override
     public byte[] readBytes(int length) {
-        return super.readBytes(checked(length, 1));
+        return super.readBytes(checkLength(length, 1));
     }
 
     @Override
     public void readBytes(byte[] bytes, int offset, int count) {
-        checked(count, 1);
+        checkLength(count, 1);
         System.arraycopy(buffer, position, bytes, offset, count);
         position += count;
     }
 
     @Override
     public void skip(int count) {
-        position += checked(count, 1);
+        position += checkLength(count, 1);
     }
 
     @Override
     public boolean[] readBooleans(int length) {
-        return super.readBooleans(checked(length, 1));
+        return super.readBooleans(checkLength(length, 1));
     }
 
     @Override
     public char[] readChars(int length) {
-        return super.readChars(checked(length, Character.BYTES));
+        return super.readChars(checkLength(length, Character.BYTES));
     }
 
     @Override
     public short[] readShorts(int length) {
-        return super.readShorts(checked(length, Short.BYTES));
+        return super.readShorts(checkLength(length, Short.BYTES));
     }
 
     @Override
     public int[] readInts(int length) {
-        return super.readInts(checked(length, Integer.BYTES));
+        return super.readInts(checkLength(length, Integer.BYTES));
     }
 
     @Override
     public int[] readInts(int length, boolean optimizePositive) {
-        return super.readInts(checked(length, 1), optimizePositive);
+        return super.readInts(checkLength(length, 1), optimizePositive);
     }
 
     @Override
     public long[] readLongs(int length) {
-        return super.readLongs(checked(length, Long.BYTES));
+        return super.readLongs(checkLength(length, Long.BYTES));
     }
 
     @Override
     public long[] readLongs(int length, boolean optimizePositive) {
-        return super.readLongs(checked(length, 1), optimizePositive);
+        return super.readLongs(checkLength(length, 1), optimizePositive);
     }
 
     @Override
     public float[] readFloats(int length) {
-        return super.readFloats(checked(length, Float.BYTES));
+        return super.readFloats(checkLength(length, Float.BYTES));
     }
 
     @Override
     public double[] readDoubles(int length) {
-        return super.readDoubles(checked(length, Double.BYTES));
+        return super.readDoubles(checkLength(length, Double.BYTES));
     }
 
     @Override
@@ -141,7 +141,7 @@ public sealed class GuardedInput extends Input permits PiecewiseInput {
         if (lengthPlusOne == 0) {
             return null;
         }
-        int charCount = checked(lengthPlusOne - 1, 1);
+        int charCount = checkLength(lengthPlusOne - 1, 1);
         require(charCount);
         int asciiCount = asciiCount(charCount);
         if (asciiCount == charCount) {
@@ -152,7 +152,7 @@ public sealed class GuardedInput extends Input permits PiecewiseInput {
         return readUtf8(charCount);
     }
 
-    /** How many of the next {@code charCount} bytes, from the first, are ASCII. They are known to be there. */
+    /** Returns the length of the ASCII prefix of the next {@code charCount} bytes, which must be available. */
     private int asciiCount(int charCount) {
         int count = 0;
         while (count < charCount && buffer[position + count] >= 0) {
@@ -177,7 +177,7 @@ public sealed class GuardedInput extends Input permits PiecewiseInput {
         return string == null ? null : new StringBuilder(string);
     }
 
-    /** One UTF-16 unit as Kryo writes it: 1 to 3 bytes, surrogates each for itself. */
+    /** Reads one UTF-16 unit as Kryo writes it: 1 to 3 bytes, with each surrogate encoded separately. */
     private char readUtf8Char() {
         int first = readByte();
         if (first >= 0) {
@@ -190,23 +190,24 @@ public sealed class GuardedInput extends Input permits PiecewiseInput {
             int high = (first & 0x0f) << 12 | continuation() << 6;
             return (char) (high | continuation());
         }
-        throw new KryoException("Byte 0x" + Integer.toHexString(first & 0xff) + " begins no character of a string.");
+        throw new KryoException(
+                "Byte 0x" + Integer.toHexString(first & 0xff) + " is not a valid first byte of a UTF-8 character.");
     }
 
     private int continuation() {
         int next = readByte();
         if ((next & 0xc0) != 0x80) {
-            throw new KryoException(
-                    "Byte 0x" + Integer.toHexString(next & 0xff) + " continues no character of a string.");
+            throw new KryoException("Byte 0x" + Integer.toHexString(next & 0xff)
+                    + " is not a valid continuation byte of a UTF-8 character.");
         }
         return next & 0x3f;
     }
 
-    /** {@code length}, if the bytes that are left can hold so many things. */
-    final int checked(int length, int bytesEach) {
+    /** Returns {@code length} if the remaining bytes can hold that many elements; otherwise throws. */
+    final int checkLength(int length, int bytesEach) {
         if (length < 0 || (long) length * bytesEach > remaining()) {
             throw new KryoException("A length of " + Integer.toUnsignedString(length) + " times " + bytesEach
-                    + " bytes cannot be true: " + remaining() + " bytes are left.");
+                    + " bytes is invalid: " + remaining() + " bytes are left.");
         }
         return length;
     }

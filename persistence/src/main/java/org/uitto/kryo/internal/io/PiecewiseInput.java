@@ -99,7 +99,7 @@ public final class PiecewiseInput extends GuardedInput {
 
     @Override
     public void readBytes(byte[] bytes, int offset, int count) {
-        int here = Math.min(checked(count, 1), limit - position);
+        int here = Math.min(checkLength(count, 1), limit - position);
         super.readBytes(bytes, offset, here);
         if (here < count) {
             total += fill(bytes, offset + here, count - here);
@@ -150,7 +150,7 @@ public final class PiecewiseInput extends GuardedInput {
 
     @Override
     public void skip(int count) {
-        for (int left = checked(count, 1); left > 0; ) {
+        for (int left = checkLength(count, 1); left > 0; ) {
             int step = Math.min(left, require(1));
             position += step;
             left -= step;

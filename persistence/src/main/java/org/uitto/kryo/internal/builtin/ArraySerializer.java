@@ -9,12 +9,12 @@ import java.util.Arrays;
 import java.util.List;
 import org.uitto.kryo.internal.io.CountLimit;
 
-/** An array of objects, as a row of them. */
-public final class ArrayLayout extends Serializer<Object[]> {
+/** Serializes an array of objects as an {@link ElementSequence}. */
+public final class ArraySerializer extends Serializer<Object[]> {
     private final Class<?> componentType;
     private final ElementSequence elements;
 
-    public ArrayLayout(Class<?> arrayType, CountLimit limits) {
+    public ArraySerializer(Class<?> arrayType, CountLimit limits) {
         this.componentType = arrayType.getComponentType();
         this.elements = new ElementSequence(limits);
     }

@@ -8,16 +8,16 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * An enum constant by its name. Kryo writes the ordinal, which a constant put in between silently turns into another
- * constant.
+ * Serializes an enum constant by name. Kryo's default is the ordinal, which silently changes its meaning when a
+ * constant is inserted.
  */
-final class EnumLayout<E extends Enum<E>> extends ImmutableSerializer<E> {
+final class EnumByNameSerializer<E extends Enum<E>> extends ImmutableSerializer<E> {
     private final Class<E> type;
     private final int id;
     private final Map<String, E> byName = new HashMap<>();
 
-    /** @param id of the class */
-    EnumLayout(Class<E> type, int id) {
+    /** @param id the id of the class */
+    EnumByNameSerializer(Class<E> type, int id) {
         this.type = type;
         this.id = id;
         for (E constant : type.getEnumConstants()) {
@@ -25,8 +25,7 @@ final class EnumLayout<E extends Enum<E>> extends ImmutableSerializer<E> {
                 byName.put(formerName, constant);
             }
         }
-        for (E constant :
-                type.getEnumConstants()) { // The names that constants have now go before those that they had once.
+        for (E constant : type.getEnumConstants()) { // Current names take precedence over former ones.
             byName.put(constant.name(), constant);
         }
     }
@@ -53,9 +52,9 @@ final class EnumLayout<E extends Enum<E>> extends ImmutableSerializer<E> {
         if (constant == null) {
             throw new UnknownTypeException(
                     Omission.ofPart(id, type, String.valueOf(name)),
-                    type.getName() + " has no constant " + name + " on this node. If it has another name now,"
+                    type.getName() + " has no constant " + name + " on this node. If it was renamed,"
                             + " annotate it with @Formerly(\"" + name + "\"); if it was removed, put it back, or"
-                            + " annotate the one that takes its place; if it is new, update this node.");
+                            + " annotate the one that replaces it; if it is new, update this node.");
         }
         return constant;
     }

@@ -13,29 +13,32 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.uitto.kryo.internal.io.CountLimit;
 
-/** A collection, as a row of its elements: in the order of its iterator if that means anything, else in {@link CanonicalOrder}. */
-public class CollectionLayout<C extends Collection<?>> extends Serializer<C> {
-    private final Function<List<Object>, ? extends C> maker;
+/**
+ * Serializes a collection as a sequence of elements: in iteration order if it is ordered, otherwise in
+ * {@link CanonicalOrder}.
+ */
+public class CollectionSerializer<C extends Collection<?>> extends Serializer<C> {
+    private final Function<List<Object>, ? extends C> factory;
     private final ElementSequence elements;
 
-    /** @param maker makes the collection of its elements, which come in the order in which they were written */
-    public CollectionLayout(CountLimit limits, Function<List<Object>, ? extends C> maker) {
+    /** @param factory creates the collection from its elements, in the order in which they were written */
+    public CollectionSerializer(CountLimit limits, Function<List<Object>, ? extends C> factory) {
         this.elements = new ElementSequence(limits);
-        this.maker = maker;
+        this.factory = factory;
     }
 
-    /** The layout of a collection class that a user registered. */
-    public static CollectionLayout<Collection<Object>> ofClass(
+    /** Returns the serializer of a collection class that the application has registered. */
+    public static CollectionSerializer<Collection<Object>> ofClass(
             Class<? extends Collection<Object>> type, CountLimit limits) {
         Supplier<Collection<Object>> constructor = NoArgConstructor.of(type);
-        return new CollectionLayout<>(limits, read -> {
+        return new CollectionSerializer<>(limits, read -> {
             Collection<Object> collection = constructor.get();
             collection.addAll(read);
             return collection;
         }) {
             @Override
             public void write(Kryo kryo, Output output, Collection<Object> collection) {
-                ComparatorCheck.refuse(collection, constructor);
+                ComparatorCheck.check(collection, constructor);
                 super.write(kryo, output, collection);
             }
         };
@@ -43,7 +46,7 @@ public class CollectionLayout<C extends Collection<?>> extends Serializer<C> {
 
     @Override
     public void write(Kryo kryo, Output output, C collection) {
-        if (CanonicalOrder.isFor(collection)) {
+        if (CanonicalOrder.appliesTo(collection)) {
             elements.limits().writeCount(output, collection.size());
             CanonicalOrder.writeElements(kryo, output, collection);
         } else {
@@ -53,10 +56,10 @@ public class CollectionLayout<C extends Collection<?>> extends Serializer<C> {
 
     @Override
     public C read(Kryo kryo, Input input, Class<? extends C> type) {
-        return maker.apply(elements.read(kryo, input));
+        return factory.apply(elements.read(kryo, input));
     }
 
-    /** A TreeSet: its comparator with its class, null for the natural order, then the row of its elements. */
+    /** Serializes a TreeSet: its comparator with its class, or null for the natural order, then its elements. */
     public static final class Sorted extends Serializer<SortedSet<Object>> {
         private final ElementSequence elements;
 

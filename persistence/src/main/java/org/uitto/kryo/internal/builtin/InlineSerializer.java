@@ -7,19 +7,19 @@ import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** The layout of a value that holds no other registered value. */
-public final class InlineLayout<T> extends ImmutableSerializer<T> {
+/** Serializes a value that contains no other registered values. */
+public final class InlineSerializer<T> extends ImmutableSerializer<T> {
     private final BiConsumer<Output, T> writer;
     private final Function<Input, ? extends T> reader;
 
-    public InlineLayout(BiConsumer<Output, T> writer, Function<Input, ? extends T> reader) {
+    public InlineSerializer(BiConsumer<Output, T> writer, Function<Input, ? extends T> reader) {
         this.writer = writer;
         this.reader = reader;
     }
 
-    /** The layout of a value of which there is only one: no bytes at all beside its id. */
-    public static <T> InlineLayout<T> constant(T value) {
-        return new InlineLayout<>((output, same) -> {}, input -> value);
+    /** Returns the serializer of a singleton, which writes nothing but its class id. */
+    public static <T> InlineSerializer<T> constant(T value) {
+        return new InlineSerializer<>((output, same) -> {}, input -> value);
     }
 
     @Override

@@ -16,22 +16,22 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The layouts of values of the JDK that an application may register, whose fields are not accessible and which have no layout of
- * Kryo's.
+ * Serializers for JDK classes that an application may register, but whose fields are inaccessible and for which Kryo
+ * has no serializer.
  */
-public final class JdkLayouts {
+public final class JdkSerializers {
     private static final Class<?> IMMUTABLE_ENTRY = Map.entry(1, 1).getClass();
 
-    private JdkLayouts() {}
+    private JdkSerializers() {}
 
-    /** The layout of objects of {@code type}, or null if there is none here. */
+    /** Returns the serializer of {@code type}, or null if this class has none. */
     public static @Nullable Serializer<?> of(Class<?> type) {
         if (type == URI.class) {
             return text(URI::toString, URI::create);
         } else if (type == File.class) {
             return text(File::getPath, File::new);
         } else if (type == Pattern.class) {
-            return new InlineLayout<Pattern>(
+            return new InlineSerializer<Pattern>(
                     (output, pattern) -> {
                         output.writeString(pattern.pattern());
                         output.writeVarInt(pattern.flags(), true);
@@ -41,34 +41,34 @@ public final class JdkLayouts {
                         return Pattern.compile(pattern, input.readVarInt(true));
                     });
         } else if (type == IMMUTABLE_ENTRY) {
-            return new EntryLayout(Map::entry);
+            return new EntrySerializer(Map::entry);
         } else if (type == AbstractMap.SimpleImmutableEntry.class) {
-            return new EntryLayout(AbstractMap.SimpleImmutableEntry::new);
+            return new EntrySerializer(AbstractMap.SimpleImmutableEntry::new);
         } else if (type == AbstractMap.SimpleEntry.class) {
-            return new EntryLayout(AbstractMap.SimpleEntry::new);
+            return new EntrySerializer(AbstractMap.SimpleEntry::new);
         }
         return null;
     }
 
-    private static <T> InlineLayout<T> text(Function<T, String> toText, Function<String, T> ofText) {
-        return new InlineLayout<>(
+    private static <T> InlineSerializer<T> text(Function<T, String> toText, Function<String, T> ofText) {
+        return new InlineSerializer<>(
                 (output, value) -> output.writeString(toText.apply(value)), input -> ofText.apply(read(input)));
     }
 
     private static String read(Input input) {
         String text = input.readString();
         if (text == null) {
-            throw new KryoException("A value has no text.");
+            throw new KryoException("Expected a string, but found null.");
         }
         return text;
     }
 
-    /** An entry of a map: its key and its value, both with their class. */
-    private static final class EntryLayout extends ImmutableSerializer<Map.Entry<?, ?>> {
-        private final BiFunction<Object, Object, Map.Entry<?, ?>> maker;
+    /** Serializes a map entry: its key and its value, each with its class. */
+    private static final class EntrySerializer extends ImmutableSerializer<Map.Entry<?, ?>> {
+        private final BiFunction<Object, Object, Map.Entry<?, ?>> factory;
 
-        EntryLayout(BiFunction<Object, Object, Map.Entry<?, ?>> maker) {
-            this.maker = maker;
+        EntrySerializer(BiFunction<Object, Object, Map.Entry<?, ?>> factory) {
+            this.factory = factory;
         }
 
         @Override
@@ -80,7 +80,7 @@ public final class JdkLayouts {
         @Override
         public Map.Entry<?, ?> read(Kryo kryo, Input input, Class<? extends Map.Entry<?, ?>> type) {
             Object key = kryo.readClassAndObject(input);
-            return maker.apply(key, kryo.readClassAndObject(input));
+            return factory.apply(key, kryo.readClassAndObject(input));
         }
     }
 }

@@ -7,31 +7,32 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How the objects of one class stand in the bytes, by the class as it was where they were written.
+ * The schema of one class, as it was when its objects were written.
  *
- * @param id of the class
- * @param parts in the order in which they are written; none but of {@link Form#RECORD} and {@link Form#FIELDS}
- * @param removed the names of parts that the class once had, see {@code Removed}
+ * @param id the id of the class
+ * @param parts the fields in the order in which they are written; empty unless the form is {@link Form#RECORD} or
+ *     {@link Form#FIELDS}
+ * @param removed the names of former fields, see {@link Removed}
  */
-public record ClassShape(int id, Form form, List<ShapePart> parts, List<String> removed) {
+public record ClassSchema(int id, Form form, List<ShapePart> parts, List<String> removed) {
     private static final Form[] FORMS = Form.values();
     private static final int HAS_REMOVED = 0x10;
 
-    /** What is in the bytes. The order is part of the format. */
+    /** The encoding of the objects. The order of the constants is part of the format. */
     public enum Form {
-        /** The count of the parts, then each. */
+        /** The number of components, then each component. */
         RECORD,
-        /** Each part. */
+        /** Each field. */
         FIELDS,
         /** A string. */
         CONSTANT,
-        /** A count, then so many objects with their classes. */
+        /** A count, then that many objects with their classes. */
         ROW,
-        /** A count, then so many pairs of objects with their classes. */
+        /** A count, then that many pairs of objects with their classes. */
         PAIRS
     }
 
-    ClassShape(int id, Form form) {
+    ClassSchema(int id, Form form) {
         this(id, form, List.of(), List.of());
     }
 
@@ -49,22 +50,22 @@ public record ClassShape(int id, Form form, List<ShapePart> parts, List<String> 
         }
     }
 
-    public static ClassShape read(Input input) {
+    public static ClassSchema read(Input input) {
         int id = input.readVarInt(true);
         int first = input.readByte();
         int ordinal = first & (HAS_REMOVED - 1);
         if (id < 0 || (first & ~(2 * HAS_REMOVED - 1)) != 0 || ordinal >= FORMS.length) {
-            throw new KryoException("A class " + id + " of form " + first + " is not known.");
+            throw new KryoException("Class " + id + " has the unknown schema form " + first + ".");
         }
         Form form = FORMS[ordinal];
         List<ShapePart> parts = form == Form.RECORD || form == Form.FIELDS ? readParts(input) : List.of();
-        return new ClassShape(id, form, parts, (first & HAS_REMOVED) == 0 ? List.of() : ShapePart.readNames(input));
+        return new ClassSchema(id, form, parts, (first & HAS_REMOVED) == 0 ? List.of() : ShapePart.readNames(input));
     }
 
     private static List<ShapePart> readParts(Input input) {
         int count = input.readVarInt(true);
         if (count < 0 || count > input.limit() - input.position()) {
-            throw new KryoException("A class of " + count + " components can't be true.");
+            throw new KryoException("Invalid schema: a class cannot have " + count + " components here.");
         }
         List<ShapePart> parts = new ArrayList<>();
         for (int i = 0; i < count; i++) {

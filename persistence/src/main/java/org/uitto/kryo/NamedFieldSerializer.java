@@ -14,61 +14,64 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.schema.ClassShape;
+import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.RecordField;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 import org.uitto.kryo.internal.schema.ShapePart;
 
 /**
- * An ordinary class: its fields in the order of their names, as Kryo writes them. If the shape by which an object was written is
- * known, its fields are known by their names, see {@link ReadPlan}; if not, the class must be as it was.
+ * Serializes an ordinary class as Kryo does: its fields in the order of their names. If the writer's schema is known,
+ * fields are matched by name, see {@link ReadPlan}; otherwise the class must be unchanged.
  */
-final class FieldsLayout<T> extends FieldSerializer<T> {
-    /** What is one of these was always one of these. */
+final class NamedFieldSerializer<T> extends FieldSerializer<T> {
+    /** The field types whose values need no type check after reading. */
     private static final Set<Class<?>> COMMON = Set.of(Object.class, String.class, List.class, Set.class, Map.class);
 
-    private final SchemaCollector notes;
+    private final SchemaCollector collector;
     private final SchemaCollector.Mark mark;
     private final PlanFinder plans;
-    private final UnknownValueSkipper leftOut;
+    private final UnknownValueSkipper skipper;
 
-    /** Those whose type does not take all that may have been written under their names. */
-    private final Field[] particular;
+    /** The fields whose type may not accept every value that was written under their name. */
+    private final Field[] checkedFields;
 
-    private boolean hasLookedForOnly;
-    private @Nullable T only;
+    private boolean isSingletonResolved;
+    private @Nullable T singleton;
 
-    FieldsLayout(Class<T> type, UittoKryo kryo) {
+    NamedFieldSerializer(Class<T> type, UittoKryo kryo) {
         super(kryo, type);
-        this.notes = kryo.notes();
-        this.leftOut = kryo.leftOut();
+        this.collector = kryo.notes();
+        this.skipper = kryo.leftOut();
         RegistrationTable table = kryo.shapes().table();
         List<ShapePart> parts = Arrays.stream(getFields())
                 .map(CachedField::getField)
                 .map(field -> ShapePart.of(
                         field.getName(), formerNames(field), field.getType(), field.getGenericType(), table))
                 .toList();
-        ClassShape shape = kryo.shapes().own(type, ClassShape.Form.FIELDS, parts);
-        this.mark = new SchemaCollector.Mark(shape);
-        this.particular = Arrays.stream(getFields())
+        ClassSchema schema = kryo.shapes().own(type, ClassSchema.Form.FIELDS, parts);
+        this.mark = new SchemaCollector.Mark(schema);
+        this.checkedFields = Arrays.stream(getFields())
                 .map(CachedField::getField)
                 .filter(field -> !field.getType().isPrimitive() && !COMMON.contains(field.getType()))
                 .toArray(Field[]::new);
-        this.plans = new PlanFinder(type, shape, kryo.reading(), table);
+        this.plans = new PlanFinder(type, schema, kryo.reading(), table);
     }
 
-    /** Of a class without fields that has one object, such as {@code INSTANCE}, that one: people compare by it. */
+    /**
+     * Returns the singleton instance, such as {@code INSTANCE}, of a class without fields, since it may be compared by
+     * identity.
+     */
     @Override
     protected T create(Kryo kryo, Input input, Class<? extends T> type) {
-        if (!hasLookedForOnly) {
-            hasLookedForOnly = true;
-            only = getCopyFields().length == 0 ? onlyOf(getType()) : null; // Transient fields count.
+        if (!isSingletonResolved) {
+            isSingletonResolved = true;
+            singleton = getCopyFields().length == 0 ? singletonOf(getType()) : null; // Transient fields count.
         }
-        return only == null ? super.create(kryo, input, type) : only;
+        return singleton == null ? super.create(kryo, input, type) : singleton;
     }
 
     @SuppressWarnings("unchecked")
-    private @Nullable T onlyOf(Class<?> type) {
+    private @Nullable T singletonOf(Class<?> type) {
         List<Field> own = Arrays.stream(type.getDeclaredFields())
                 .filter(field -> field.getType() == type
                         && Modifier.isStatic(field.getModifiers())
@@ -86,28 +89,28 @@ final class FieldsLayout<T> extends FieldSerializer<T> {
 
     @Override
     public void write(Kryo kryo, Output output, T object) {
-        notes.note(mark);
+        collector.note(mark);
         super.write(kryo, output, object);
     }
 
     @Override
     public T read(Kryo kryo, Input input, Class<? extends T> type) {
         ReadPlan plan = plans.next();
-        T object = plan == null || plan.isSame() ? super.read(kryo, input, type) : byName(kryo, input, type, plan);
-        for (Field field : particular) {
-            requireFitting(field, object);
+        T object = plan == null || plan.isSame() ? super.read(kryo, input, type) : readByName(kryo, input, type, plan);
+        for (Field field : checkedFields) {
+            checkType(field, object);
         }
         return object;
     }
 
-    private T byName(Kryo kryo, Input input, Class<? extends T> type, ReadPlan plan) {
+    private T readByName(Kryo kryo, Input input, Class<? extends T> type, ReadPlan plan) {
         T object = create(kryo, input, type);
         CachedField[] fields = getFields();
         boolean[] read = new boolean[fields.length];
         for (int i = 0; i < plan.written().size(); i++) {
             int target = plan.target(i);
             if (target == ReadPlan.LEFT_OUT) {
-                leftOut.pass(kryo, input, plan.written().get(i));
+                skipper.pass(kryo, input, plan.written().get(i));
             } else {
                 fields[target].read(input, object);
                 read[target] = true;
@@ -117,46 +120,46 @@ final class FieldsLayout<T> extends FieldSerializer<T> {
             Field field = fields[i].getField();
             Object absent = read[i] ? null : RecordField.absent(field.getType());
             if (absent != null) {
-                setUnlessSet(field, object, absent);
+                setIfNull(field, object, absent);
             }
         }
         return object;
     }
 
-    /** Kryo puts anything into a field, whatever its type. */
-    private static void requireFitting(Field field, Object object) {
+    /** Checks the type of a field's value, because Kryo assigns it without a check. */
+    private static void checkType(Field field, Object object) {
         try {
             Object value = valueOf(field, object);
             if (value != null && !field.getType().isInstance(value)) {
                 throw new KryoException("The field " + field.getName() + " of "
                         + field.getDeclaringClass().getName() + " is a "
-                        + field.getType().getName() + " here, and a "
+                        + field.getType().getName() + " here, but a "
                         + value.getClass().getName()
-                        + " was written. Give it a type that takes both, or another name.");
+                        + " was written. Give it a type that accepts both, or another name.");
             }
         } catch (IllegalAccessException e) {
-            throw new KryoException("The field " + field + " can't be read", e);
+            throw new KryoException("The field " + field + " cannot be read", e);
         }
     }
 
     private static @Nullable Object valueOf(Field field, Object object) throws IllegalAccessException {
         try {
             return field.get(object);
-        } catch (IllegalArgumentException misfit) {
-            // Newer JDKs hand out by reflection only what fits the field's type; a handle tells what is there.
+        } catch (IllegalArgumentException mismatch) {
+            // Reflection in newer JDKs returns only values of the field's type; a VarHandle returns the actual value.
             return MethodHandles.privateLookupIn(field.getDeclaringClass(), MethodHandles.lookup())
                     .unreflectVarHandle(field)
                     .get(object);
         }
     }
 
-    private static void setUnlessSet(Field field, Object object, Object value) {
+    private static void setIfNull(Field field, Object object, Object value) {
         try {
-            if (field.get(object) == null) { // Unless a constructor has given it a value of its own.
+            if (field.get(object) == null) { // Keep a value that a constructor has assigned.
                 field.set(object, value);
             }
         } catch (IllegalAccessException e) {
-            throw new KryoException("The field " + field + " can't be set", e);
+            throw new KryoException("The field " + field + " cannot be set", e);
         }
     }
 

@@ -14,26 +14,29 @@ import java.util.EnumSet;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.io.CountLimit;
 
-/** The layouts of EnumSet and EnumMap: the id of the enum's class, then the elements or entries as in other collections. */
+/**
+ * The serializers of EnumSet and EnumMap: the id of the enum class, then the elements or entries as in other
+ * collections.
+ */
 @SuppressWarnings({"rawtypes", "unchecked"})
-public final class EnumCollectionLayout {
-    private EnumCollectionLayout() {}
+public final class EnumCollectionSerializers {
+    private EnumCollectionSerializers() {}
 
-    /** An EnumSet. */
-    public static final class Elements extends Serializer<EnumSet> {
+    /** Serializes an EnumSet. */
+    public static final class OfSet extends Serializer<EnumSet> {
         private final ElementSequence elements;
 
-        public Elements(CountLimit limits) {
+        public OfSet(CountLimit limits) {
             this.elements = new ElementSequence(limits);
         }
 
         @Override
         public void write(Kryo kryo, Output output, EnumSet set) {
-            EnumSet<?> witnesses = set.isEmpty() ? EnumSet.complementOf(set) : set;
-            if (witnesses.isEmpty()) {
+            EnumSet<?> constants = set.isEmpty() ? EnumSet.complementOf(set) : set;
+            if (constants.isEmpty()) {
                 throw new KryoException("An EnumSet of an enum without constants cannot be written.");
             }
-            kryo.writeClass(output, witnesses.iterator().next().getDeclaringClass());
+            kryo.writeClass(output, constants.iterator().next().getDeclaringClass());
             elements.write(kryo, output, set.size(), set);
         }
 
@@ -45,18 +48,18 @@ public final class EnumCollectionLayout {
         }
     }
 
-    /** An EnumMap. */
-    public static final class Entries extends Serializer<EnumMap> {
+    /** Serializes an EnumMap. */
+    public static final class OfMap extends Serializer<EnumMap> {
         private final CountLimit limits;
 
-        public Entries(CountLimit limits) {
+        public OfMap(CountLimit limits) {
             this.limits = limits;
         }
 
         @Override
         public void write(Kryo kryo, Output output, EnumMap map) {
             Class<?> keyType = map.isEmpty()
-                    ? KeyTypeWitness.keyTypeOf(map)
+                    ? KeyTypeFinder.keyTypeOf(map)
                     : ((Enum<?>) map.keySet().iterator().next()).getDeclaringClass();
             kryo.writeClass(output, keyType);
             MapLayout.writeEntries(kryo, output, map.entrySet(), limits);
@@ -73,27 +76,27 @@ public final class EnumCollectionLayout {
     private static Class<?> readEnumClass(Kryo kryo, Input input) {
         Registration registration = kryo.readClass(input);
         if (registration == null || !registration.getType().isEnum()) {
-            throw new KryoException("The class of an EnumSet or EnumMap is no enum: " + registration);
+            throw new KryoException("The element class of an EnumSet or EnumMap is not an enum: " + registration);
         }
         return registration.getType();
     }
 
     /**
-     * Finds the key type of an empty EnumMap, which no method tells: Java serialization, whose bytes are thrown away, shows
-     * it the class on the way.
+     * Finds the key type of an empty EnumMap, which has no accessor, by observing its Java serialization and discarding
+     * the bytes.
      */
-    private static final class KeyTypeWitness extends ObjectOutputStream {
+    private static final class KeyTypeFinder extends ObjectOutputStream {
         private @Nullable Class<?> keyType;
 
-        private KeyTypeWitness() throws IOException {
+        private KeyTypeFinder() throws IOException {
             super(OutputStream.nullOutputStream());
         }
 
         static Class<?> keyTypeOf(EnumMap emptyMap) {
-            try (KeyTypeWitness witness = new KeyTypeWitness()) {
-                witness.writeObject(emptyMap);
-                if (witness.keyType != null) {
-                    return witness.keyType;
+            try (KeyTypeFinder finder = new KeyTypeFinder()) {
+                finder.writeObject(emptyMap);
+                if (finder.keyType != null) {
+                    return finder.keyType;
                 }
             } catch (IOException e) {
                 throw new KryoException("The key type of an empty EnumMap could not be found.", e);

@@ -21,7 +21,6 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -30,6 +29,7 @@ import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.apache.pekko.annotation.InternalApi;
 import org.junit.jupiter.api.Test;
+import org.uitto.damage.DamagedSnapshot;
 import org.w3c.dom.Document;
 import org.w3c.dom.NodeList;
 
@@ -99,69 +99,6 @@ class UsersSideTest {
             "org.uitto.reach.",
             "org.uitto.settings.",
             "org.uitto.log.store.");
-
-    /** Public types of the engine that stand beside those of users all the same, by the reason. */
-    private static final Map<String, Set<String>> STAYING = Map.of(
-            "the way in for what is internal to replicated actors",
-            Set.of("org.uitto.replicated.Inside"),
-            "the samples of version 0.1 name them, and compile against this one",
-            Set.of(
-                    "org.uitto.journal.segment.EventWrite",
-                    "org.uitto.journal.segment.FileDirectory",
-                    "org.uitto.journal.segment.ReadOnlyDirectory",
-                    "org.uitto.journal.segment.SegmentStore",
-                    "org.uitto.journal.segment.StoreSettings",
-                    "org.uitto.log.LogMutation",
-                    "org.uitto.testkit.ClientHistory",
-                    "org.uitto.testkit.Coverage",
-                    "org.uitto.testkit.LinearizabilityChecker",
-                    "org.uitto.testkit.LinearizabilityVerdict",
-                    "org.uitto.testkit.Operation",
-                    "org.uitto.testkit.ProtocolTraceRun",
-                    "org.uitto.testkit.RegisterModel",
-                    "org.uitto.testkit.SimulationFailure",
-                    "org.uitto.testkit.SimulationSearch"),
-            "the program that the Javadoc of version 0.1 shows names them, or comes to them",
-            Set.of(
-                    "org.uitto.testkit.CounterModel",
-                    "org.uitto.testkit.DiskConditions",
-                    "org.uitto.testkit.History",
-                    "org.uitto.testkit.KeyedModel",
-                    "org.uitto.testkit.MessageFate",
-                    "org.uitto.testkit.NetworkConditions",
-                    "org.uitto.testkit.NodeClock",
-                    "org.uitto.testkit.QueueModel",
-                    "org.uitto.testkit.SimulatedDisk",
-                    "org.uitto.testkit.SimulatedDisks",
-                    "org.uitto.testkit.SimulatedFault",
-                    "org.uitto.testkit.SimulatedNetwork",
-                    "org.uitto.testkit.SimulatedNode",
-                    "org.uitto.testkit.SimulatedSystem",
-                    "org.uitto.testkit.SimulationConfig",
-                    "org.uitto.testkit.Timed",
-                    "org.uitto.testkit.Trace",
-                    "org.uitto.testkit.World"),
-            "the tests that make bugs run it from another package",
-            Set.of("org.uitto.testkit.RaftSimulation"),
-            "any snapshot store may say by it that a snapshot is damaged",
-            Set.of("org.uitto.damage.DamagedSnapshot"),
-            "to move them would open more than it hides",
-            Set.of(
-                    "org.uitto.access.InboundConnections",
-                    "org.uitto.journal.segment.Replay",
-                    "org.uitto.journal.segment.StoredEvents",
-                    "org.uitto.kryo.AskHome",
-                    "org.uitto.kryo.ClassShapes",
-                    "org.uitto.kryo.KeptRecord",
-                    "org.uitto.kryo.KryoCodec",
-                    "org.uitto.kryo.LargeObjects",
-                    "org.uitto.kryo.MessageRoom",
-                    "org.uitto.kryo.RestingValue",
-                    "org.uitto.kryo.ShapeReader",
-                    "org.uitto.kryo.SizeLimit",
-                    "org.uitto.kryo.StoredValue",
-                    "org.uitto.tls.OperatorKeys",
-                    "org.uitto.tls.TlsReview"));
 
     private static final JavaClasses ALL =
             new ClassFileImporter().withImportOption(new DoNotIncludeTests()).importPackages("org.uitto");
@@ -280,26 +217,27 @@ class UsersSideTest {
                         .toList());
     }
 
-    /** What settings name, and what is deprecated, has to keep its name. */
+    /** Exceptions, deprecated types and the plugins that settings name are exempt. */
     @Test
-    void noOtherPublicTypeStandsBesideIt() throws IOException {
+    void everyOtherPublicTypeIsMarkedAsInternal() throws IOException {
         String settings = Files.readString(Path.of("src/main/resources/reference.conf"))
                 + Files.readString(Path.of("../persistence/src/main/resources/reference.conf"));
-        Set<String> packages = TYPES.stream().map(JavaClass::getPackageName).collect(Collectors.toSet());
 
-        Set<String> beside = ALL.stream()
+        List<String> unmarked = ALL.stream()
                 .filter(type -> type.isTopLevelClass()
                         && type.getModifiers().contains(JavaModifier.PUBLIC)
-                        && packages.contains(type.getPackageName())
+                        && !type.getName().contains(".internal.")
                         && !TYPES.contains(type)
+                        && !type.isAssignableTo(Exception.class)
+                        && !type.isEquivalentTo(DamagedSnapshot.class)
                         && !type.isAnnotatedWith(Deprecated.class)
+                        && !type.isAnnotatedWith(InternalApi.class)
                         && !settings.contains('"' + type.getName() + '"'))
                 .map(JavaClass::getName)
-                .collect(Collectors.toCollection(TreeSet::new));
+                .sorted()
+                .toList();
 
-        Set<String> staying = new TreeSet<>();
-        STAYING.values().forEach(staying::addAll);
-        assertEquals(staying, beside, "put it into the package's \"internal\", or say in STAYING why not");
+        assertEquals(List.of(), unmarked, "move these to an internal package, or annotate them with @InternalApi");
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If the third fails too, as between containers that cannot see each other's processes, {@link #isHeld} lets the
  * holder detect that it has lost the lock.
  */
+@InternalApi
 public final class FolderLock implements Closeable {
     /** The name of the lock file. */
     public static final String FILE = "lock";

@@ -4,6 +4,7 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -17,6 +18,7 @@ import org.apache.pekko.util.ByteString;
  *     previous event
  * @param events the serialized events, which may be concatenated with those of the next page
  */
+@InternalApi
 public record EventPage(long firstIndex, long lastIndex, long timeMillis, ByteString events) {
     private static final byte VERSION = 1;
     private static final int MAX_HEADER_BYTES = 1 + 3 * 9 + 5;

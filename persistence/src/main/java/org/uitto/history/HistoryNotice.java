@@ -1,8 +1,10 @@
 package org.uitto.history;
 
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.annotation.InternalApi;
 
 /** A notice from a {@link HistoryStore} to its owner. */
+@InternalApi
 public sealed interface HistoryNotice extends NoSerializationVerificationNeeded {
     /**
      * The store is ready to add pages.

@@ -11,6 +11,7 @@ import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.Terminated;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.DeleteMessagesFailure;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
@@ -31,6 +32,7 @@ import org.uitto.log.store.LogStore;
  * <p>After a failure the state of the disk is unknown, so the store logs an error and stops. A new instance continues
  * after the last durable page.
  */
+@InternalApi
 public final class HistoryStore extends AbstractPersistentActor {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryStore.class);
     private static final long MAX_CHECK_MILLIS = Duration.ofHours(1).toMillis();

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * An event as the journal stores it, with its payload still serialized.
@@ -19,6 +20,7 @@ import java.util.function.Consumer;
  * @param payload the event itself
  * @param tags the tags for queries
  */
+@InternalApi
 public record EncodedEvent(
         long sequenceNr,
         long timestamp,

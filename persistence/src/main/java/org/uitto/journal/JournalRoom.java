@@ -2,6 +2,7 @@ package org.uitto.journal;
 
 import com.typesafe.config.Config;
 import java.io.File;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param freeBytes the free space on the disk, less {@code reserve} and the next segment; {@link #UNKNOWN} if the file
  *     system does not report it. At 0 no new segment is created, and writes are refused once the last one is full
  */
+@InternalApi
 public record JournalRoom(long usedBytes, long freeBytes) {
     /** The free space if it is unknown, which counts as unlimited. */
     public static final long UNKNOWN = Long.MAX_VALUE;

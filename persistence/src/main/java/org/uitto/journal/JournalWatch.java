@@ -8,8 +8,10 @@ import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
+import org.apache.pekko.annotation.InternalApi;
 
 /** Monitors the embedded journals of an actor system, for metrics and health checks. Thread-safe. */
+@InternalApi
 public final class JournalWatch implements Extension {
     private static final Id ID = new Id();
 

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Compresses the paths of actor references in a batch of serialized values from one actor system, the <em>home</em>.
@@ -23,6 +24,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  *
  * <p>An instance writes or reads one batch after another. Not thread-safe.
  */
+@InternalApi
 public final class AskHome {
     /** The prefix of an ask actor's name. No full path starts with it, and no name contains it. */
     private static final String ASK = "/";

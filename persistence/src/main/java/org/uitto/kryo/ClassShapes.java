@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.io.GuardedInput;
 import org.uitto.kryo.internal.schema.ClassSchema;
@@ -19,6 +20,7 @@ import org.uitto.kryo.internal.schema.ClassSchema;
  * <p>Layout: version (1 byte), then the class schemas up to the end of the bytes.
  */
 @SuppressWarnings("ReferenceEquality") // The instances are usually identical, which is faster to test than equality.
+@InternalApi
 public final class ClassShapes {
     /** The empty set of schemas, for values without objects of a class that can evolve. */
     public static final ClassShapes NONE = new ClassShapes(List.of());

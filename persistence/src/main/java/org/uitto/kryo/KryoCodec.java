@@ -15,6 +15,7 @@ import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.UserFailures;
@@ -28,6 +29,7 @@ import org.uitto.kryo.internal.schema.RegistrationTable;
  *
  * <p>The bytes of an object are its layout alone. Its id, which is needed to read them, is the caller's to keep.
  */
+@InternalApi
 public final class KryoCodec implements Extension {
     private static final ExtensionId ID = new ExtensionId();
     private static final int CONTEXTS_PER_CORE = 4;

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.util.ByteString;
 import org.uitto.failure.internal.UserFailures;
 import org.uitto.kryo.internal.io.PiecewiseInput;
@@ -12,6 +13,7 @@ import org.uitto.kryo.internal.io.PiecewiseOutput;
 import org.uitto.kryo.internal.schema.RegisteredType;
 
 /** Writes and reads objects of any size piece by piece: their bytes are never all in memory. Thread-safe. */
+@InternalApi
 public final class LargeObjects {
     private final KryoCodec codec;
 

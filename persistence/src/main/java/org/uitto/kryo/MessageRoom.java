@@ -1,8 +1,10 @@
 package org.uitto.kryo;
 
 import com.typesafe.config.Config;
+import org.apache.pekko.annotation.InternalApi;
 
 /** How much one message to another node can carry, going by the settings. */
+@InternalApi
 public final class MessageRoom {
     /** The largest frame of Pekko remoting, which drops what is larger. */
     public static final String FRAME_SIZE = "pekko.remote.artery.advanced.maximum-frame-size";

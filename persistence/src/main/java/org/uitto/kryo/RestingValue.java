@@ -6,6 +6,7 @@ import com.esotericsoftware.kryo.Registration;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.Arrays;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.io.GuardedInput;
 
@@ -15,6 +16,7 @@ import org.uitto.kryo.internal.io.GuardedInput;
  *
  * <p>Its bytes are of the classes that this process runs: what other versions of them have written becomes such when it is read.
  */
+@InternalApi
 public final class RestingValue {
     private final byte[] bytes;
     private final ClassShapes shapes;

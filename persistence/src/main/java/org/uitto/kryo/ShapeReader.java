@@ -1,6 +1,9 @@
 package org.uitto.kryo;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /** Reads shapes that most often are those of a moment ago, and then costs a comparison of bytes. Not thread-safe. */
+@InternalApi
 public final class ShapeReader {
     private static final int SLOTS = 16;
 

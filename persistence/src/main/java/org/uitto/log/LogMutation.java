@@ -1,6 +1,7 @@
 package org.uitto.log;
 
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.StorageRecord;
 import org.uitto.log.internal.StoredSnapshot;
@@ -10,6 +11,7 @@ import org.uitto.log.internal.TermAndVote;
  * A change of what a node keeps on disk for one group, written ahead as an event: a Pekko journal can append, replay and
  * delete a prefix, so cutting a suffix is an event too.
  */
+@InternalApi
 public sealed interface LogMutation {
     /** Calls the method of {@code handler} that is for this mutation. */
     void accept(Handler handler);

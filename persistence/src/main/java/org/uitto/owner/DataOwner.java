@@ -1,6 +1,7 @@
 package org.uitto.owner;
 
 import com.typesafe.config.Config;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Whose data a plugin keeps. Settings that are made of others are put together when a configuration is loaded. What is laid over
@@ -12,6 +13,7 @@ import com.typesafe.config.Config;
  * @param cluster the cluster that {@code name} is made of; empty if it was set itself
  * @param node the node that {@code name} is made of; empty if there is none, or if it was set itself
  */
+@InternalApi
 public record DataOwner(String name, String asLoaded, String cluster, String node) {
     private static final String DATA_OWNER = "uitto.data-owner";
     private static final String AS_LOADED = "uitto.as-loaded.";

@@ -10,11 +10,13 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A folder that is to be one owner's. The file {@code identity} in it names the owner as the settings did when they were loaded,
  * for earlier versions go by that; the file {@code owner} names the true one where that is another.
  */
+@InternalApi
 public final class OwnedFolder {
     private static final String IDENTITY = "identity";
     private static final String OWNER_LINE = "owner ";

@@ -3,8 +3,10 @@ package org.uitto.access;
 import java.util.function.IntSupplier;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Extension;
+import org.apache.pekko.annotation.InternalApi;
 
 /** The inbound connections to an actor system's remoting port. Each peer opens up to three. Thread-safe. */
+@InternalApi
 public final class InboundConnections implements Extension {
     private final IntSupplier open;
 

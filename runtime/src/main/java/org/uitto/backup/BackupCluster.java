@@ -7,9 +7,11 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.GroupId;
 
 /** The cluster operations that {@link Backups} depends on. */
+@InternalApi
 public interface BackupCluster {
     /** Returns the addresses of all nodes that are known to host replicas. */
     List<String> contacts();

@@ -2,6 +2,7 @@ package org.uitto.backup;
 
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.backup.internal.BackupLayout;
 import org.uitto.backup.internal.source.BackupSource;
 import org.uitto.log.GroupId;
@@ -11,6 +12,7 @@ import org.uitto.log.LogPosition;
  * The backup protocol, between a backup client and the {@link BackupSource} of a node. Versions without backup support
  * do not reply.
  */
+@InternalApi
 public sealed interface KeeperMessage extends NoSerializationVerificationNeeded {
     /** A request. A node does not reply to requests for a group that it does not host. */
     sealed interface Question extends KeeperMessage {

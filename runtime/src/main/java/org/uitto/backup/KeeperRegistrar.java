@@ -6,6 +6,7 @@ import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.backup.KeeperMessage.Entries;
 import org.uitto.backup.KeeperMessage.Extent;
 import org.uitto.backup.KeeperMessage.GetEntries;
@@ -19,6 +20,7 @@ import org.uitto.kryo.KryoRegistrations;
 import org.uitto.log.store.LogLayout;
 
 /** Registers the serializers of the backup protocol, {@link KeeperMessage}. Listed in {@code uitto.kryo.registrars}. */
+@InternalApi
 public final class KeeperRegistrar implements KryoRegistrar {
     /** Called when the actor system starts. */
     public KeeperRegistrar() {}

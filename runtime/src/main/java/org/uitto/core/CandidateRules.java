@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.core.PeerMessage.AppendEntries;
 import org.uitto.core.PeerMessage.Heartbeat;
 import org.uitto.core.PeerMessage.InstallSnapshot;
@@ -27,6 +28,7 @@ import org.uitto.log.internal.StorageRecord;
 import org.uitto.log.internal.TermAndVote;
 
 /** The rules of a candidate (paper §5.2). */
+@InternalApi
 public final class CandidateRules extends Rules<Candidate> {
     /** Creates the rules for a node in {@code state}. */
     public CandidateRules(NodeView node, Candidate state, long nowNanos) {

@@ -3,6 +3,7 @@ package org.uitto.core;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.SnapshotInfo;
 
@@ -10,6 +11,7 @@ import org.uitto.log.internal.SnapshotInfo;
  * An event that a transition produces in addition to writes, messages and the election timer. It is handled by the
  * state machine, by the tracking of quiescent groups, and by the node itself.
  */
+@InternalApi
 public sealed interface Consequence {
     /** Calls the method of {@code handler} for this event. */
     void accept(Handler handler);

@@ -3,6 +3,7 @@ package org.uitto.core;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.core.Consequence.SnapshotNeeded;
 import org.uitto.core.PeerMessage.AppendEntries;
 import org.uitto.core.PeerMessage.AppendEntriesReply;
@@ -22,6 +23,7 @@ import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.StoredSnapshot;
 
 /** The rules of a follower (paper §5.2, §5.3). */
+@InternalApi
 public final class FollowerRules extends Rules<Follower> {
     /** Creates the rules for a node in {@code state}. */
     public FollowerRules(NodeView node, Follower state, long nowNanos) {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.core.Consequence.DiskStalled;
 import org.uitto.core.Consequence.ReadsConfirmed;
 import org.uitto.core.PeerMessage.AppendEntries;
@@ -44,6 +45,7 @@ import org.uitto.log.internal.TermAndVote;
  * <p>The rules beyond the figure are in {@link ReadRules}, {@link MemberRules}, {@link TransferRules},
  * {@link LeaderRejoinRules} and {@link QuiescenceRules}.
  */
+@InternalApi
 public final class LeaderRules extends Rules<Leader> {
     /**
      * The maximum number of batches per message. Each batch adds a header, and a message reserves little space for

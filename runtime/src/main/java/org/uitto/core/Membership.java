@@ -8,6 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.core.RoleState.Leader;
 import org.uitto.core.Transition.Refusal;
 import org.uitto.log.Configuration;
@@ -28,6 +29,7 @@ import org.uitto.log.internal.NodeIncarnation;
  * @param leader the leader's state
  * @param nowNanos the leader's monotonic clock
  */
+@InternalApi
 public record Membership(NodeView node, Leader leader, long nowNanos) {
     /** Returns whether the log and the replies of {@code peer} count toward a quorum. */
     boolean counts(NodeId peer, Progress progress) {

@@ -2,6 +2,7 @@ package org.uitto.core;
 
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.core.PeerMessage.AppendEntries;
 import org.uitto.core.PeerMessage.AppendEntriesReply;
 import org.uitto.core.PeerMessage.Heartbeat;
@@ -29,6 +30,7 @@ import org.uitto.log.internal.TermAndVote;
  *     contains everything that the lost storage could have helped to commit.
  * </ul>
  */
+@InternalApi
 public final class NewcomerRules extends Rules<Newcomer> {
     /** Creates the rules for a node in {@code state}. */
     public NewcomerRules(NodeView node, Newcomer state, long nowNanos) {

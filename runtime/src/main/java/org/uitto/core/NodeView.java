@@ -3,6 +3,7 @@ package org.uitto.core;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.Configuration;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
@@ -21,6 +22,7 @@ import org.uitto.log.internal.NodeIncarnation;
  * @param isHistoryCopied tests whether the target voters of the configuration at an index have the group's event
  *     history
  */
+@InternalApi
 public record NodeView(
         NodeId self,
         Configuration initial,

@@ -1,6 +1,7 @@
 package org.uitto.core;
 
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
@@ -12,6 +13,7 @@ import org.uitto.log.internal.SnapshotInfo;
  * A Raft message between the nodes of a group (paper Figure 2; thesis §9.6 for the pre-vote). Messages may be lost,
  * delayed, duplicated or reordered.
  */
+@InternalApi
 public sealed interface PeerMessage {
     /** The sender's current term. */
     long term();

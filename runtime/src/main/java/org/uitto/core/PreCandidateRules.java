@@ -2,6 +2,7 @@ package org.uitto.core;
 
 import java.util.Set;
 import java.util.TreeSet;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.core.PeerMessage.AppendEntries;
 import org.uitto.core.PeerMessage.Heartbeat;
 import org.uitto.core.PeerMessage.InstallSnapshot;
@@ -12,6 +13,7 @@ import org.uitto.core.Transition.ElectionTimer;
 import org.uitto.log.NodeId;
 
 /** The rules of a node in the pre-vote phase (thesis §9.6). */
+@InternalApi
 public final class PreCandidateRules extends Rules<PreCandidate> {
     /** Creates the rules for a node in {@code state}. */
     public PreCandidateRules(NodeView node, PreCandidate state, long nowNanos) {

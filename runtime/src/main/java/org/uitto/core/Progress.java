@@ -2,6 +2,7 @@ package org.uitto.core;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The leader's replication state for one follower (paper Figure 2, nextIndex and matchIndex), including the messages in
@@ -17,6 +18,7 @@ import java.util.List;
  * @param steadySinceNanos since when it has acknowledged every message without a resend, on the leader's monotonic
  *     clock; meaningful only in {@link Mode#REPLICATE}
  */
+@InternalApi
 public record Progress(
         long matchIndex,
         long nextIndex,

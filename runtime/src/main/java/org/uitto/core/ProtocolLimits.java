@@ -1,5 +1,7 @@
 package org.uitto.core;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * The timeouts and size limits of the Raft rules.
  *
@@ -13,6 +15,7 @@ package org.uitto.core;
  * @param leaseNanos the duration of the leader lease, from the sending of a round that a quorum has acknowledged
  *     (thesis §6.4.1): the minimum election timeout less the possible clock drift; 0 disables leases
  */
+@InternalApi
 public record ProtocolLimits(
         long electionTimeoutMinNanos,
         long electionTimeoutMaxNanos,

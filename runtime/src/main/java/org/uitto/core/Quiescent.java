@@ -1,5 +1,6 @@
 package org.uitto.core;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.NodeId;
 
 /**
@@ -14,4 +15,5 @@ import org.uitto.log.NodeId;
  *
  * @param lastIndex the last index of the log
  */
+@InternalApi
 public record Quiescent(NodeId leader, long term, long lastIndex) {}

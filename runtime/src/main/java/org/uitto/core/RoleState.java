@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.TermAndVote;
 
@@ -13,6 +14,7 @@ import org.uitto.log.internal.TermAndVote;
  * The state of a node in its current role, apart from the log. Immutable; a role change carries over only what is
  * passed to the next role.
  */
+@InternalApi
 public sealed interface RoleState {
     /** Persistent: the node's term and vote, which have been written or are being written. */
     TermAndVote current();

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.core.PeerMessage.AppendEntriesReply;
 import org.uitto.core.PeerMessage.HeartbeatReply;
 import org.uitto.core.PeerMessage.Hello;
@@ -34,6 +35,7 @@ import org.uitto.log.internal.TermAndVote;
  *
  * @param <S> the state of the role
  */
+@InternalApi
 public abstract sealed class Rules<S extends RoleState> implements PeerMessage.Handler<Transition>
         permits NewcomerRules, FollowerRules, PreCandidateRules, CandidateRules, LeaderRules {
     final NodeView node;

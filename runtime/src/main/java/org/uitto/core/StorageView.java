@@ -1,6 +1,7 @@
 package org.uitto.core;
 
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.internal.GroupIdentity;
@@ -8,6 +9,7 @@ import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.StorageRecord;
 
 /** A node's knowledge of its own storage and of the storages and incarnations of its peers. */
+@InternalApi
 public interface StorageView {
     /** Returns the persistent record, which has been written or is being written. */
     StorageRecord record();

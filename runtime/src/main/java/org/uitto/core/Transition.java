@@ -3,6 +3,7 @@ package org.uitto.core;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.core.Consequence.ReadsConfirmed;
 import org.uitto.log.LogMutation;
 import org.uitto.log.NodeId;
@@ -19,6 +20,7 @@ import org.uitto.log.NodeId;
  * @param consequences the events, in the order in which they must be handled
  * @param refusal why an operator's request was refused; empty if it was accepted or there was none
  */
+@InternalApi
 public record Transition(
         RoleState next,
         List<LogMutation> writes,

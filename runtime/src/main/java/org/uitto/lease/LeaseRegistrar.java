@@ -1,5 +1,6 @@
 package org.uitto.lease;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 
@@ -7,6 +8,7 @@ import org.uitto.kryo.KryoRegistrations;
  * Registers the Kryo serializers for the commands, replies, events and state of the lease registry. Named in
  * {@code uitto.kryo.registrars}.
  */
+@InternalApi
 public final class LeaseRegistrar implements KryoRegistrar {
     /** Called when the actor system starts. */
     public LeaseRegistrar() {}

@@ -5,6 +5,7 @@ import java.nio.channels.SelectionKey;
 import java.util.Optional;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.dispatch.Envelope;
 import org.apache.pekko.dispatch.MailboxType;
 import org.apache.pekko.dispatch.MessageQueue;
@@ -24,6 +25,7 @@ import scala.Option;
  *     then enable read interest. This mailbox enables read interest directly.
  * </ul>
  */
+@InternalApi
 public final class ConnectionMailbox implements MailboxType, ProducesMessageQueue<UnboundedMailbox.MessageQueue> {
     private final ActorSystem.Settings settings;
 

@@ -13,6 +13,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.core.PeerMessage;
 import org.uitto.core.PeerMessage.AppendEntries;
 import org.uitto.core.PeerMessage.Heartbeat;
@@ -43,6 +44,7 @@ import org.uitto.role.internal.RaftInput.PeerEnvelope;
  * <p>Hello messages, and heartbeats that no request is waiting for, go through the {@link NodeHub}, batched with those
  * of other groups.
  */
+@InternalApi
 public final class ArteryTransport implements PeerTransport {
     private final ActorSystem<?> system;
     private final ActorRefResolver resolver;

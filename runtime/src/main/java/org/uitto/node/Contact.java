@@ -3,6 +3,7 @@ package org.uitto.node;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The network address of a node.
@@ -10,6 +11,7 @@ import java.util.regex.Pattern;
  * @param host the node's {@code pekko.remote.artery.canonical.hostname}
  * @param port the node's {@code pekko.remote.artery.canonical.port}, 1 to 65535
  */
+@InternalApi
 public record Contact(String host, int port) {
     private static final Pattern FORMAT =
             Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[A-Za-z0-9][A-Za-z0-9.-]*):([0-9]{1,5})");

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.Configuration;
 import org.uitto.log.NodeId;
 
@@ -14,6 +15,7 @@ import org.uitto.log.NodeId;
  * settings, which take precedence over the group's configuration. A member can therefore move to another address, which
  * is learned from its first message. Thread-safe.
  */
+@InternalApi
 public final class GroupContacts {
     /** The address that a node has reported for itself. */
     private record ReportedAddress(String text, ReplicaAddress address, String contact) {

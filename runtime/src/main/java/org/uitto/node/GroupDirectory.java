@@ -8,9 +8,11 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.GroupId;
 
 /** Lists the groups that a node hosts, for callers that know only the node's address. One per node. */
+@InternalApi
 public final class GroupDirectory {
     private GroupDirectory() {}
 

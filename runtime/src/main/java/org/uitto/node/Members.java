@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.role.internal.PeerTransport;
@@ -14,6 +15,7 @@ import org.uitto.role.internal.PeerTransport;
  * @param systemName the name of the actor system on every member
  * @param contacts the address of each member
  */
+@InternalApi
 public record Members(String systemName, Map<NodeId, Contact> contacts) {
     /** The name of a node's {@link NodeHub}. */
     public static final String HUB = "uitto-hub";

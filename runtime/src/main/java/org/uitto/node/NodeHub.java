@@ -20,6 +20,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.core.PeerMessage;
 import org.uitto.core.PeerMessage.Heartbeat;
 import org.uitto.core.PeerMessage.HeartbeatReply;
@@ -42,6 +43,7 @@ import org.uitto.role.internal.RaftInput.PeerEnvelope;
  * <p>It also runs crash detection for the nodes that lead any of the groups, and notifies all groups when one of them
  * crashes.
  */
+@InternalApi
 public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
     /** The messages of the hub. */
     public sealed interface Message extends NoSerializationVerificationNeeded, DeadLetterSuppression {}

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The address of one node's replica of a group. Each incarnation of a replica has an actor name that is unique across
@@ -14,6 +15,7 @@ import java.util.regex.Pattern;
  * @param contact the node's address
  * @param start the replica's incarnation number, from 1; 0 if unknown
  */
+@InternalApi
 public record ReplicaAddress(Contact contact, int start) {
     private static final Pattern FORMAT = Pattern.compile("([^~]+)~([0-9]{1,9})");
     private static final int MAX_FIRST_INCARNATION = 900_000_000;

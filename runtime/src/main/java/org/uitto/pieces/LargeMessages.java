@@ -17,6 +17,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.MessageRoom;
 import org.uitto.kryo.SizeLimit;
@@ -26,6 +27,7 @@ import org.uitto.kryo.SizeLimit;
  * larger one is sent in chunks, if the other system supports that. Delivery is at most once, as with remoting. One
  * instance per actor system. Thread-safe.
  */
+@InternalApi
 public final class LargeMessages implements Extension {
     /** The setting for the maximum size of a command, or of its events and reply, when chunking is available. */
     public static final String MAX_BYTES = "uitto.pieces.max-bytes";

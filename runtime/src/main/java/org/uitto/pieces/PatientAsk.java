@@ -10,9 +10,11 @@ import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.pattern.Patterns;
 
 /** An ask to a remote actor whose timeout is extended while a large reply is being received. */
+@InternalApi
 public final class PatientAsk {
     private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
 

@@ -5,6 +5,7 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.kryo.ActorRefSerializer;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.KryoRegistrar;
@@ -16,6 +17,7 @@ import org.uitto.pieces.PieceMessage.Chunk;
 /**
  * Registers the serializers of the chunking protocol, {@link PieceMessage}. Listed in {@code uitto.kryo.registrars}.
  */
+@InternalApi
 public final class PieceRegistrar implements KryoRegistrar {
     private static final int CHUNK = 117;
     private static final int ACK = 118;

@@ -14,12 +14,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.apache.pekko.annotation.InternalApi;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.node.Contact;
 import org.uitto.tls.Certificates;
 
 /** A reachability probe: diagnoses why a node does not reply, and describes the cause for the operator. Thread-safe. */
+@InternalApi
 public final class Lookout {
     private static final Logger LOG = LoggerFactory.getLogger(Lookout.class);
     private static final int CONNECT_TIMEOUT_MILLIS = 1000;

@@ -8,6 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.Props;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.event.Logging;
 
 /**
@@ -15,6 +16,7 @@ import org.apache.pekko.event.Logging;
  * name or host; it logs a warning on this side, and the caller gets no reply. This actor sends the correct address, as
  * a plain string, to its counterpart on the caller's system, and receives such notices from others.
  */
+@InternalApi
 public final class Misaddressed extends AbstractActor {
     /** The name of the actor, the same on every system. */
     public static final String NAME = "uitto-misaddressed";

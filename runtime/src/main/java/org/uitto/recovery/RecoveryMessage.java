@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
@@ -13,6 +14,7 @@ import org.uitto.log.internal.GroupIdentity;
 import org.uitto.recovery.internal.RecoveryAgent;
 
 /** The recovery protocol, between the operator's client and the {@link RecoveryAgent} of a surviving node. */
+@InternalApi
 public sealed interface RecoveryMessage extends NoSerializationVerificationNeeded {
     /** A request to a node. */
     sealed interface Order extends RecoveryMessage {

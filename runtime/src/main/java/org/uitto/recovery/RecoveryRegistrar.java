@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.kryo.ActorRefSerializer;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.KryoRegistrar;
@@ -21,6 +22,7 @@ import org.uitto.recovery.RecoveryMessage.JoinAnew;
 import org.uitto.recovery.RecoveryMessage.Outcome;
 
 /** Registers the serializers of {@link RecoveryMessage}. Listed in {@code uitto.kryo.registrars}. */
+@InternalApi
 public final class RecoveryRegistrar implements KryoRegistrar {
     private static final int BEGIN_AGAIN = 246;
     private static final int JOIN_ANEW = 247;

@@ -3,6 +3,7 @@ package org.uitto.replicated;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.effect.Timer;
 
@@ -12,6 +13,7 @@ import org.uitto.replicated.internal.effect.Timer;
  * @hidden
  */
 @SuppressWarnings("InvalidBlockTag") // The javadoc tool supports this tag.
+@InternalApi
 public final class Inside {
     private Inside() {}
 

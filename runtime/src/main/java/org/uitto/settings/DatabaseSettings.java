@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Adjusts the JDBC settings of {@code config/journal-h2.conf} and {@code config/journal-postgresql.conf} to the final
@@ -18,6 +19,7 @@ import java.util.Map;
  * several nodes would share one database. The files record the values that they used, and this class replaces them with
  * the final ones.
  */
+@InternalApi
 public final class DatabaseSettings {
     private static final String H2 = "uitto-h2";
     private static final String POSTGRESQL = "uitto-postgresql";

@@ -1,5 +1,7 @@
 package org.uitto.settings;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * An error or a warning about a setting.
  *
@@ -7,6 +9,7 @@ package org.uitto.settings;
  * @param text the problem and its fix
  * @param isRefused true for an error, which prevents startup; false for a warning
  */
+@InternalApi
 public record Finding(String path, String text, boolean isRefused) {
     static Finding refused(String path, String text) {
         return new Finding(path, text, true);

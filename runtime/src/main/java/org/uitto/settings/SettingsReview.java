@@ -16,8 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.apache.pekko.annotation.InternalApi;
 
 /** Validates all settings under {@code uitto} against their defaults. */
+@InternalApi
 public final class SettingsReview {
     private static final String ROOT = "uitto";
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.testkit.Operation.Outcome;
 import org.uitto.testkit.RegisterModel.Append;
@@ -35,6 +36,7 @@ import org.uitto.testkit.RegisterModel.Put;
  * @param infoCount how many may have
  * @param undecided whether the history was too hard to judge; a wrong one fails the run
  */
+@InternalApi
 public record ClientHistory(List<String> lines, int okCount, int failCount, int infoCount, boolean undecided) {
     private static final int HOMES = 5;
     private static final int CLIENTS_OF_A_HOME = 3;

@@ -1,6 +1,9 @@
 package org.uitto.testkit;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /** A counter that starts at 0: adding answers the value after it. */
+@InternalApi
 public final class CounterModel implements SequentialModel<Long, CounterModel.Input, Long> {
     /** What can be asked of a counter. */
     public sealed interface Input {}

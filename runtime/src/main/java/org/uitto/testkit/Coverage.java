@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.core.LeaderRules;
 import org.uitto.core.PeerMessage;
 import org.uitto.core.RoleState;
@@ -25,6 +26,7 @@ import org.uitto.core.Rules;
  * What runs have reached, how often, and what there was to reach. Counted by kind; coverages of several runs are added up.
  * Not thread-safe.
  */
+@InternalApi
 public final class Coverage {
     /** What is counted. */
     public enum Kind {

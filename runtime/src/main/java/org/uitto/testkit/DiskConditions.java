@@ -1,6 +1,7 @@
 package org.uitto.testkit;
 
 import java.time.Duration;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * How long a disk takes and how often it fails.
@@ -11,6 +12,7 @@ import java.time.Duration;
  * @param hiccupNanos by how much a hiccup can delay a sync
  * @param failure the probability that a sync fails
  */
+@InternalApi
 public record DiskConditions(long minSyncNanos, long maxSyncNanos, double hiccup, long hiccupNanos, double failure) {
     private static final long MICROSECOND = 1_000;
     private static final long MILLISECOND = 1_000_000;

@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * What the clients of a run did and saw, recorded as it happens; for the one thread of a world.
@@ -12,6 +13,7 @@ import java.util.function.LongSupplier;
  * @param <I> what is asked for
  * @param <R> what is answered
  */
+@InternalApi
 public final class History<I, R> {
     private final LongSupplier clock;
     private final List<Operation<I, R>> complete = new ArrayList<>();

@@ -1,5 +1,7 @@
 package org.uitto.testkit;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * Many of what another model describes, each under its own key and independent of the others.
  *
@@ -7,6 +9,7 @@ package org.uitto.testkit;
  * @param <I> what is asked for under one key
  * @param <R> what is answered
  */
+@InternalApi
 public final class KeyedModel<S, I, R> implements SequentialModel<S, KeyedModel.Keyed<I>, R> {
     private final SequentialModel<S, I, R> ofEach;
 

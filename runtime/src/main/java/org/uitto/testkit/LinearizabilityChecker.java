@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Decides whether a history is linearizable: whether each operation can be given one instant between its call and its
@@ -17,6 +18,7 @@ import java.util.Map;
  * @param <I> what is asked for
  * @param <R> what is answered
  */
+@InternalApi
 public final class LinearizabilityChecker<S, I, R> {
     private static final long DEFAULT_STEP_LIMIT = 20_000_000;
 

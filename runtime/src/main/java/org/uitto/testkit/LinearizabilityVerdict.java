@@ -1,8 +1,10 @@
 package org.uitto.testkit;
 
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /** What a {@link LinearizabilityChecker} found out about a history. */
+@InternalApi
 public sealed interface LinearizabilityVerdict {
     /** There is an order of the operations that explains all results. */
     record Linearizable() implements LinearizabilityVerdict {}

@@ -1,6 +1,9 @@
 package org.uitto.testkit;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /** What can become of a message in the simulated network. A message may meet several, such as doubled and overtaken. */
+@InternalApi
 public enum MessageFate {
     /** It was given to the network. */
     SENT,

@@ -1,6 +1,7 @@
 package org.uitto.testkit;
 
 import java.time.Duration;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * How a network treats each message that no partition stops. Delays of messages on one link overlap, so that a wide range
@@ -13,6 +14,7 @@ import java.time.Duration;
  * @param slowness the probability that a message takes up to {@code slowDelayNanos} longer
  * @param slowDelayNanos by how much a slow message can be late
  */
+@InternalApi
 public record NetworkConditions(
         long minDelayNanos, long maxDelayNanos, double loss, double duplication, double slowness, long slowDelayNanos) {
     private static final long MICROSECOND = 1_000;

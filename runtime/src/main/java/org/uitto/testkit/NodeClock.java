@@ -1,11 +1,13 @@
 package org.uitto.testkit;
 
 import java.util.function.LongSupplier;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The monotonic clock of one node: the world's virtual time, run a little too fast or too slow. Timers that the node's
  * actors set run by it. A pause of the node doesn't stop it, nor does a restart.
  */
+@InternalApi
 public final class NodeClock implements LongSupplier {
     private static final long MILLION = 1_000_000;
 

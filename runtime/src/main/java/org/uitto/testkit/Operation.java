@@ -1,5 +1,6 @@
 package org.uitto.testkit;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param outcome whether it took effect
  * @param result the answer; null unless {@code outcome} is OK
  */
+@InternalApi
 public record Operation<I, R>(
         String client,
         I input,

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.core.RoleState;
 import org.uitto.core.RoleState.Leader;
 import org.uitto.core.Transition;
@@ -26,6 +27,7 @@ import org.uitto.testkit.SimulatedNetwork.Link;
  * its disk; nothing is lost or overtaken on the way, since there a leader is answered otherwise about entries that are
  * committed.
  */
+@InternalApi
 public final class ProtocolTraceRun {
     /** The fewest events that all parts of a run fit in. */
     public static final int MIN_EVENTS = 150;

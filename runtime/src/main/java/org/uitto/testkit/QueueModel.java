@@ -2,8 +2,10 @@ package org.uitto.testkit;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /** A queue of texts that is empty at first: what was put in first comes out first. */
+@InternalApi
 public final class QueueModel implements SequentialModel<List<String>, QueueModel.Input, String> {
     /** The answer of an empty queue. */
     public static final String EMPTY = "";

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
 import org.uitto.role.internal.RoleObserver;
@@ -19,6 +20,7 @@ import org.uitto.role.internal.RoleObserver;
  * and the group must come back to one leader, equal replicas, and answers. All of it is drawn from the seed: the same seed
  * is the same run, on every machine.
  */
+@InternalApi
 public final class RaftSimulation {
     private static final Duration TROUBLE = Duration.ofSeconds(10);
     private static final Duration RECOVERY = Duration.ofSeconds(90);

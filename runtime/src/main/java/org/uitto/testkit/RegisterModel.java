@@ -1,6 +1,9 @@
 package org.uitto.testkit;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /** Registers of text under keys, each empty at first and independent of the others. */
+@InternalApi
 public final class RegisterModel implements SequentialModel<String, RegisterModel.Input, String> {
     /** The answer to a compare-and-set that set. */
     public static final String SET = "set";

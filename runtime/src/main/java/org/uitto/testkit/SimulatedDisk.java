@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
@@ -18,6 +19,7 @@ import org.uitto.log.NodeId;
  * <p>When the node dies, of the writes that were not yet acknowledged a prefix, drawn anew each time, survives. What was
  * acknowledged is never lost, but by {@link #wipe()}.
  */
+@InternalApi
 public final class SimulatedDisk {
     private final World world;
     private final NodeId node;

@@ -3,9 +3,11 @@ package org.uitto.testkit;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.NodeId;
 
 /** The disks of a world, one for each node, and the rule which node a persistence id belongs to. */
+@InternalApi
 public final class SimulatedDisks {
     private final World world;
     private final Map<NodeId, SimulatedDisk> disks = new TreeMap<>();

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.NodeId;
 
 /**
@@ -18,6 +19,7 @@ import org.uitto.log.NodeId;
  * <p>Partitions are one-way at the bottom: a link from one node to another is cut or not, whatever the way back does. A
  * message is stopped if its link is cut when it is sent or when it would arrive.
  */
+@InternalApi
 public final class SimulatedNetwork {
     private final World world;
     private final SeededRandom random;

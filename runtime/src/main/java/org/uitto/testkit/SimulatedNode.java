@@ -3,6 +3,7 @@ package org.uitto.testkit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
 
@@ -14,6 +15,7 @@ import org.uitto.log.NodeId;
  * its timers never fire, what it still sends is lost. Its actors are then taken away, so that a long run with many
  * crashes does not fill the memory.
  */
+@InternalApi
 public final class SimulatedNode {
     private final World world;
     private final NodeId id;

@@ -11,6 +11,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.event.Logging;
 import scala.Function0;
 import scala.concurrent.BlockContext;
@@ -20,6 +21,7 @@ import scala.concurrent.CanAwait;
  * An actor system in a simulated world. It needs no shutting down: it holds no thread and nothing outside the heap, and
  * is gone with its world.
  */
+@InternalApi
 public final class SimulatedSystem {
     private final ActorSystem<Spawn<?>> system;
 

@@ -8,12 +8,14 @@ import java.net.URL;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.Set;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The configuration of actor systems in simulated worlds, read and resolved once and then shared by any number of them:
  * every {@code reference.conf}, then {@code uitto-simulation.conf}, then what the test overrides. Make it once, not once
  * a seed. No {@code application.conf} is read: what is simulated must not depend on where it runs.
  */
+@InternalApi
 public final class SimulationConfig {
     private static final SimulationConfig DEFAULTS = of(ConfigFactory.empty());
 

@@ -1,6 +1,9 @@
 package org.uitto.testkit;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /** The end of a run that went wrong: names the seed that repeats it, and where in the run it happened. */
+@InternalApi
 public final class SimulationFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -10,12 +10,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A search through seeds of {@link RaftSimulation}, or of the runs of a {@link ReplicatedTestKit}, on several threads: each takes the next seed until enough were run, time
  * is up, or one has shown a violation. A seed is the same run on whichever thread and beside whichever others.
  */
+@InternalApi
 public final class SimulationSearch {
     private final Plan plan;
     private final Runs runs;

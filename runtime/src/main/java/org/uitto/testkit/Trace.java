@@ -3,11 +3,13 @@ package org.uitto.testkit;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * What happened in a run, folded into 64 bits that depend on every item and on their order. Two runs with one hash did,
  * but for a chance in 2^64, the same. The world adds every choice it makes; users add what matters to them.
  */
+@InternalApi
 public final class Trace {
     private final Deque<String> last = new ArrayDeque<>();
     private long hash = 0x6A09E667F3BCC909L;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.dispatch.Mailbox;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
@@ -21,6 +22,7 @@ import org.uitto.log.NodeId;
  * <p>An exception that no actor or task handled ends the run with a {@link SimulationFailure}, although Pekko's
  * supervision would have gone on, unless it is {@linkplain #expect expected}.
  */
+@InternalApi
 public final class World {
     private final long seed;
     private final int lot;

@@ -15,6 +15,7 @@ import org.uitto.settings.Finding;
  * Checks the TLS configuration at startup. With unusable keys, a system could connect to no peer and would not report
  * why.
  */
+@InternalApi
 public final class TlsReview {
     private static final String PROVIDER = "pekko.remote.artery.ssl.ssl-engine-provider";
 

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.core.Quiescent;
 import org.uitto.kryo.ActorRefSerializer;
 import org.uitto.kryo.KryoLimits;
@@ -30,6 +31,7 @@ import org.uitto.node.NodeHub.StillQuiescent;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
 /** Registers the Kryo serializers for the messages between nodes. Named in {@code uitto.kryo.registrars}. */
+@InternalApi
 public final class WireRegistrar implements KryoRegistrar {
     private static final int PEER_ENVELOPE = 110;
     private static final int MERGED = 111;

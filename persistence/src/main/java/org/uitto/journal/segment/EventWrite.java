@@ -1,6 +1,7 @@
 package org.uitto.journal.segment;
 
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * An atomic write: consecutive events of one persistence id, of which either all or none are stored.
@@ -10,6 +11,7 @@ import java.util.List;
  * @param lastSequenceNr the sequence number of the last event, inclusive
  * @param payload the encoded events, opaque to the store, as chunks to be concatenated; must not be modified afterwards
  */
+@InternalApi
 public record EventWrite(String persistenceId, long firstSequenceNr, long lastSequenceNr, List<byte[]> payload) {
     public EventWrite {
         if (firstSequenceNr < 1

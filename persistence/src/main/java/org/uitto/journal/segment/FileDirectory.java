@@ -12,11 +12,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.folder.FolderInUseException;
 import org.uitto.folder.FolderLock;
 
 /** A {@link Directory} on a local POSIX file system. */
+@InternalApi
 public final class FileDirectory implements Directory {
     static final String LOCK_FILE = FolderLock.FILE;
     /** New files are synced incrementally, so that the log's own fsync never queues behind a whole segment of zeros. */

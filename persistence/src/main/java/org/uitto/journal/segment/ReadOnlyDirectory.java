@@ -8,6 +8,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.folder.FolderInUseException;
 import org.uitto.folder.FolderLock;
@@ -16,6 +17,7 @@ import org.uitto.folder.FolderLock;
  * A read-only {@link Directory} on a local file system, for {@link JournalInspection}. Every modification fails. Its
  * lock is shared with other readers and excludes a running journal.
  */
+@InternalApi
 public final class ReadOnlyDirectory implements Directory {
     private final Path folder;
     private @Nullable FolderLock lock;

@@ -6,6 +6,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The events are in several sorted slices, one per segment. Their ranges overlap where compaction has copied events,
  * so this is a merge; of two copies of a record, the newer is used.
  */
+@InternalApi
 public final class Replay implements Closeable {
     private final Directory directory;
     private final @Nullable EventStream stream;

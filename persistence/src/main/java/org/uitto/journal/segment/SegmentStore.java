@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Appends and deletions are durable when {@link #commit} returns, and possibly earlier.
  */
+@InternalApi
 public final class SegmentStore implements Closeable {
     private final Directory directory;
     private final ConcurrentHashMap<String, EventStream> streams;

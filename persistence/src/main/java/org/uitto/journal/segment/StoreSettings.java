@@ -1,6 +1,7 @@
 package org.uitto.journal.segment;
 
 import java.util.UUID;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The settings of a {@link SegmentStore}.
@@ -10,6 +11,7 @@ import java.util.UUID;
  * @param segmentSizeBytes the size of new segments, from {@link #LEAST_SEGMENT_BYTES} to {@link #MOST_SEGMENT_BYTES}
  * @param reserveBytes the disk space to keep free: a segment is created only if at least this much remains
  */
+@InternalApi
 public record StoreSettings(String owner, UUID newJournalId, int segmentSizeBytes, long reserveBytes) {
     /** The minimum segment size in bytes. */
     public static final int LEAST_SEGMENT_BYTES = 1 << 10;

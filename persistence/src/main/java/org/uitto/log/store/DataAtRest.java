@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ import org.uitto.platform.Platform;
  * What a node keeps of a group while no replica runs there, for whoever has to change it by hand. Every method waits until the disk has done
  * what it says, so it is for threads that may block. Not thread-safe.
  */
+@InternalApi
 public final class DataAtRest implements AutoCloseable {
     private static final AtomicLong COUNT = new AtomicLong();
 

@@ -6,6 +6,7 @@ import com.esotericsoftware.kryo.io.Output;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
@@ -21,6 +22,7 @@ import org.uitto.log.internal.SnapshotInfo;
  * How the parts of a log stand in bytes, on disk and on the wire. Numbers are written in 1 to 9 bytes, the lower seven bits
  * first. Every layout is fixed: another one gets another registration id.
  */
+@InternalApi
 public final class LogLayout {
     private static final int SMALLEST_BATCH_BYTES = 9;
 

@@ -1,6 +1,7 @@
 package org.uitto.log.store;
 
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.kryo.KeptRecord;
 import org.uitto.log.LogMutation;
 
@@ -9,6 +10,7 @@ import org.uitto.log.LogMutation;
  *
  * @param mutations in the order in which they were decided; at least one
  */
+@InternalApi
 public record LogMutations(List<LogMutation> mutations) implements KeptRecord {
     public LogMutations {
         mutations = List.copyOf(mutations);

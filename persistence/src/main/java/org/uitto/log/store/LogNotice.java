@@ -1,6 +1,7 @@
 package org.uitto.log.store;
 
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.LogPosition;
 import org.uitto.log.internal.LogWindow;
 import org.uitto.log.internal.NodeIncarnation;
@@ -8,6 +9,7 @@ import org.uitto.log.internal.StorageRecord;
 import org.uitto.log.internal.TermAndVote;
 
 /** What a {@link LogStore} tells the actor that owns the log. */
+@InternalApi
 public sealed interface LogNotice extends NoSerializationVerificationNeeded {
     /**
      * The first notice of a start: all that was ever made durable.

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.util.ByteString;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.KryoRegistrar;
@@ -36,6 +37,7 @@ import org.uitto.log.store.SnapshotTransfer.Chunk;
 import org.uitto.log.store.SnapshotTransfer.FetchChunk;
 
 /** The layouts of the journal's events and of snapshots on their way between nodes; named in {@code uitto.kryo.registrars}. */
+@InternalApi
 public final class LogRegistrar implements KryoRegistrar {
     private static final int LOG_MUTATIONS = 100;
     private static final int FETCH_CHUNK = 101;

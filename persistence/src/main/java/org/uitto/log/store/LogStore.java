@@ -9,6 +9,7 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.DeleteMessagesFailure;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
@@ -51,6 +52,7 @@ import org.uitto.log.store.LogNotice.Recovered;
  * <p>When the log was compacted, the events that hold nothing else any more are deleted from the journal. What must outlive
  * them (term, vote, the number of this start) is written again with the compaction, in one event.
  */
+@InternalApi
 public final class LogStore extends AbstractPersistentActor {
     private static final Logger LOG = LoggerFactory.getLogger(LogStore.class);
 

@@ -3,6 +3,7 @@ package org.uitto.log.store;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A number with a small one beside it, in a place where version 0.1 does not look: the number takes as many bytes more than it needs as the
@@ -11,6 +12,7 @@ import com.esotericsoftware.kryo.io.Output;
  * @param value 0 or more
  * @param note 0 or more; what there is no room for is left out
  */
+@InternalApi
 public record NotedNumber(long value, int note) {
     private static final int MORE_FOLLOWS = 0x80;
     private static final int BITS = 0x7F;

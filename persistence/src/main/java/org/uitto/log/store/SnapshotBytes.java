@@ -1,9 +1,11 @@
 package org.uitto.log.store;
 
 import java.io.InputStream;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.util.ByteString;
 
 /** The bytes of a snapshot, for whoever makes a state of them: in memory if they are few, and else read from the disk as they are needed. */
+@InternalApi
 public interface SnapshotBytes {
     /** How many there are. */
     long lengthBytes();

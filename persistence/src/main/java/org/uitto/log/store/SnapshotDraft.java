@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.Configuration;
@@ -16,6 +17,7 @@ import org.uitto.log.store.SnapshotTask.NumberedPart;
  * The bytes of a snapshot between the thread that makes them and the {@link SnapshotStorage}. Only so many are in memory: then their maker
  * waits for the disk. The front, which may say how many follow, is made last, and so the parts that hold it are stored last. Thread-safe.
  */
+@InternalApi
 public final class SnapshotDraft {
     private final int bufferBytes;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();

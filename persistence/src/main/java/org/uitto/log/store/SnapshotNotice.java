@@ -1,10 +1,12 @@
 package org.uitto.log.store;
 
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.LogPosition;
 import org.uitto.log.internal.StoredSnapshot;
 
 /** What a {@link SnapshotStorage} tells the actor that owns the log. */
+@InternalApi
 public sealed interface SnapshotNotice extends NoSerializationVerificationNeeded {
     /** A snapshot of this node's own state is durable. */
     record Saved(StoredSnapshot snapshot) implements SnapshotNotice {}

@@ -9,6 +9,7 @@ import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.persistence.AbstractPersistentActorWithTimers;
 import org.apache.pekko.persistence.DeleteSnapshotsFailure;
 import org.apache.pekko.persistence.DeleteSnapshotsSuccess;
@@ -44,6 +45,7 @@ import org.uitto.log.store.SnapshotTransfer.FetchChunk;
  * <p>One thing is under way at a time, to save a snapshot or to fetch one; what comes meanwhile is refused, and asked again
  * later by whoever wants it.
  */
+@InternalApi
 public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
     /** The setting that names the snapshot store plugin. */
     public static final String STORE_SETTING = "uitto.log.snapshot-store";

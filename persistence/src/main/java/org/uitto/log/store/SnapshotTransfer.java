@@ -2,6 +2,7 @@ package org.uitto.log.store;
 
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.util.ByteString;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.SnapshotInfo;
@@ -11,6 +12,7 @@ import org.uitto.log.internal.SnapshotInfo;
  * it goes on where it was when something got lost, no faster than it can store, and a piece that comes twice does no harm.
  * Any of these may be lost, delayed or duplicated.
  */
+@InternalApi
 public sealed interface SnapshotTransfer extends NoSerializationVerificationNeeded, DeadLetterSuppression {
     /** The node that sent this. */
     NodeId from();

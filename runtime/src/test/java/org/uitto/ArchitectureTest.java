@@ -1,0 +1,259 @@
+package org.uitto;
+
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+import org.uitto.log.Lineage;
+import org.uitto.replicated.internal.behavior.HostedBehavior;
+import org.uitto.replicated.internal.behavior.HostedTimers;
+import org.uitto.replicated.internal.behavior.HostingBehavior;
+import org.uitto.replicated.internal.behavior.StateGuard;
+import org.uitto.replicated.internal.codec.TransitionCheck;
+import org.uitto.replicated.internal.proxy.CommandRouter;
+import org.uitto.replicated.internal.tracing.CommandTracer;
+
+/** Enforces the package dependencies that docs/internals/architecture.md describes, for persistence and runtime. */
+@AnalyzeClasses(packages = "org.uitto", importOptions = DoNotIncludeTests.class)
+class ArchitectureTest {
+    /** From the bottom up. No layer depends on a later one. */
+    private static final List<List<String>> LAYERS = List.of(
+            List.of(
+                    "org.uitto.kryo..",
+                    "org.uitto.log..",
+                    "org.uitto.journal..",
+                    "org.uitto.snapshot..",
+                    "org.uitto.history..",
+                    "org.uitto.pieces.."),
+            List.of("org.uitto.core.."),
+            List.of("org.uitto.role.."),
+            List.of("org.uitto.node.."),
+            List.of("org.uitto.replicated.."),
+            List.of("org.uitto.internal.."),
+            List.of("org.uitto"));
+
+    private static final Set<String> CLOCK_AND_RANDOM_METHODS = Set.of(
+            "java.lang.System.nanoTime",
+            "java.lang.System.currentTimeMillis",
+            "java.lang.Math.random",
+            "java.time.Clock.systemUTC",
+            "java.time.Clock.systemDefaultZone",
+            "java.time.Instant.now",
+            "java.time.LocalDateTime.now",
+            "java.util.UUID.randomUUID");
+    private static final Set<String> RANDOM_CLASSES =
+            Set.of(Random.class.getName(), SplittableRandom.class.getName(), ThreadLocalRandom.class.getName());
+    private static final String[] PLAIN_JAVA = {"java..", "org.jspecify.annotations", "org.apache.pekko.annotation"};
+
+    @ArchTest
+    static void noLayerDependsOnAHigherOne(JavaClasses all) {
+        for (int layer = 0; layer < LAYERS.size() - 1; layer++) {
+            String[] higher =
+                    LAYERS.stream().skip(layer + 1L).flatMap(List::stream).toArray(String[]::new);
+            LAYERS.get(layer).forEach(name -> independent(name, higher).check(all));
+        }
+    }
+
+    /** Each Java package counts separately, including the internal ones. */
+    @ArchTest
+    static final ArchRule PACKAGES_HAVE_NO_CYCLES =
+            slices().matching("org.(**)").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule CORE_IS_PLAIN_JAVA = plainJava("org.uitto.core..", "org.uitto.log", "org.uitto.log.internal");
+
+    @ArchTest
+    static final ArchRule CORE_USES_NO_CLOCK_RANDOMNESS_THREAD_OR_IO = noClasses()
+            .that()
+            .resideInAPackage("org.uitto.core..")
+            .should()
+            .dependOnClassesThat(resideInAnyPackage(
+                            "java.time..", "java.util.concurrent..", "java.util.random..", "java.io..", "java.net..")
+                    .or(belongToAnyOf(Thread.class, ThreadLocal.class, Random.class, SplittableRandom.class)));
+
+    @ArchTest
+    static final ArchRule LOG_VALUES_ARE_PLAIN_JAVA = plainJava("org.uitto.log", "org.uitto.log.internal");
+
+    @ArchTest
+    static final ArchRule LOG_VALUES_USE_NO_CLOCK_OR_RANDOMNESS = noClasses()
+            .that()
+            .resideInAnyPackage("org.uitto.log", "org.uitto.log.internal")
+            .should()
+            .dependOnClassesThat(resideInAnyPackage("java.time..", "java.util.random.."));
+
+    @ArchTest
+    static final ArchRule LOG_STORE_USES_NO_CLOCK_OR_RANDOMNESS = noClasses()
+            .that()
+            .resideInAPackage("org.uitto.log.store")
+            .should()
+            .dependOnClassesThat(resideInAnyPackage("java.util.random..")
+                    .or(belongToAnyOf(Clock.class, Instant.class, LocalDateTime.class, Random.class)))
+            .orShould()
+            .callMethod(System.class, "nanoTime")
+            .orShould()
+            .callMethod(System.class, "currentTimeMillis");
+
+    /** The simulation must control both. */
+    @ArchTest
+    static final ArchRule TIME_AND_RANDOMNESS_ARE_INJECTED = noClasses()
+            .that()
+            .resideInAnyPackage("org.uitto.core..", "org.uitto.role..", "org.uitto.replicated..")
+            .should()
+            .accessTargetWhere(DescribedPredicate.<JavaAccess<?>>describe(
+                    "reads a clock or a random generator",
+                    access -> CLOCK_AND_RANDOM_METHODS.contains(
+                                    access.getTargetOwner().getName() + "." + access.getName())
+                            || RANDOM_CLASSES.contains(access.getTargetOwner().getName())));
+
+    @ArchTest
+    static final ArchRule KRYO_IS_STANDALONE = usesOnly("org.uitto.kryo..", "org.uitto.failure..");
+
+    @ArchTest
+    static final ArchRule JOURNAL_IS_INDEPENDENT_OF_RAFT = usesOnly(
+            "org.uitto.journal..",
+            "org.uitto.folder..",
+            "org.uitto.damage",
+            "org.uitto.owner",
+            "org.uitto.failure..",
+            "org.uitto.text..");
+
+    @ArchTest
+    static final ArchRule LOG_STORE_IS_INDEPENDENT_OF_PLUGINS = usesOnly(
+            "org.uitto.log.store..",
+            "org.uitto.log",
+            "org.uitto.log.internal",
+            "org.uitto.kryo",
+            "org.uitto.platform",
+            "org.uitto.damage",
+            "org.uitto.text..");
+
+    @ArchTest
+    static final ArchRule EVENT_LOOP_IS_STANDALONE =
+            plainJava("org.uitto.loop..", "scala..", "com.typesafe.config", "org.apache.pekko..");
+
+    @ArchTest
+    static final ArchRule WIRE_IS_INDEPENDENT_OF_REPLICATED_ACTORS =
+            independent("org.uitto.wire..", "org.uitto.replicated..", "org.uitto.internal..", "org.uitto");
+
+    @ArchTest
+    static final ArchRule REPLICATED_ACTORS_ARE_INDEPENDENT_OF_RAFT_RULES =
+            independent("org.uitto.replicated..", "org.uitto.core..", "org.uitto.node..");
+
+    @ArchTest
+    static final ArchRule ENTITIES_ARE_INDEPENDENT_OF_RAFT = independent(
+            "org.uitto.entity..", "org.uitto.core..", "org.uitto.role..", "org.uitto.node..", "org.uitto.log..");
+
+    /** Applications receive a {@link Lineage} too, through {@code LineageAware}. */
+    @ArchTest
+    static final ArchRule LEASES_ARE_INDEPENDENT_OF_RAFT = noClasses()
+            .that()
+            .resideInAPackage("org.uitto.lease..")
+            .should()
+            .dependOnClassesThat(
+                    resideInAnyPackage("org.uitto.core..", "org.uitto.role..", "org.uitto.node..", "org.uitto.log..")
+                            .and(not(belongToAnyOf(Lineage.class))));
+
+    /** Optional features and their libraries must not be needed by the rest. */
+    @ArchTest
+    static void optionalPackagesAreUsedOnlyWhereAllowed(JavaClasses all) {
+        Stream.of(
+                        usedOnlyIn(List.of("org.uitto.wire..")),
+                        usedOnlyIn(List.of("org.uitto.testkit..")),
+                        usedOnlyIn(List.of("org.uitto.loop..")),
+                        usedOnlyIn(List.of("org.uitto.lease..", "org.apache.pekko.coordination..")),
+                        usedOnlyIn(
+                                List.of("org.uitto.entity.."),
+                                "org.uitto.events..",
+                                "org.uitto.projection..",
+                                "org.uitto.testkit.."),
+                        usedOnlyIn(List.of("org.uitto.events..", "org.uitto.projection.."), "org.uitto.testkit.."),
+                        usedOnlyIn(List.of("org.apache.pekko.projection.."), "org.uitto.projection.."),
+                        usedOnlyIn(List.of("org.uitto.entity.importing..", "org.apache.pekko.persistence.query..")),
+                        usedOnlyIn(List.of("org.uitto.metrics..", "io.micrometer..")),
+                        usedOnlyIn(List.of("org.uitto.tracing..", "io.opentelemetry..")))
+                .forEach(rule -> rule.check(all));
+    }
+
+    /** The exceptions are the hooks for entities and tracing. */
+    @ArchTest
+    static final ArchRule INTERNALS_OF_REPLICATED_ACTORS_ARE_ENCAPSULATED = noClasses()
+            .that()
+            .resideOutsideOfPackages(
+                    "org.uitto.replicated..",
+                    "org.uitto",
+                    "org.uitto.internal..",
+                    "org.uitto.events..",
+                    "org.uitto.testkit..")
+            .should()
+            .dependOnClassesThat(resideInAPackage("org.uitto.replicated.internal..")
+                    .and(not(belongToAnyOf(
+                            HostedBehavior.class,
+                            HostedTimers.class,
+                            HostingBehavior.class,
+                            StateGuard.class,
+                            TransitionCheck.class,
+                            CommandRouter.class,
+                            CommandTracer.class))));
+
+    @ArchTest
+    static final ArchRule NO_CATCH_ALL_PACKAGES =
+            noClasses().should().resideInAnyPackage("..util..", "..common..", "..impl..");
+
+    @ArchTest
+    static final ArchRule NO_CATCH_ALL_CLASSES =
+            noClasses().should().haveNameMatching(".*(Utils?|Helper|Manager|Impl)");
+
+    private static ArchRule independent(String name, String... others) {
+        return noClasses().that().resideInAPackage(name).should().dependOnClassesThat(resideInAnyPackage(others));
+    }
+
+    private static ArchRule plainJava(String name, String... allowed) {
+        return classes()
+                .that()
+                .resideInAPackage(name)
+                .should()
+                .onlyDependOnClassesThat(resideInAPackage(name)
+                        .or(resideInAnyPackage(PLAIN_JAVA))
+                        .or(resideInAnyPackage(allowed)));
+    }
+
+    /** Restricts the packages of Uitto that {@code name} uses. */
+    private static ArchRule usesOnly(String name, String... allowed) {
+        return noClasses()
+                .that()
+                .resideInAPackage(name)
+                .should()
+                .dependOnClassesThat(resideInAPackage("org.uitto..")
+                        .and(not(resideInAPackage(name).or(resideInAnyPackage(allowed)))));
+    }
+
+    private static ArchRule usedOnlyIn(List<String> names, String... users) {
+        return noClasses()
+                .that()
+                .resideOutsideOfPackages(
+                        Stream.concat(names.stream(), Arrays.stream(users)).toArray(String[]::new))
+                .should()
+                .dependOnClassesThat(resideInAnyPackage(names.toArray(String[]::new)));
+    }
+}

@@ -29,7 +29,7 @@ final class ConsumerGroupCommands {
                         throw new RedisError("ERR value for ENTRIESREAD must be positive or -1");
                     }
                 } else {
-                    throw RedisError.subcommandSyntax(call);
+                    throw RedisError.subcommandSyntax(call.arg(0), call.arg(1));
                 }
             }
             return new Options(isMakingStream, entriesRead);

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 
 /**
  * A Redis hash. Small hashes are listed in insertion order.
@@ -24,15 +25,15 @@ record Hash(Tree<Bytes, Field> fields, boolean isLarge, long arrivals, long byte
     record Field(Bytes value, long arrival) {}
 
     /** Returns this hash with the field added or replaced. */
-    Hash plus(Bytes name, Bytes value, Call call) {
+    Hash plus(Bytes name, Bytes value, ToLongFunction<ReplicatedConfig> limits) {
         Field before = fields.get(name);
-        long longest = call.setting(ReplicatedConfig.HASH_MAX_LISTPACK_VALUE);
+        long longest = limits.applyAsLong(ReplicatedConfig.HASH_MAX_LISTPACK_VALUE);
         long more = before == null ? name.length() + OVERHEAD_BYTES : -before.value.length();
         Tree<Bytes, Field> after = fields.plus(name, new Field(value, before == null ? arrivals : before.arrival));
         return new Hash(
                 after,
                 isLarge
-                        || after.size() > call.setting(ReplicatedConfig.HASH_MAX_LISTPACK_ENTRIES)
+                        || after.size() > limits.applyAsLong(ReplicatedConfig.HASH_MAX_LISTPACK_ENTRIES)
                         || name.length() > longest
                         || value.length() > longest,
                 arrivals + (before == null ? 1 : 0),

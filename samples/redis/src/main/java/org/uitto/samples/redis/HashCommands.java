@@ -90,7 +90,7 @@ final class HashCommands {
         Hash before = hash(call);
         Hash after = before;
         for (int i = 2; i < call.count(); i += 2) {
-            after = after.plus(call.arg(i), call.arg(i + 1), call);
+            after = after.plus(call.arg(i), call.arg(i + 1), call::setting);
         }
         call.put(call.arg(1), after);
         return after.fields().size() - before.fields().size();
@@ -121,7 +121,7 @@ final class HashCommands {
         if (((value ^ sum) & (increment ^ sum)) < 0) {
             throw new RedisError("ERR increment or decrement would overflow");
         }
-        call.put(call.arg(1), hash(call).plus(call.arg(2), Bytes.of(sum), call));
+        call.put(call.arg(1), hash(call).plus(call.arg(2), Bytes.of(sum), call::setting));
         return Reply.of(sum);
     }
 
@@ -136,7 +136,7 @@ final class HashCommands {
         } catch (RedisError notFloat) {
             throw new RedisError("ERR hash value is not a float");
         }
-        call.put(call.arg(1), hash(call).plus(call.arg(2), sum, call));
+        call.put(call.arg(1), hash(call).plus(call.arg(2), sum, call::setting));
         return Reply.of(sum);
     }
 }

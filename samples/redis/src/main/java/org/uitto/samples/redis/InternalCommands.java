@@ -29,7 +29,7 @@ final class InternalCommands {
     static void addTo(CommandTable all) {
         all.add(PUBLISH, 3, "pubsub loading stale fast", 0, 0, 0, call -> publish(call, 0));
         all.add(PUBLISH_COUNTED.toString(), 4, "pubsub", 0, 0, 0, call -> publish(call, call.integer(3)));
-        all.add(SET.toString(), -4, "admin", 0, 0, 0, ReplicatedConfig::set);
+        all.add(SET.toString(), -4, "admin", 0, 0, 0, InternalCommands::configSet);
         all.add(EXPIRE.get(0).toString(), 1, "write", 0, 0, 0, call -> {
             call.keyspace().expired(call.nowMillis(), MAX_EXPIRED_PER_RUN).forEach(call::remove);
             return Reply.OK;
@@ -91,5 +91,22 @@ final class InternalCommands {
     /** Builds a command that returns a reply computed by the node, for use in a transaction. */
     static List<Bytes> fixedReply(Bytes reply) {
         return List.of(FIXED_REPLY, reply);
+    }
+
+    /** Implements {@code CONFIG SET}. */
+    static Reply configSet(Call call) {
+        if (!call.is(1, "SET") || call.count() % 2 != 0) {
+            throw RedisError.syntax();
+        }
+        for (int i = 2; i < call.count(); i += 2) {
+            ReplicatedConfig setting = ReplicatedConfig.named(call.arg(i));
+            long value = ReplicatedConfig.number(call.arg(i + 1).toString().toLowerCase(Locale.ROOT));
+            if (setting == null || value < 0) {
+                throw new RedisError("ERR CONFIG SET failed (possibly related to argument '" + call.arg(i)
+                        + "') - argument must be a number of 0 or more");
+            }
+            call.set(setting, value);
+        }
+        return Reply.OK;
     }
 }

@@ -53,7 +53,7 @@ final class KeyCommands {
                             + " switching between policies at runtime LRU and LFU data will take some time to adjust.");
         });
         all.addContainer("config", "admin noscript", 0);
-        all.addSubcommand("config", "set", -4, ReplicatedConfig::set);
+        all.addSubcommand("config", "set", -4, InternalCommands::configSet);
         ExpiryCommands.addTo(all);
     }
 

@@ -28,7 +28,7 @@ final class RdbDecoder {
                 RedisSortedSet scores = RedisSortedSet.NONE;
                 for (int left = dump.count(); left > 0; left--) {
                     Bytes member = dump.string();
-                    scores = scores.plus(member, dump.real(), call);
+                    scores = scores.plus(member, dump.real(), call::setting);
                 }
                 yield scores;
             }
@@ -38,7 +38,7 @@ final class RdbDecoder {
                 DumpCommands.collect(
                         RedisSortedSet.NONE,
                         DumpReader.listpack(dump.string()),
-                        (scores, member, score) -> scores.plus(member, Numbers.real(score), call));
+                        (scores, member, score) -> scores.plus(member, Numbers.real(score), call::setting));
             case 18 -> {
                 List<Bytes> items = new ArrayList<>();
                 for (int left = dump.count(); left > 0; left--) {
@@ -63,7 +63,7 @@ final class RdbDecoder {
     }
 
     private Hash hash(List<Bytes> all) {
-        return DumpCommands.collect(Hash.EMPTY, all, (hash, name, value) -> hash.plus(name, value, call));
+        return DumpCommands.collect(Hash.EMPTY, all, (hash, name, value) -> hash.plus(name, value, call::setting));
     }
 
     /** Returns the members of an intset, whose header gives the element width. */

@@ -14,9 +14,9 @@ final class RedisError extends RuntimeException {
     }
 
     /** Returns the error for an option that a subcommand does not support. */
-    static RedisError subcommandSyntax(Call call) {
-        return new RedisError("ERR unknown subcommand or wrong number of arguments for '" + call.arg(1) + "'. Try "
-                + call.arg(0).toString().toUpperCase(java.util.Locale.ROOT) + " HELP.");
+    static RedisError subcommandSyntax(Bytes command, Bytes subcommand) {
+        return new RedisError("ERR unknown subcommand or wrong number of arguments for '" + subcommand + "'. Try "
+                + command.toString().toUpperCase(java.util.Locale.ROOT) + " HELP.");
     }
 
     static RedisError notInteger() {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +48,7 @@ record RedisSortedSet(Tree<Bytes, Double> byMember, Tree<Scored, Boolean> inOrde
     }
 
     /** Builds a sorted set in bulk, which is faster than adding members one by one. */
-    static RedisSortedSet of(Map<Bytes, Double> all, Call call) {
+    static RedisSortedSet of(Map<Bytes, Double> all, ToLongFunction<ReplicatedConfig> limits) {
         List<Scored> members = new ArrayList<>(all.size());
         long longest = 0;
         for (Map.Entry<Bytes, Double> each : all.entrySet()) {
@@ -56,8 +57,8 @@ record RedisSortedSet(Tree<Bytes, Double> byMember, Tree<Scored, Boolean> inOrde
         }
         return of(
                 members,
-                all.size() > call.setting(ReplicatedConfig.ZSET_MAX_LISTPACK_ENTRIES)
-                        || longest > call.setting(ReplicatedConfig.ZSET_MAX_LISTPACK_VALUE));
+                all.size() > limits.applyAsLong(ReplicatedConfig.ZSET_MAX_LISTPACK_ENTRIES)
+                        || longest > limits.applyAsLong(ReplicatedConfig.ZSET_MAX_LISTPACK_VALUE));
     }
 
     private static RedisSortedSet of(List<Scored> members, boolean isLarge) {
@@ -79,7 +80,7 @@ record RedisSortedSet(Tree<Bytes, Double> byMember, Tree<Scored, Boolean> inOrde
     }
 
     /** Returns this set with the member added or its score updated. */
-    RedisSortedSet plus(Bytes member, double newScore, Call call) {
+    RedisSortedSet plus(Bytes member, double newScore, ToLongFunction<ReplicatedConfig> limits) {
         double score = newScore + 0.0; // Normalizes -0.0 to 0.0.
         Double before = score(member);
         if (before != null && before == score) {
@@ -90,8 +91,8 @@ record RedisSortedSet(Tree<Bytes, Double> byMember, Tree<Scored, Boolean> inOrde
                 byMember.plus(member, score),
                 others.plus(new Scored(score, member), true),
                 isLarge
-                        || others.size() >= call.setting(ReplicatedConfig.ZSET_MAX_LISTPACK_ENTRIES)
-                        || member.length() > call.setting(ReplicatedConfig.ZSET_MAX_LISTPACK_VALUE),
+                        || others.size() >= limits.applyAsLong(ReplicatedConfig.ZSET_MAX_LISTPACK_ENTRIES)
+                        || member.length() > limits.applyAsLong(ReplicatedConfig.ZSET_MAX_LISTPACK_VALUE),
                 before == null ? bytes + member.length() + OVERHEAD_BYTES : bytes);
     }
 

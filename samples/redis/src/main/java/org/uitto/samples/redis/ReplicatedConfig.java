@@ -70,25 +70,8 @@ enum ReplicatedConfig {
         return null;
     }
 
-    /** Executes {@code CONFIG SET} for replicated settings. */
-    static Reply set(Call call) {
-        if (!call.is(1, "SET") || call.count() % 2 != 0) {
-            throw RedisError.syntax();
-        }
-        for (int i = 2; i < call.count(); i += 2) {
-            ReplicatedConfig setting = named(call.arg(i));
-            long value = number(call.arg(i + 1).toString().toLowerCase(Locale.ROOT));
-            if (setting == null || value < 0) {
-                throw new RedisError("ERR CONFIG SET failed (possibly related to argument '" + call.arg(i)
-                        + "') - argument must be a number of 0 or more");
-            }
-            call.set(setting, value);
-        }
-        return Reply.OK;
-    }
-
     /** Parses a number with an optional unit, such as {@code 100mb}; -1 if it is invalid. */
-    private static long number(String text) {
+    static long number(String text) {
         int digits = 0;
         while (digits < text.length() && text.charAt(digits) >= '0' && text.charAt(digits) <= '9') {
             digits++;

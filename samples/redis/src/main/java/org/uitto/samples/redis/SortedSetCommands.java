@@ -161,7 +161,7 @@ final class SortedSetCommands {
             } else if (Double.isNaN(score)) {
                 throw new RedisError("ERR resulting score is not a number (NaN)");
             } else if (options.allow(old, score)) {
-                RedisSortedSet next = after.plus(member, score, call);
+                RedisSortedSet next = after.plus(member, score, call::setting);
                 changed += next == after ? 0 : 1;
                 after = next;
                 sum = Reply.of(score);

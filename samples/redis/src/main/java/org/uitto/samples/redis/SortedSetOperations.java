@@ -141,7 +141,7 @@ final class SortedSetOperations {
                     joined.merge(each.getKey(), weighted(i, each.getValue()), aggregate::applyAsDouble);
                 }
             }
-            return RedisSortedSet.of(joined, call);
+            return RedisSortedSet.of(joined, call::setting);
         }
         Tree<Bytes, Double> fewest = operation == SetOperation.DIFF
                 ? inputs.get(0)
@@ -152,7 +152,7 @@ final class SortedSetOperations {
                 joined.put(each.getKey(), score);
             }
         }
-        return RedisSortedSet.of(joined, call);
+        return RedisSortedSet.of(joined, call::setting);
     }
 
     private @Nullable Double scoreOfOnly(Map.Entry<Bytes, Double> member) {

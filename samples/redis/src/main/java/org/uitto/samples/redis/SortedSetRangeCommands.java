@@ -110,7 +110,7 @@ final class SortedSetRangeCommands {
     private Reply store() {
         RedisSortedSet stored = RedisSortedSet.NONE;
         for (Scored each : find()) {
-            stored = stored.plus(each.member(), each.score(), call);
+            stored = stored.plus(each.member(), each.score(), call::setting);
         }
         return SortedSetOperations.store(call, stored);
     }

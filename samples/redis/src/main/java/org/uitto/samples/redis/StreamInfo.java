@@ -90,7 +90,7 @@ final class StreamInfo {
         boolean hasCount = call.count() == 6 && call.is(4, "COUNT");
         Stream stream = existing(call);
         if (call.count() > 3 && !(isFull && (call.count() == 4 || hasCount))) {
-            throw RedisError.subcommandSyntax(call);
+            throw RedisError.subcommandSyntax(call.arg(0), call.arg(1));
         }
         MapBuilder fields = new MapBuilder()
                 .with("length", stream.length())

@@ -2,8 +2,8 @@ package org.uitto.samples.redis;
 
 import java.util.List;
 
-/** The contents of a string: {@link Bytes}, or a {@link ChunkedString} if it is long and modified in place. */
-sealed interface StringValue permits Bytes, ChunkedString {
+/** The contents of a string: plain {@link Bytes}, or chunks of them for a long string that is modified in parts. */
+interface StringValue {
     int length();
 
     /** The byte at {@code index}, from 0 to 255. */

@@ -89,6 +89,22 @@ public final class ArteryTransport implements PeerTransport {
         this.messages = LargeMessages.get(system);
     }
 
+    /**
+     * Creates a transport that does not look for an existing group before a bootstrap.
+     *
+     * @deprecated pass a {@link Discovery}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public ArteryTransport(
+            ActorSystem<?> system,
+            Members members,
+            GroupId group,
+            GroupContacts contacts,
+            ActorRef<NodeHub.Message> hub) {
+        this(system, members, group, contacts, hub, new Discovery(List.of(), () -> Duration.ZERO));
+    }
+
     @Override
     public void heardFrom(NodeId node, String address) {
         contacts.heardFrom(node, address);

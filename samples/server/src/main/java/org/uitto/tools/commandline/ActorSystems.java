@@ -58,9 +58,12 @@ public final class ActorSystems {
         }
     }
 
-    /** Resolves {@code own} over the defaults of the samples and of the libraries. */
+    /**
+     * Resolves {@code own} over {@code command-defaults.conf}, which only uitto-samples has, and the defaults of the libraries. An
+     * application's {@code application.conf} describes its node, not a command that runs on the same class path.
+     */
     static Config withDefaults(Config own) {
-        return withServerDefaults(own.withFallback(ConfigFactory.parseResources("application.conf")));
+        return withServerDefaults(own.withFallback(ConfigFactory.parseResources("command-defaults.conf")));
     }
 
     /** Resolves {@code own} over the defaults of the libraries, without reading any {@code application.conf}. */

@@ -1,0 +1,181 @@
+package org.uitto.samples.docs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.tools.server.LoopbackPorts;
+
+/** Adds each artifact to the tutorial's project, outside the checkout, and uses it there. Prints the number and size of the jars. */
+@Tag("long")
+@Timeout(600)
+class ArtifactsByMavenTest {
+    private static final String CLASS_PATH = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath";
+    private static final long REDIS_LIMIT_BYTES = 8_000_000;
+
+    private static final String PROGRAM = """
+            import static java.nio.charset.StandardCharsets.UTF_8;
+            import com.typesafe.config.*;
+            import java.nio.file.*;
+            import org.apache.pekko.actor.typed.ActorSystem;
+            import org.apache.pekko.actor.typed.javadsl.Behaviors;
+            %s
+            public class Check {
+                public static void main(String[] args) {
+                    try {
+                        Path folder = Path.of("embedded");
+                        %s
+                        System.exit(0);
+                    } catch (Throwable e) {
+                        e.printStackTrace();
+                        System.exit(1);
+                    }
+                }
+
+                /** Starts the tutorial's node, with two more Kryo ids that the etcd and Redis servers use too. */
+                static void startOwnNode(String port, String other, String third) {
+                    java.util.Map.of("NODE", "a", "PORT", port, "PORT_A", port, "PORT_B", other, "PORT_C", third)
+                            .forEach(System::setProperty);
+                    ConfigFactory.invalidateCaches();
+                    Config config = ConfigFactory.parseString(
+                                    "uitto.kryo.registrations { \\"Check$One\\" = 1110, \\"Check$Two\\" = 1210 }")
+                            .withFallback(ConfigFactory.load());
+                    String limit = "pekko.http.server.parsing.max-content-length";
+                    if (config.hasPath(limit) && config.getBytes(limit) < 1 << 20) {
+                        throw new AssertionError(config.getValue(limit).origin() + " limits the application's requests");
+                    }
+                    org.uitto.Raft.get(ActorSystem.create(Behaviors.empty(), "uitto", config));
+                }
+
+                record One() {}
+
+                record Two() {}
+            }
+            """;
+
+    @TempDir
+    private static Path folder = Path.of("");
+
+    private static @Nullable MavenSandbox sandbox;
+
+    private final List<Integer> ports = List.copyOf(LoopbackPorts.free(3));
+    private final String startOwnNode =
+            "startOwnNode(\"" + ports.get(0) + "\", \"" + ports.get(1) + "\", \"" + ports.get(2) + "\");";
+
+    @BeforeAll
+    static void install() throws Exception {
+        sandbox = new MavenSandbox(folder);
+        sandbox.install("mvn -Plibrary");
+    }
+
+    @Test
+    void redisRunsBesideTheApplicationAndAddsLittle() throws Exception {
+        long without = check("uitto-runtime", "", "", startOwnNode);
+        long with = check(
+                "uitto-redis",
+                dependenciesOf("redis").get(0) + dependenciesOf("redis").get(1),
+                "import org.uitto.samples.redis.EmbeddedRedis; import redis.clients.jedis.RedisClient;",
+                Block.with("docs/services/redis.md", "EmbeddedRedis.start").text() + startOwnNode);
+
+        assertTrue(with - without <= REDIS_LIMIT_BYTES, "uitto-redis adds " + (with - without) + " bytes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void etcdRunsBesideTheApplicationInEitherOrderOfDependencies(boolean clientFirst) throws Exception {
+        List<String> both = dependenciesOf("etcd");
+
+        checkEtcd("uitto-etcd", clientFirst ? both.get(1) + both.get(0) : both.get(0) + both.get(1), startOwnNode);
+    }
+
+    /** The samples register the Kryo ids of the examples, which the tutorial uses too, so its node is not started. */
+    @Test
+    void theSamplesStillProvideTheEmbeddedServers() throws Exception {
+        checkEtcd(
+                "uitto-samples",
+                dependencyOn("uitto-samples") + dependenciesOf("etcd").get(1),
+                "org.uitto.samples.redis.EmbeddedRedis.start(Path.of(\"redis\")).close();");
+    }
+
+    @Test
+    void theOperatorsCommandsReachTheApplicationsNode() throws Exception {
+        Path client = Files.writeString(folder.resolve("client.conf"), """
+                uitto { cluster = wallets, contact-points = ["127.0.0.1:%d"] }
+                pekko { actor.provider = remote, remote.artery.canonical { hostname = "127.0.0.1", port = 0 } }
+                """.formatted(ports.get(0)));
+
+        check(
+                "uitto-cli",
+                dependencyOn("uitto-cli"),
+                "import org.uitto.tools.cli.OperatorCommand;",
+                startOwnNode + "OperatorCommand.main(new String[] {\"groups\", \"--timeout=60\", \"--config=" + client
+                        + "\"});");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"uitto-server", "uitto-examples", "uitto-lab"})
+    void leavesTheApplicationsConfigurationAlone(String artifact) throws Exception {
+        check(artifact, dependencyOn(artifact), "", startOwnNode);
+    }
+
+    private static void checkEtcd(String artifact, String dependencies, String then) throws Exception {
+        check(
+                artifact,
+                dependencies,
+                "import org.uitto.samples.etcd.EmbeddedEtcd; import io.etcd.jetcd.*;",
+                "ByteSequence KEY = ByteSequence.from(\"colour\", UTF_8);"
+                        + Block.with("docs/services/etcd.md", "EmbeddedEtcd.start")
+                                .text() + then);
+    }
+
+    /** Builds and runs {@code code} in a new project, and returns the size in bytes of the jars that are not for tests. */
+    private static long check(String artifact, String dependencies, String imports, String code) throws Exception {
+        MavenSandbox maven = Objects.requireNonNull(sandbox);
+        Path project = Files.createTempDirectory(folder, artifact);
+        Tutorial.writeTo(project);
+        Path pom = project.resolve("pom.xml");
+        Files.writeString(pom, Files.readString(pom).replace("</dependencies>", dependencies + "</dependencies>"));
+        Files.writeString(project.resolve("src/test/java/Check.java"), PROGRAM.formatted(imports, code));
+
+        maven.run(project, "mvn -q test-compile " + CLASS_PATH + " -Dmdep.outputFile=test.txt");
+        maven.run(project, "java -XX:TieredStopAtLevel=1 -cp target/test-classes:target/classes:$(cat test.txt) Check");
+        maven.run(project, "mvn -q " + CLASS_PATH + " -DincludeScope=runtime -Dmdep.outputFile=runtime.txt");
+
+        String[] jars = Files.readString(project.resolve("runtime.txt")).split(File.pathSeparator, -1);
+        long bytes = Stream.of(jars).map(File::new).mapToLong(File::length).sum();
+        System.out.printf(Locale.ROOT, "The tutorial with %s: %d jars, %.1f MB%n", artifact, jars.length, bytes / 1e6);
+        return bytes;
+    }
+
+    /** Returns the server's and the client's dependency, from the page of {@code service}. */
+    private static List<String> dependenciesOf(String service) {
+        List<String> dependencies = Pattern.compile("<dependency>.*?</dependency>", Pattern.DOTALL)
+                .matcher(Block.with("docs/services/" + service + ".md", "<dependency>")
+                        .text())
+                .results()
+                .map(MatchResult::group)
+                .toList();
+        assertEquals(2, dependencies.size());
+        return dependencies;
+    }
+
+    private static String dependencyOn(String artifact) {
+        return dependenciesOf("redis").get(0).replace("uitto-redis", artifact);
+    }
+}

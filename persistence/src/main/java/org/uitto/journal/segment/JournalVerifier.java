@@ -41,7 +41,7 @@ final class JournalVerifier {
     int segmentSizeBytes;
 
     /** The header of a segment file, and the length of the file. */
-    private record Head(SegmentHeader.Parsed reading, long fileBytes) {}
+    private record Head(SegmentHeader.Parsed parsed, long fileBytes) {}
 
     JournalVerifier(Directory directory, SegmentVerifier.Visitor visitor) {
         this.directory = directory;
@@ -128,24 +128,24 @@ final class JournalVerifier {
         journalId = identity.map(Identity::journalId).orElse(journalId);
         for (long number : numbers) {
             try (DataFile file = directory.open(FileNames.segment(number))) {
-                SegmentHeader.Parsed reading = new SegmentHeader.Invalid();
+                SegmentHeader.Parsed parsed = new SegmentHeader.Invalid();
                 if (file.sizeBytes() >= SegmentHeader.BYTES) {
                     ByteBuffer bytes = ByteBuffer.allocate(SegmentHeader.BYTES);
                     file.read(bytes, 0);
-                    reading = SegmentHeader.read(bytes.flip());
+                    parsed = SegmentHeader.read(bytes.flip());
                 }
-                if (reading instanceof SegmentHeader.Newer newer) {
+                if (parsed instanceof SegmentHeader.Newer newer) {
                     throw new JournalRefusedException(directory.path() + "/" + file.name() + " has format version "
                             + newer.version() + ", but this version of Uitto reads up to "
                             + SegmentHeader.FORMAT_VERSION + ". Use the version that wrote it.");
                 }
-                if (reading instanceof SegmentHeader.Valid begun) {
+                if (parsed instanceof SegmentHeader.Valid begun) {
                     segmentSizeBytes = Math.max(segmentSizeBytes, begun.header().sizeBytes());
                     if (identity.isEmpty()) {
                         journalId = begun.header().journalId();
                     }
                 }
-                heads.put(number, new Head(reading, file.sizeBytes()));
+                heads.put(number, new Head(parsed, file.sizeBytes()));
             }
         }
     }
@@ -153,14 +153,14 @@ final class JournalVerifier {
     private boolean isOurs(long number) {
         Head head = heads.get(number);
         return head != null
-                && (!(head.reading instanceof SegmentHeader.Valid begun)
+                && (!(head.parsed instanceof SegmentHeader.Valid begun)
                         || (begun.header().journalId().equals(journalId)
                                 && begun.header().number() == number));
     }
 
-    private SegmentHeader.Parsed reading(long number) {
+    private SegmentHeader.Parsed parsed(long number) {
         Head head = heads.get(number);
-        return head == null ? new SegmentHeader.Invalid() : head.reading;
+        return head == null ? new SegmentHeader.Invalid() : head.parsed;
     }
 
     /** Returns the number of the last segment in use; -1 if there is none. */
@@ -179,7 +179,7 @@ final class JournalVerifier {
             try (DataFile file = directory.open(name)) {
                 SegmentVerifier verifier = new SegmentVerifier(directory, file, number, record -> {});
                 verifier.readIntact(Integer.MAX_VALUE, (end, chain) -> {});
-                boolean isStarted = reading(number) instanceof SegmentHeader.Valid && verifier.roster.isPresent();
+                boolean isStarted = parsed(number) instanceof SegmentHeader.Valid && verifier.roster.isPresent();
                 boolean isProven = checkpoint.isPresent() && checkpoint.get().segment() >= number;
                 if (isStarted || isProven || verifier.laterGroup(0).isPresent()) {
                     return number;
@@ -223,7 +223,7 @@ final class JournalVerifier {
                 verifier.reportMissing(segment, heads.containsKey(segment.number));
             } else {
                 checkHeader(segment.number, byNumber.get(segment.number - 1));
-                verifier.run(segment, reading(segment.number));
+                verifier.run(segment, parsed(segment.number));
             }
         }
         checkHeader(active, byNumber.get(active - 1));
@@ -271,7 +271,7 @@ final class JournalVerifier {
     private void checkHeader(long number, @Nullable Segment before) {
         String name = FileNames.segment(number);
         Head head = heads.get(number);
-        if (head == null || !(head.reading instanceof SegmentHeader.Valid begun)) {
+        if (head == null || !(head.parsed instanceof SegmentHeader.Valid begun)) {
             report(Severity.DAMAGE, name, 0, "the header of the segment is corrupt");
             return;
         }
@@ -297,7 +297,7 @@ final class JournalVerifier {
                     && checkpoint.get().chain() == chain;
             Head head = heads.get(active);
             boolean isHeaderIntact = head != null
-                    && head.reading instanceof SegmentHeader.Valid begun
+                    && head.parsed instanceof SegmentHeader.Valid begun
                     && begun.header().sizeBytes() == head.fileBytes;
             verifier.readIntact(Integer.MAX_VALUE, boundary);
             int torn = verifier.end;
@@ -319,9 +319,7 @@ final class JournalVerifier {
             } else {
                 verifier.readSkippingCorrupt(Math.max(verifier.endOfRecords(torn), syncedEnd), boundary);
                 reportActive(verifier, name, syncedEnd);
-                if (head != null
-                        && verifier.corruptRanges.isEmpty()
-                        && reading(active) instanceof SegmentHeader.Valid) {
+                if (head != null && verifier.corruptRanges.isEmpty() && parsed(active) instanceof SegmentHeader.Valid) {
                     unattributed(name, head.fileBytes, "the missing part of the file may have contained records");
                 }
             }

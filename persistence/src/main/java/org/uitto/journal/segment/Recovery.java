@@ -185,13 +185,13 @@ final class Recovery {
         }
         ByteBuffer bytes = ByteBuffer.allocate(SegmentHeader.BYTES);
         file.read(bytes, 0);
-        SegmentHeader.Parsed reading = SegmentHeader.read(bytes.flip());
-        if (reading instanceof SegmentHeader.Newer newer) {
+        SegmentHeader.Parsed parsed = SegmentHeader.read(bytes.flip());
+        if (parsed instanceof SegmentHeader.Newer newer) {
             throw new JournalRefusedException(
                     path(file) + " has format version " + newer.version() + ", but this version of Uitto reads up to "
                             + SegmentHeader.FORMAT_VERSION + ". Update this node.");
         }
-        return reading;
+        return parsed;
     }
 
     /** Opens a segment and verifies that it belongs to this journal. */
@@ -264,7 +264,7 @@ final class Recovery {
     private void load(DataFile file, Segment sealed, SegmentHeader.Valid begun, Identity identity) throws IOException {
         if (SegmentIndex.readSummary(
                 directory, identity.journalId(), sealed, name -> streams.computeIfAbsent(name, EventStream::new))) {
-            sealed.slices.forEach(run -> run.stream.adopt(run));
+            sealed.slices.forEach(slice -> slice.stream.adopt(slice));
             return;
         }
         sealed.slices.clear();
@@ -302,15 +302,15 @@ final class Recovery {
     /** Computes the live bytes and slices, once all segments are loaded. */
     private void computeLiveData(Segment active) {
         for (Segment segment : segments.values()) {
-            for (SegmentSlice run : segment.slices) {
-                EventStream stream = run.stream;
-                if (run.stateDeletedTo > 0 && run.stateDeletedTo == stream.deletedTo()) {
-                    stream.stateSlice = run;
+            for (SegmentSlice slice : segment.slices) {
+                EventStream stream = slice.stream;
+                if (slice.stateDeletedTo > 0 && slice.stateDeletedTo == stream.deletedTo()) {
+                    stream.stateSlice = slice;
                 }
                 if (segment == active) {
-                    stream.activeSlice = run;
+                    stream.activeSlice = slice;
                 }
-                segment.liveBytes += run.liveBytes(stream.deletedTo());
+                segment.liveBytes += slice.liveBytes(stream.deletedTo());
             }
         }
         for (EventStream stream : streams.values()) {

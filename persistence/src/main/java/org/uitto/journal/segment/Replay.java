@@ -78,8 +78,8 @@ public final class Replay implements Closeable {
             return;
         }
         done = Math.max(done, stream.deletedTo());
-        for (SegmentSlice run : stream.liveSlices()) {
-            Cursor cursor = new Cursor(run);
+        for (SegmentSlice slice : stream.liveSlices()) {
+            Cursor cursor = new Cursor(slice);
             if (cursor.firstSequenceNr <= to && cursor.lastSequenceNr > done) {
                 cursors.add(cursor);
             }
@@ -88,8 +88,8 @@ public final class Replay implements Closeable {
 
     /** Recreates the cursors after a segment was removed; its events were copied or deleted before that. */
     private void onSegmentRemoved(Cursor gone) throws IOException {
-        EventStream owner = gone.run.stream;
-        if (owner.liveSlices().contains(gone.run)) {
+        EventStream owner = gone.slice.stream;
+        if (owner.liveSlices().contains(gone.slice)) {
             throw new JournalDamagedException(
                     new JournalDamagedException.Location(
                             directory.path() + "/" + FileNames.segment(gone.segmentNumber()),
@@ -112,23 +112,23 @@ public final class Replay implements Closeable {
 
     /** A position in one slice. */
     private final class Cursor {
-        private final SegmentSlice run;
+        private final SegmentSlice slice;
         private final long firstSequenceNr;
         private final long lastSequenceNr;
         private @Nullable SegmentSliceReader reader;
         private RecordTable table = new RecordTable();
         private int row;
 
-        Cursor(SegmentSlice run) {
-            this.run = run;
-            synchronized (run.stream) {
-                firstSequenceNr = run.firstSequenceNr;
-                lastSequenceNr = run.lastSequenceNr;
+        Cursor(SegmentSlice slice) {
+            this.slice = slice;
+            synchronized (slice.stream) {
+                firstSequenceNr = slice.firstSequenceNr;
+                lastSequenceNr = slice.lastSequenceNr;
             }
         }
 
         long segmentNumber() {
-            return run.segment.number;
+            return slice.segment.number;
         }
 
         long nextSequenceNr() {
@@ -140,7 +140,7 @@ public final class Replay implements Closeable {
 
         void open() throws IOException {
             if (reader == null) {
-                SegmentSliceReader opened = new SegmentSliceReader(directory, run);
+                SegmentSliceReader opened = new SegmentSliceReader(directory, slice);
                 try {
                     table = opened.table(done + 1, to);
                 } catch (IOException | RuntimeException e) {
@@ -163,7 +163,7 @@ public final class Replay implements Closeable {
 
         StoredEvents take() throws IOException {
             if (reader == null) {
-                throw new IllegalStateException("Not open: " + run.segment.number);
+                throw new IllegalStateException("Not open: " + slice.segment.number);
             }
             int taken = row++;
             return new StoredEvents(table.first(taken), table.last(taken), reader.events(table, taken));

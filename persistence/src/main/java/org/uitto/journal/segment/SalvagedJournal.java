@@ -37,11 +37,11 @@ final class SalvagedJournal {
             }
         } else if (found.persistenceId().isPresent() && found.type() == RecordType.EVENTS) {
             EventStream stream = streams.computeIfAbsent(owner, EventStream::new);
-            SegmentSlice run = slices.computeIfAbsent(found.segment(), any -> new HashMap<>())
+            SegmentSlice slice = slices.computeIfAbsent(found.segment(), any -> new HashMap<>())
                     .computeIfAbsent(
                             owner, any -> new SegmentSlice(stream, new Segment(found.segment(), 0), found.number()));
             int length = RecordFormat.EVENTS_PAYLOAD + found.payload().remaining() + RecordFormat.CHAIN_BYTES;
-            stream.add(run, found.firstSequenceNr(), found.lastSequenceNr(), found.offset(), length);
+            stream.add(slice, found.firstSequenceNr(), found.lastSequenceNr(), found.offset(), length);
         } else if (found.type() == RecordType.STATE) {
             addState(found);
         }
@@ -92,8 +92,8 @@ final class SalvagedJournal {
         List<long[]> held = new ArrayList<>();
         if (stream != null) {
             from = Math.max(from, stream.deletedTo() + 1);
-            for (SegmentSlice run : stream.liveSlices()) {
-                RecordTable table = stream.tablePart(run, from, range.lastSequenceNr());
+            for (SegmentSlice slice : stream.liveSlices()) {
+                RecordTable table = stream.tablePart(slice, from, range.lastSequenceNr());
                 for (int row = 0; table != null && row < table.count(); row++) {
                     held.add(new long[] {table.first(row), table.last(row)});
                 }

@@ -37,7 +37,7 @@ final class SealedSegmentVerifier {
      *
      * @param sealed its number, and its end and last checksum, which are 0 if unknown
      */
-    void run(Segment sealed, SegmentHeader.Parsed reading) throws IOException {
+    void run(Segment sealed, SegmentHeader.Parsed parsed) throws IOException {
         String name = FileNames.segment(sealed.number);
         try (DataFile file = directory.open(name)) {
             if (sealed.end > 0 && isDifferentSegment(file, sealed)) {
@@ -46,8 +46,8 @@ final class SealedSegmentVerifier {
             }
             Optional<IndexedEvents> index = index(sealed);
             SegmentVerifier verifier = new SegmentVerifier(directory, file, sealed.number, visitor);
-            index.ifPresent(known ->
-                    known.segment.slices.forEach(run -> verifier.names.put(run.number, run.stream.persistenceId)));
+            index.ifPresent(known -> known.segment.slices.forEach(
+                    slice -> verifier.names.put(slice.number, slice.stream.persistenceId)));
             int limit = sealed.end > 0 ? sealed.end : verifier.endOfRecords(SegmentHeader.BYTES);
             verifier.readSkippingCorrupt(limit, (end, chain) -> {});
             journal.segmentCount++;
@@ -56,7 +56,7 @@ final class SealedSegmentVerifier {
                 String what = "no complete record is there, up to offset " + bytes.to();
                 report(name, bytes, what, index, verifier.guessEvents(bytes.from()));
             }
-            boolean isRead = verifier.corruptRanges.isEmpty() && reading instanceof SegmentHeader.Valid;
+            boolean isRead = verifier.corruptRanges.isEmpty() && parsed instanceof SegmentHeader.Valid;
             if (isRead && index.isPresent() && !index.get().agreesWith(verifier)) {
                 journal.report(
                         Severity.DAMAGE, FileNames.index(sealed.number), 0, "the index does not match the segment");
@@ -118,17 +118,17 @@ final class SealedSegmentVerifier {
             journal.report(Severity.DAMAGE, name, bytes.from(), what + "; there were no events");
         }
         journal.lost.addAll(ranges);
-        for (SegmentSlice run : index.get().segment.slices) {
-            if (run.stateHighest > 0) {
+        for (SegmentSlice slice : index.get().segment.slices) {
+            if (slice.stateHighest > 0) {
                 journal.states.add(new JournalRecord(
-                        run.segment.number,
+                        slice.segment.number,
                         0,
                         RecordType.STATE,
-                        Optional.of(run.stream.persistenceId),
-                        run.number,
+                        Optional.of(slice.stream.persistenceId),
+                        slice.number,
                         0,
-                        run.stateHighest,
-                        run.stateDeletedTo,
+                        slice.stateHighest,
+                        slice.stateDeletedTo,
                         ByteBuffer.allocate(0)));
             }
         }

@@ -60,8 +60,8 @@ final class Segment {
     }
 
     SegmentSlice newSlice(EventStream stream) {
-        SegmentSlice run = new SegmentSlice(stream, this, slices.size());
-        slices.add(run);
-        return run;
+        SegmentSlice slice = new SegmentSlice(stream, this, slices.size());
+        slices.add(slice);
+        return slice;
     }
 }

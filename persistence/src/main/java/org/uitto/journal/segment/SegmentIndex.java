@@ -28,12 +28,12 @@ final class SegmentIndex {
     static void write(Directory directory, UUID journalId, Segment segment) throws IOException {
         List<RecordTable> tables = new ArrayList<>();
         long maxBytes = SegmentHeader.BYTES + TRAILER_BYTES;
-        for (SegmentSlice run : segment.slices) {
-            RecordTable table = run.stream.tablePart(run, 0, Long.MAX_VALUE);
+        for (SegmentSlice slice : segment.slices) {
+            RecordTable table = slice.stream.tablePart(slice, 0, Long.MAX_VALUE);
             tables.add(table == null ? new RecordTable() : table);
             maxBytes += tables.get(tables.size() - 1).maxEncodedBytes()
                     + ENTRY_BYTES
-                    + 3L * run.stream.persistenceId.length();
+                    + 3L * slice.stream.persistenceId.length();
         }
         ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(maxBytes));
         List<SegmentSlice.Block> blocks = new ArrayList<>();
@@ -50,8 +50,8 @@ final class SegmentIndex {
             file.force();
         }
         for (int i = 0; i < blocks.size(); i++) {
-            SegmentSlice run = segment.slices.get(i);
-            run.stream.onTableIndexed(run, blocks.get(i), tables.get(i).count());
+            SegmentSlice slice = segment.slices.get(i);
+            slice.stream.onTableIndexed(slice, blocks.get(i), tables.get(i).count());
         }
     }
 
@@ -67,12 +67,12 @@ final class SegmentIndex {
         bytes.putLong(segment.number).putInt(segment.end).putInt(segment.chain);
         bytes.putInt(segment.overheadBytes).putInt(segment.slices.size());
         for (int i = 0; i < blocks.size(); i++) {
-            SegmentSlice run = segment.slices.get(i);
+            SegmentSlice slice = segment.slices.get(i);
             SegmentSlice.Block block = blocks.get(i);
-            byte[] name = run.stream.persistenceId.getBytes(StandardCharsets.UTF_8);
+            byte[] name = slice.stream.persistenceId.getBytes(StandardCharsets.UTF_8);
             bytes.putInt(name.length).put(name);
-            bytes.putLong(run.firstSequenceNr).putLong(run.lastSequenceNr).putLong(run.recordBytes);
-            bytes.putInt(tables.get(i).count()).putLong(run.stateHighest).putLong(run.stateDeletedTo);
+            bytes.putLong(slice.firstSequenceNr).putLong(slice.lastSequenceNr).putLong(slice.recordBytes);
+            bytes.putInt(tables.get(i).count()).putLong(slice.stateHighest).putLong(slice.stateDeletedTo);
             bytes.putInt(block.offset()).putInt(block.bytes()).putInt(block.checksum());
         }
         bytes.putInt(start);
@@ -125,30 +125,30 @@ final class SegmentIndex {
         for (int left = summary.getInt(); left > 0; left--) {
             byte[] name = new byte[summary.getInt()];
             summary.get(name);
-            SegmentSlice run = segment.newSlice(streams.apply(new String(name, StandardCharsets.UTF_8)));
-            run.firstSequenceNr = summary.getLong();
-            run.lastSequenceNr = summary.getLong();
-            run.recordBytes = summary.getLong();
-            run.records = summary.getInt();
-            run.stateHighest = summary.getLong();
-            run.stateDeletedTo = summary.getLong();
-            run.block = new SegmentSlice.Block(summary.getInt(), summary.getInt(), summary.getInt());
+            SegmentSlice slice = segment.newSlice(streams.apply(new String(name, StandardCharsets.UTF_8)));
+            slice.firstSequenceNr = summary.getLong();
+            slice.lastSequenceNr = summary.getLong();
+            slice.recordBytes = summary.getLong();
+            slice.records = summary.getInt();
+            slice.stateHighest = summary.getLong();
+            slice.stateDeletedTo = summary.getLong();
+            slice.block = new SegmentSlice.Block(summary.getInt(), summary.getInt(), summary.getInt());
         }
         return true;
     }
 
     /** Reads the table of a slice; empty if it is missing or corrupt. */
-    static Optional<RecordTable> readTable(Directory directory, SegmentSlice run) throws IOException {
-        SegmentSlice.Block block = run.stream.block(run);
+    static Optional<RecordTable> readTable(Directory directory, SegmentSlice slice) throws IOException {
+        SegmentSlice.Block block = slice.stream.block(slice);
         if (block == null) {
             return Optional.empty();
         }
-        try (DataFile file = directory.open(FileNames.index(run.segment.number))) {
+        try (DataFile file = directory.open(FileNames.index(slice.segment.number))) {
             ByteBuffer bytes = ByteBuffer.allocate(block.bytes());
             file.read(bytes, block.offset());
             bytes.flip();
             return RecordFormat.crc32c(bytes) == block.checksum()
-                    ? Optional.of(RecordTable.read(bytes, run.records))
+                    ? Optional.of(RecordTable.read(bytes, slice.records))
                     : Optional.empty();
         } catch (NoSuchFileException | EOFException e) {
             return Optional.empty();

@@ -17,7 +17,7 @@ final class SegmentScan {
     private final List<Long> removed = new ArrayList<>();
     private final List<Segment> roster = new ArrayList<>();
 
-    private record EventsRecord(SegmentSlice run, long first, long last, int offset, int length) {}
+    private record EventsRecord(SegmentSlice slice, long first, long last, int offset, int length) {}
 
     SegmentScan(Segment segment, Map<String, EventStream> streams) {
         this.segment = segment;
@@ -44,9 +44,9 @@ final class SegmentScan {
                         scanner.length()));
             case STATE -> {
                 ByteBuffer body = scanner.body();
-                SegmentSlice run = segment.slices.get(scanner.number());
-                run.stateHighest = Math.max(run.stateHighest, body.getLong());
-                run.stateDeletedTo = Math.max(run.stateDeletedTo, body.getLong());
+                SegmentSlice slice = segment.slices.get(scanner.number());
+                slice.stateHighest = Math.max(slice.stateHighest, body.getLong());
+                slice.stateDeletedTo = Math.max(slice.stateDeletedTo, body.getLong());
             }
             case ROSTER -> {
                 segment.overheadBytes += scanner.end();
@@ -74,10 +74,10 @@ final class SegmentScan {
     /** Adds the events and deletions that were found to the streams. */
     void publish() {
         for (EventsRecord found : events) {
-            found.run.stream.add(found.run, found.first, found.last, found.offset, found.length);
+            found.slice.stream.add(found.slice, found.first, found.last, found.offset, found.length);
         }
-        for (SegmentSlice run : segment.slices) {
-            run.stream.raise(run.stateHighest, run.stateDeletedTo);
+        for (SegmentSlice slice : segment.slices) {
+            slice.stream.raise(slice.stateHighest, slice.stateDeletedTo);
         }
     }
 
@@ -119,6 +119,6 @@ final class SegmentScan {
         return last == null
                 ? ""
                 : "; the last intact record before it is sequence number " + last.last + " of \""
-                        + last.run.stream.persistenceId + "\"";
+                        + last.slice.stream.persistenceId + "\"";
     }
 }

@@ -14,7 +14,7 @@ final class SegmentSliceReader implements Closeable {
     private static final int GAP_BYTES = 8 << 10;
 
     private final Directory directory;
-    private final SegmentSlice run;
+    private final SegmentSlice slice;
     private final DataFile file;
     private final ReadBuffer buffer;
     private final RecordFormat format = new RecordFormat();
@@ -24,10 +24,10 @@ final class SegmentSliceReader implements Closeable {
      *
      * @throws NoSuchFileException if it is no longer part of the journal
      */
-    SegmentSliceReader(Directory directory, SegmentSlice run) throws IOException {
+    SegmentSliceReader(Directory directory, SegmentSlice slice) throws IOException {
         this.directory = directory;
-        this.run = run;
-        this.file = open(directory, run.segment);
+        this.slice = slice;
+        this.file = open(directory, slice.segment);
         this.buffer = new ReadBuffer(file, READ_AHEAD_BYTES);
     }
 
@@ -46,11 +46,11 @@ final class SegmentSliceReader implements Closeable {
 
     /** Returns the locations of the records that overlap {@code from} to {@code to}, both inclusive. */
     RecordTable table(long from, long to) throws IOException {
-        RecordTable inMemory = run.stream.tablePart(run, from, to);
+        RecordTable inMemory = slice.stream.tablePart(slice, from, to);
         if (inMemory != null) {
             return inMemory;
         }
-        Optional<RecordTable> indexed = SegmentIndex.readTable(directory, run);
+        Optional<RecordTable> indexed = SegmentIndex.readTable(directory, slice);
         return (indexed.isPresent() ? indexed.get() : scanTable()).part(from, to);
     }
 
@@ -59,10 +59,10 @@ final class SegmentSliceReader implements Closeable {
         ByteBuffer header = buffer.at(0, SegmentHeader.BYTES, (int) file.sizeBytes());
         RecordTable table = new RecordTable();
         if (SegmentHeader.read(header) instanceof SegmentHeader.Valid begun) {
-            int end = run.segment.end;
-            RecordScanner scanner = new RecordScanner(file, run.segment.number, end, begun.checksum());
+            int end = slice.segment.end;
+            RecordScanner scanner = new RecordScanner(file, slice.segment.number, end, begun.checksum());
             while (scanner.next()) {
-                if (scanner.type() == RecordType.EVENTS && scanner.number() == run.number) {
+                if (scanner.type() == RecordType.EVENTS && scanner.number() == slice.number) {
                     table.add(scanner.firstSequenceNr(), scanner.lastSequenceNr(), scanner.offset(), scanner.length());
                 }
             }
@@ -92,9 +92,9 @@ final class SegmentSliceReader implements Closeable {
         long first = record.getLong(RecordFormat.BODY);
         boolean isIntact = record.getInt(RecordFormat.LENGTH) == length
                 && record.getInt(length - RecordFormat.CHAIN_BYTES)
-                        == format.checksum(previous, run.segment.number, offset, record, length);
+                        == format.checksum(previous, slice.segment.number, offset, record, length);
         boolean expected = record.get(RecordFormat.TYPE) == RecordType.EVENTS.code()
-                && record.getInt(RecordFormat.NUMBER) == run.number
+                && record.getInt(RecordFormat.NUMBER) == slice.number
                 && first == table.first(row)
                 && first + record.getInt(RecordFormat.BODY + Long.BYTES) == table.last(row);
         if (!isIntact || !expected) {
@@ -123,7 +123,7 @@ final class SegmentSliceReader implements Closeable {
     private JournalDamagedException corruption(long offset, long sequenceNr, String what) {
         return new JournalDamagedException(
                 new JournalDamagedException.Location(
-                        directory.path() + "/" + file.name(), offset, run.stream.persistenceId, sequenceNr),
+                        directory.path() + "/" + file.name(), offset, slice.stream.persistenceId, sequenceNr),
                 what);
     }
 
@@ -132,7 +132,7 @@ final class SegmentSliceReader implements Closeable {
         try {
             file.close();
         } finally {
-            run.segment.endReading();
+            slice.segment.endReading();
         }
     }
 }

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Timeout;
 import org.uitto.Raft;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.samples.redis.protocol.Bytes;
+import org.uitto.samples.redis.server.Slots;
 import org.uitto.tools.commandline.ActorSystems;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;

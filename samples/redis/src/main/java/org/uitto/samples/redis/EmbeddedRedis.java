@@ -7,6 +7,8 @@ import java.net.URI;
 import java.nio.file.Path;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.node.Contact;
+import org.uitto.samples.redis.server.RedisNode;
+import org.uitto.samples.redis.server.RedisSettings;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.server.LoopbackPorts;
 import org.uitto.tools.server.ServiceCommand;
@@ -36,7 +38,7 @@ public final class EmbeddedRedis implements AutoCloseable {
     }
 
     /** Returns the settings of a single-node cluster. */
-    static Config single(Path data) {
+    public static Config single(Path data) {
         return ServingNode.singleNodeConfig(data, "redis");
     }
 

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.util.Map;
 import org.uitto.node.Contact;
+import org.uitto.samples.redis.server.RedisSettings;
 import org.uitto.tools.server.ServiceCommand;
 import org.uitto.tools.server.ServingNode;
 import picocli.CommandLine.Command;

@@ -8,6 +8,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
+import org.uitto.samples.redis.replica.CommandsExecuted;
+import org.uitto.samples.redis.replica.Request;
+import org.uitto.samples.redis.replica.RequestResult;
+import org.uitto.samples.redis.types.Keyspace;
 
 /**
  * Registers the Kryo ids and serializers of the state, the event and the message contents. Named in

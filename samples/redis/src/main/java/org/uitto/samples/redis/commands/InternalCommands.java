@@ -1,0 +1,116 @@
+package org.uitto.samples.redis.commands;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.uitto.samples.redis.protocol.Bytes;
+import org.uitto.samples.redis.protocol.RedisError;
+import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.types.ReplicatedConfig;
+
+/** Internal commands that nodes send to the store, so that they are ordered with the commands on keys. */
+public final class InternalCommands {
+    public static final String PREFIX = "uitto.";
+    public static final String PUBLISH = "publish";
+    public static final String CONFIG_SET = "config|set";
+
+    private static final Bytes PUBLISH_COUNTED = Bytes.of(PREFIX + PUBLISH);
+    private static final Bytes SET = Bytes.of(PREFIX + "config");
+    private static final Bytes FIXED_REPLY = Bytes.of(PREFIX + "answer");
+    private static final Bytes GROUPS = Bytes.of(PREFIX + "groups");
+
+    /** Removes expired keys. */
+    public static final List<Bytes> EXPIRE = List.of(Bytes.of(PREFIX + "expire"));
+
+    /** Keeps each run short. */
+    private static final int MAX_EXPIRED_PER_RUN = 10_000;
+
+    private InternalCommands() {}
+
+    static void addTo(CommandTable all) {
+        all.add(PUBLISH, 3, "pubsub loading stale fast", 0, 0, 0, call -> publish(call, 0));
+        all.add(PUBLISH_COUNTED.toString(), 4, "pubsub", 0, 0, 0, call -> publish(call, call.integer(3)));
+        all.add(SET.toString(), -4, "admin", 0, 0, 0, InternalCommands::configSet);
+        all.add(EXPIRE.get(0).toString(), 1, "write", 0, 0, 0, call -> {
+            call.keyspace().expired(call.nowMillis(), MAX_EXPIRED_PER_RUN).forEach(call::remove);
+            return Reply.OK;
+        });
+        all.add(FIXED_REPLY.toString(), 2, "noscript", 0, 0, 0, call -> new Reply.Encoded(call.arg(1)));
+        all.add(GROUPS.toString(), 2, "write", 0, 0, 0, InternalCommands::groups);
+    }
+
+    /** Builds the command that returns the number of groups; a new store first records {@code configured}. */
+    public static List<Bytes> groups(int configured) {
+        return List.of(GROUPS, Bytes.of(configured));
+    }
+
+    private static Reply groups(Call call) {
+        Long stored = call.keyspace().settings().get(ReplicatedConfig.GROUPS);
+        if (stored != null) {
+            return Reply.of(stored);
+        } else if (call.keyspace().changes() > 0) {
+            return Reply.ONE; // The store predates this command.
+        }
+        call.set(ReplicatedConfig.GROUPS, call.integer(1));
+        return Reply.of(call.integer(1));
+    }
+
+    private static Reply publish(Call call, long receivers) {
+        call.publish(call.arg(1), call.arg(2));
+        return Reply.of(receivers);
+    }
+
+    /** Builds a {@code PUBLISH} whose reply is the number of subscribers on the publisher's node. */
+    public static List<Bytes> publish(List<Bytes> arguments, long receivers) {
+        return List.of(PUBLISH_COUNTED, arguments.get(1), arguments.get(2), Bytes.of(receivers));
+    }
+
+    /**
+     * Returns the replicated part of a {@code CONFIG SET}, or its local part.
+     *
+     * @return null if that part is empty
+     */
+    public static @Nullable List<Bytes> config(List<Bytes> arguments, boolean isReplicated) {
+        if (arguments.size() % 2 != 0) {
+            return null;
+        }
+        Set<String> names = new HashSet<>();
+        List<Bytes> part = new ArrayList<>(List.of(isReplicated ? SET : arguments.get(0), arguments.get(1)));
+        for (int i = 2; i < arguments.size(); i += 2) {
+            String name = arguments.get(i).toString().toLowerCase(Locale.ROOT);
+            if (!names.add(name)) {
+                throw new RedisError(
+                        "ERR CONFIG SET failed (possibly related to argument '" + name + "') - duplicate parameter");
+            }
+            if ((ReplicatedConfig.named(arguments.get(i)) != null) == isReplicated) {
+                part.addAll(arguments.subList(i, i + 2));
+            }
+        }
+        return part.size() == 2 ? null : part;
+    }
+
+    /** Builds a command that returns a reply computed by the node, for use in a transaction. */
+    public static List<Bytes> fixedReply(Bytes reply) {
+        return List.of(FIXED_REPLY, reply);
+    }
+
+    /** Implements {@code CONFIG SET}. */
+    static Reply configSet(Call call) {
+        if (!call.is(1, "SET") || call.count() % 2 != 0) {
+            throw RedisError.syntax();
+        }
+        for (int i = 2; i < call.count(); i += 2) {
+            ReplicatedConfig setting = ReplicatedConfig.named(call.arg(i));
+            long value = ReplicatedConfig.number(call.arg(i + 1).toString().toLowerCase(Locale.ROOT));
+            if (setting == null || value < 0) {
+                throw new RedisError("ERR CONFIG SET failed (possibly related to argument '" + call.arg(i)
+                        + "') - argument must be a number of 0 or more");
+            }
+            call.set(setting, value);
+        }
+        return Reply.OK;
+    }
+}

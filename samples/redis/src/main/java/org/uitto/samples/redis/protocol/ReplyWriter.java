@@ -1,0 +1,129 @@
+package org.uitto.samples.redis.protocol;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+
+/** Writes replies as RESP3, or as RESP2, which has fewer types. */
+public final class ReplyWriter {
+    private static final Bytes OK = Bytes.of("+OK\r\n");
+
+    private final boolean isResp3;
+    private byte[] buffer = new byte[64];
+    private int length;
+
+    private ReplyWriter(boolean isResp3) {
+        this.isResp3 = isResp3;
+    }
+
+    public static Bytes write(Reply reply, boolean isResp3) {
+        if (reply == Reply.OK) {
+            return OK;
+        }
+        ReplyWriter writer = new ReplyWriter(isResp3);
+        writer.write(reply);
+        return Bytes.wrap(Arrays.copyOf(writer.buffer, writer.length));
+    }
+
+    private void write(Reply reply) {
+        if (reply instanceof Reply.Simple simple) {
+            line('+', oneLine(simple.text()));
+        } else if (reply instanceof Reply.Error error) {
+            line('-', oneLine(error.text()));
+        } else if (reply instanceof Reply.Number number) {
+            line(':', Long.toString(number.value()));
+        } else if (reply instanceof Reply.Bulk bulk) {
+            bulk(bulk.value());
+        } else if (reply instanceof Reply.Null nothing) {
+            add(Bytes.of(isResp3 ? "_\r\n" : nothing.isArray() ? "*-1\r\n" : "$-1\r\n"));
+        } else if (reply instanceof Reply.Array array) {
+            all('*', array.elements().size(), array.elements());
+        } else if (reply instanceof Reply.Map map) {
+            int size = map.elements().size();
+            all(isResp3 ? '%' : '*', isResp3 ? size / 2 : size, map.elements());
+        } else if (reply instanceof Reply.Set set) {
+            all(isResp3 ? '~' : '*', set.elements().size(), set.elements());
+        } else if (reply instanceof Reply.Push push) {
+            all(isResp3 ? '>' : '*', push.elements().size(), push.elements());
+        } else if (reply instanceof Reply.Encoded encoded) {
+            add(encoded.bytes());
+        } else {
+            writeLessCommon(reply);
+        }
+    }
+
+    private void writeLessCommon(Reply reply) {
+        if (reply instanceof Reply.Pairs pairs) {
+            pairs(pairs.elements(), pairs.isMap());
+        } else if (reply instanceof Reply.Real real) {
+            String text = Numbers.text(real.value());
+            if (isResp3) {
+                line(',', text);
+            } else {
+                bulk(Bytes.of(text));
+            }
+        } else if (reply instanceof Reply.Verbatim verbatim) {
+            Bytes text = Bytes.of(verbatim.text());
+            if (isResp3) {
+                line('=', Integer.toString(text.length() + 4));
+                add(Bytes.of("txt:"));
+                add(text);
+                add(Bytes.of("\r\n"));
+            } else {
+                bulk(text);
+            }
+        } else if (reply instanceof Reply.Waiting waiting) {
+            write(waiting.otherwise()); // Commands do not block inside a transaction.
+        }
+    }
+
+    private static String oneLine(String text) {
+        return text.indexOf('\n') < 0 && text.indexOf('\r') < 0 ? text : text.replaceAll("[\r\n]", " ");
+    }
+
+    private void all(char type, int count, List<Reply> elements) {
+        line(type, Integer.toString(count));
+        elements.forEach(this::write);
+    }
+
+    private void pairs(List<Reply> elements, boolean isMap) {
+        if (isMap && isResp3) {
+            all('%', elements.size() / 2, elements);
+        } else if (isMap || isResp3) {
+            line('*', Integer.toString(elements.size() / 2));
+            for (int i = 0; i < elements.size(); i += 2) {
+                all('*', 2, elements.subList(i, i + 2));
+            }
+        } else {
+            all('*', elements.size(), elements);
+        }
+    }
+
+    private void bulk(Bytes value) {
+        line('$', Integer.toString(value.length()));
+        add(value);
+        add('\r', '\n');
+    }
+
+    private void line(char type, String text) {
+        add(new byte[] {(byte) type});
+        add(text.getBytes(StandardCharsets.UTF_8));
+        add('\r', '\n');
+    }
+
+    private void add(Bytes bytes) {
+        add(bytes.shared());
+    }
+
+    private void add(char one, char other) {
+        add(new byte[] {(byte) one, (byte) other});
+    }
+
+    private void add(byte[] bytes) {
+        if (length + bytes.length > buffer.length) {
+            buffer = Arrays.copyOf(buffer, (length + bytes.length) * 2);
+        }
+        System.arraycopy(bytes, 0, buffer, length, bytes.length);
+        length += bytes.length;
+    }
+}

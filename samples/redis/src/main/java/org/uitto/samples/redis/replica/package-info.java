@@ -1,0 +1,5 @@
+/** TODO */
+@NullMarked
+package org.uitto.samples.redis.replica;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,249 @@
+package org.uitto.samples.redis.server;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.pekko.util.ByteString;
+import org.apache.pekko.util.ByteStringBuilder;
+import org.jspecify.annotations.Nullable;
+import org.uitto.samples.redis.protocol.Bytes;
+import org.uitto.samples.redis.protocol.CommandReader;
+import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.protocol.ReplyWriter;
+import org.uitto.samples.redis.replica.Request;
+
+/** A client connection and its Redis session state. Confined to the {@link RedisServer}'s thread. */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed operation closes the connection, which is reported.
+final class Client {
+    /** The commands queued between {@code MULTI} and {@code EXEC}. */
+    static final class Transaction {
+        /** A transaction must fit in one event, see {@code redis-node.conf}. */
+        static final long MAX_BYTES = 5 * 1024 * 1024;
+
+        final List<List<Bytes>> commands = new ArrayList<>();
+
+        /** The slot of its keys and of the watched keys. */
+        int slot;
+
+        private long bytes;
+        private boolean isAborted;
+
+        Transaction(int slot) {
+            this.slot = slot;
+        }
+
+        /** Queues a command. The commands of a transaction that will be aborted are discarded. */
+        void add(List<Bytes> command) {
+            for (Bytes word : command) {
+                bytes += word.length();
+            }
+            if (isAborted || isTooLarge()) {
+                commands.clear();
+            } else {
+                commands.add(command);
+            }
+        }
+
+        void abort() {
+            isAborted = true;
+            commands.clear();
+        }
+
+        boolean isAborted() {
+            return isAborted;
+        }
+
+        long bytes() {
+            return bytes;
+        }
+
+        boolean isTooLarge() {
+            return bytes > MAX_BYTES;
+        }
+    }
+
+    /** Reading pauses when the pending requests exceed this count or the size below. */
+    private static final int MAX_PENDING = 10_000;
+
+    private static final long MAX_PENDING_BYTES = 1024 * 1024;
+
+    final long id;
+    final Channel connection;
+    final String address;
+    final String localAddress;
+    final long connectedAtMillis;
+    final CommandReader reader;
+    final Deque<PendingRequest> pending = new ArrayDeque<>();
+
+    boolean isResp3;
+    boolean needsAuth;
+    boolean isReadOnly;
+    boolean isClosing;
+
+    /** The state of {@code CLIENT REPLY OFF} and {@code SKIP}; the skip count includes that command itself. */
+    boolean isSilent;
+
+    int skippedReplies;
+    boolean isClosed;
+    String name = "";
+    String library = "";
+    String libraryVersion = "";
+    String lastCommand = "NULL";
+    long lastMillis;
+
+    /** The request that must complete before more input is read, because it blocks or a later command depends on it. */
+    @Nullable
+    PendingRequest stalledOn;
+
+    @Nullable
+    Transaction transaction;
+
+    List<Request.Watched> watched = List.of();
+    final Set<Bytes> channels = new LinkedHashSet<>();
+    final Set<Bytes> patterns = new LinkedHashSet<>();
+
+    /** The last pending request that was not dispatched to the store's first group. */
+    @Nullable
+    PendingRequest lastOutsideFirstGroup;
+
+    private ByteStringBuilder output = new ByteStringBuilder();
+    private boolean isWriting;
+    private boolean isReadingPaused;
+    private long writingBytes;
+
+    /** The total size of the pending requests. */
+    long pendingBytes;
+
+    Client(long id, Channel connection, int maxRequestBytes, long nowMillis) {
+        this.id = id;
+        this.connection = connection;
+        this.address = text(connection.remoteAddress());
+        this.localAddress = text(connection.localAddress());
+        this.reader = new CommandReader(maxRequestBytes);
+        this.connectedAtMillis = nowMillis;
+        this.lastMillis = nowMillis;
+    }
+
+    private static String text(@Nullable SocketAddress address) {
+        return address instanceof InetSocketAddress known
+                ? known.getAddress().getHostAddress() + ":" + known.getPort()
+                : "?:0"; // Already disconnected.
+    }
+
+    /** Returns the slot of the watched keys. */
+    int watchedSlot() {
+        return watched.isEmpty() ? Slots.NONE : Slots.of(watched.get(0).key());
+    }
+
+    int subscriptions() {
+        return channels.size() + patterns.size();
+    }
+
+    /** Returns whether the client is in RESP2 subscriber mode, in which few commands are allowed. */
+    boolean isInSubscriberMode() {
+        return !isResp3 && subscriptions() > 0;
+    }
+
+    void reply(Reply reply) {
+        reply(new PendingRequest(this), reply);
+    }
+
+    /** Replies even if replies are turned off, as pub/sub requires. */
+    void replyAlways(Reply reply) {
+        PendingRequest request = new PendingRequest(this);
+        request.isSilent = false;
+        reply(request, reply);
+    }
+
+    private void reply(PendingRequest request, Reply reply) {
+        request.reply = ReplyWriter.write(reply, isResp3);
+        pending.add(request);
+    }
+
+    /** Sends a push message after the replies that are ready. */
+    void push(Reply message) {
+        flushReplies();
+        if (isResp3 || pending.isEmpty()) {
+            write(ReplyWriter.write(message, isResp3));
+        } else {
+            replyAlways(message); // In RESP2 it would otherwise be mistaken for a pending reply.
+        }
+    }
+
+    /** Sends the completed replies, in request order. */
+    void flush() {
+        flushReplies();
+        send();
+        boolean isOverLimit = pending.size() > MAX_PENDING || pendingBytes > MAX_PENDING_BYTES;
+        if (isOverLimit != isReadingPaused) {
+            isReadingPaused = isOverLimit;
+            connection.config().setAutoRead(!isOverLimit);
+        }
+        if (isClosing && pending.isEmpty() && !isWriting) {
+            connection.close();
+        }
+    }
+
+    private void flushReplies() {
+        while (!pending.isEmpty() && isComplete(pending.element())) {
+            PendingRequest request = pending.remove();
+            if (lastOutsideFirstGroup == request) {
+                lastOutsideFirstGroup = null;
+            }
+            pendingBytes -= request.bytes;
+            write(request.isSilent ? null : request.reply);
+        }
+    }
+
+    private static boolean isComplete(PendingRequest first) {
+        Runnable due = first.whenFirst;
+        if (due != null) {
+            first.whenFirst = null;
+            due.run();
+        }
+        return first.reply != null;
+    }
+
+    private void write(@Nullable Bytes bytes) {
+        if (bytes != null) {
+            output.putBytes(bytes.shared());
+        }
+    }
+
+    /** Returns the size of the output that has not yet been written to the socket. */
+    long unsentBytes() {
+        return output.length() + writingBytes;
+    }
+
+    /**
+     * Returns the size of the output queued behind the current write. A single reply, however large, does not count.
+     */
+    long queuedBytes() {
+        return isWriting ? output.length() : 0;
+    }
+
+    private void send() {
+        if (!isWriting && !output.isEmpty()) {
+            ByteString ready = output.result();
+            output = new ByteStringBuilder();
+            ChannelFuture written = connection.writeAndFlush(Unpooled.wrappedBuffer(ready.toArrayUnsafe()));
+            if (!written.isDone()) {
+                isWriting = true;
+                writingBytes = ready.length();
+                written.addListener(done -> {
+                    isWriting = false;
+                    writingBytes = 0;
+                    flush();
+                });
+            }
+        }
+    }
+}

@@ -1,0 +1,243 @@
+package org.uitto.samples.redis.server;
+
+import io.netty.channel.Channel;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.Raft;
+import org.uitto.RoleChanged;
+import org.uitto.log.NodeId;
+import org.uitto.samples.redis.commands.CommandTable;
+import org.uitto.samples.redis.protocol.Bytes;
+import org.uitto.samples.redis.protocol.ProtocolError;
+import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.types.PubSubBacklog;
+
+/**
+ * Serves all clients of one node on a single thread, as Redis does. This keeps interactions between clients, such as
+ * {@code CLIENT KILL} and pub/sub, simple, and lets their requests be batched. Other threads submit work with
+ * {@link #execute}.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // A closed connection is reported by a callback.
+final class RedisServer implements ConnectionAcceptor.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(RedisServer.class);
+
+    private final RedisSettings settings;
+    private final InetSocketAddress address;
+    private final ClusterView cluster;
+    private final Store store;
+    private final Router router;
+    private final ConnectionAcceptor connections;
+    private final ServerClock clock = new ServerClock();
+    private final PendingRequests requests = new PendingRequests(this);
+    private final CommandTable commands = CommandTable.ofKeyspace();
+    private final ChannelCommands channels = new ChannelCommands();
+    private final Map<Channel, Client> clients = new LinkedHashMap<>();
+    private final Statistics statistics = new Statistics();
+
+    RedisServer(ActorSystem<?> system, RedisSettings settings, InetSocketAddress address) {
+        String node = Raft.get(system).node().map(NodeId::value).orElseThrow();
+        this.settings = settings;
+        this.address = address;
+        this.cluster = settings.view(system.settings().config(), node, address);
+        this.store = new Store(system, this, settings, node);
+        this.connections = new ConnectionAcceptor(settings.tls());
+        LocalCommands local = new LocalCommands(commands);
+        this.router = new Router(this, local);
+        ConnectionCommands.addTo(local, this, settings);
+        TransactionCommands.addTo(local, this);
+        channels.addTo(local);
+        ServerCommands.addTo(local, this, clock, settings);
+    }
+
+    /**
+     * Starts this node's replicas, and completes when the server is listening. Requests wait until the store is
+     * {@linkplain Store#open open}.
+     */
+    CompletableFuture<?> start() {
+        store.start(clock);
+        return connections.listen(address, this);
+    }
+
+    /** Closes all connections and stops listening. */
+    void stop() {
+        connections.close();
+    }
+
+    /** Runs a task on the server's thread, after the input that has already arrived. */
+    void execute(Runnable task) {
+        try {
+            connections.thread().execute(task);
+        } catch (RejectedExecutionException e) {
+            // The server has stopped, so no client is affected.
+        }
+    }
+
+    /** Runs a task on the server's thread after a delay. */
+    Future<?> schedule(Duration delay, Runnable task) {
+        return connections.thread().schedule(() -> execute(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Handles an unexpected failure by closing only the affected client's connection. */
+    void onClientFailure(Client client, RuntimeException failure) {
+        LOG.error("Failed to serve the client at {}; closing its connection", client.address, failure);
+        close(client);
+    }
+
+    @Override
+    public void opened(Channel connection) {
+        Client client = new Client(
+                ++statistics.connections, connection, settings.maxRequestBytes(), System.currentTimeMillis());
+        client.needsAuth = !settings.password().isEmpty();
+        clients.put(connection, client);
+        if (clients.size() > settings.maxClients()) {
+            statistics.refusedConnections++;
+            client.reply(new Reply.Error("ERR max number of clients reached"));
+            client.isClosing = true;
+            client.flush();
+        }
+    }
+
+    @Override
+    public void received(Channel connection, byte[] bytes) {
+        Client client = clients.get(connection);
+        if (client != null && !client.isClosing) {
+            client.reader.add(bytes);
+            read(client);
+        }
+    }
+
+    /** Processes a client's buffered commands until one must complete before the next. */
+    private void read(Client client) {
+        try {
+            while (client.stalledOn == null && !client.isClosing && client.queuedBytes() <= settings.maxOutputBytes()) {
+                List<Bytes> arguments = client.reader.next(client.needsAuth);
+                if (arguments == null) {
+                    break;
+                }
+                client.lastMillis = System.currentTimeMillis();
+                statistics.count(client.lastMillis);
+                router.route(client, arguments);
+            }
+            if (client.reader.pendingBytes() > settings.maxRequestBytes() * 4L) {
+                close(client); // The client keeps sending while it is blocked.
+            }
+        } catch (ProtocolError e) {
+            client.reply(new Reply.Error(String.valueOf(e.getMessage())));
+            client.isClosing = true;
+        } catch (RuntimeException e) {
+            onClientFailure(client, e);
+        }
+        client.flush();
+        closeIfOutputFull(client);
+    }
+
+    private void closeIfOutputFull(Client client) {
+        if (client.queuedBytes() > settings.maxOutputBytes()) {
+            close(client);
+        }
+    }
+
+    /** Flushes a client's replies, and resumes reading if it was stalled. */
+    void resume(Client client) {
+        if (client.stalledOn == null && client.reader.pendingBytes() > 0) {
+            read(client);
+        } else {
+            client.flush();
+        }
+        closeIfOutputFull(client);
+    }
+
+    /** Delivers published messages to their subscribers. */
+    void deliver(List<PubSubBacklog.Message> messages) {
+        Set<Client> receivers = new LinkedHashSet<>();
+        messages.forEach(message -> receivers.addAll(channels.deliver(message)));
+        receivers.forEach(this::resume);
+    }
+
+    void onRoleChanged(RoleChanged changed) {
+        for (int group = 0; group < store.slots().groups(); group++) {
+            if (changed.group().value().equals(Slots.nameOf(group))) {
+                cluster.of(group).onLeader(changed.term(), changed.leader().map(NodeId::value));
+                requests.redirectDisplaced();
+            }
+        }
+    }
+
+    @Override
+    public void inputClosed(Channel connection) {
+        Client client = clients.get(connection);
+        if (client != null && requests.isBlocked(client)) {
+            close(client);
+        } else if (client != null) {
+            client.isClosing = true;
+            client.flush();
+        }
+    }
+
+    @Override
+    public void closed(Channel connection) {
+        removeClient(clients.get(connection));
+    }
+
+    void close(Client client) {
+        client.connection.close();
+        removeClient(client);
+    }
+
+    private void removeClient(@Nullable Client client) {
+        if (client != null && clients.remove(client.connection) != null) {
+            client.isClosing = true;
+            client.isClosed = true;
+            channels.unsubscribeAll(client);
+            if (client.stalledOn != null) {
+                requests.cancel(client.stalledOn);
+            }
+        }
+    }
+
+    CommandTable commands() {
+        return commands;
+    }
+
+    Collection<Client> clients() {
+        return clients.values();
+    }
+
+    ChannelCommands channels() {
+        return channels;
+    }
+
+    PendingRequests requests() {
+        return requests;
+    }
+
+    Router router() {
+        return router;
+    }
+
+    ClusterView cluster() {
+        return cluster;
+    }
+
+    Statistics statistics() {
+        return statistics;
+    }
+
+    Store store() {
+        return store;
+    }
+}

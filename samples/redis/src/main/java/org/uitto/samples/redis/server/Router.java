@@ -1,0 +1,172 @@
+package org.uitto.samples.redis.server;
+
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.uitto.samples.redis.commands.Command;
+import org.uitto.samples.redis.commands.CommandTable;
+import org.uitto.samples.redis.commands.InternalCommands;
+import org.uitto.samples.redis.protocol.Bytes;
+import org.uitto.samples.redis.protocol.RedisError;
+import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.protocol.ReplyWriter;
+import org.uitto.samples.redis.replica.Request;
+
+/**
+ * Routes each command: rejects it, queues it in a transaction, runs it locally, redirects it, or sends it to the store.
+ */
+final class Router {
+    private static final Reply NO_AUTH_ERROR = new Reply.Error("NOAUTH Authentication required.");
+    private static final Reply QUEUED = new Reply.Simple("QUEUED");
+
+    private final CommandTable commands;
+    private final LocalCommands local;
+    private final ClusterView cluster;
+    private final ChannelCommands channels;
+    private final PendingRequests requests;
+    private final CallCounts calls;
+    private final Store store;
+    private final ScatterGather scatterGather;
+
+    Router(RedisServer server, LocalCommands local) {
+        this.commands = server.commands();
+        this.local = local;
+        this.cluster = server.cluster();
+        this.channels = server.channels();
+        this.requests = server.requests();
+        this.calls = server.statistics().calls;
+        this.store = server.store();
+        this.scatterGather = new ScatterGather(store.slots(), cluster, requests);
+    }
+
+    void route(Client client, List<Bytes> arguments) {
+        if (arguments.get(0).is("POST") || arguments.get(0).is("HOST:")) {
+            client.isClosing = true; // An HTTP request, possibly a cross-protocol attack from a web page.
+            return;
+        }
+        Command running = null;
+        client.skippedReplies = Math.max(0, client.skippedReplies - 1);
+        try {
+            Command command = commands.of(arguments);
+            if (command.name().startsWith(InternalCommands.PREFIX)) {
+                throw new RedisError("ERR unknown command '" + command.name() + "'");
+            }
+            client.lastCommand = command.name();
+            if (client.needsAuth && !command.has(Command.Flag.NO_AUTH)) {
+                client.reply(NO_AUTH_ERROR);
+                return;
+            }
+            ConnectionCommands.checkIsAllowed(client, command);
+            if (client.transaction != null && command.has(Command.Flag.NO_MULTI)) {
+                throw new RedisError("ERR Command not allowed inside a transaction");
+            }
+            int slot = cluster.isCluster() ? store.slots().of(command, arguments) : Slots.NONE;
+            boolean allowsReplica = client.isReadOnly && command.has(Command.Flag.READONLY);
+            Optional<Reply> moved = allowsReplica ? Optional.empty() : cluster.moved(slot);
+            if (moved.isPresent()) {
+                abortTransaction(client);
+                client.reply(moved.get());
+            } else if (client.transaction != null && !ConnectionCommands.isNeverQueued(command)) {
+                queue(client.transaction, command, arguments, slot);
+                client.reply(QUEUED);
+            } else {
+                running = command;
+                run(client, command, arguments, store.slots().groupOf(slot));
+            }
+        } catch (RedisError refusal) {
+            client.reply(refusal.reply());
+            if (running == null) {
+                abortTransaction(client);
+                calls.rejected(commands.find(arguments.get(0)), refusal);
+            } else {
+                calls.executed(running.name(), ReplyWriter.write(refusal.reply(), false));
+            }
+        } catch (RuntimeException failure) { // A failure must affect only this client.
+            abortTransaction(client);
+            client.reply(new Reply.Error("ERR internal error: " + failure));
+        }
+    }
+
+    private static void abortTransaction(Client client) {
+        if (client.transaction != null) {
+            client.transaction.abort();
+        }
+    }
+
+    private void queue(Client.Transaction transaction, Command command, List<Bytes> arguments, int slot) {
+        if (command.has(Command.Flag.DENYOOM) && store.bytes() > store.maxBytes()) {
+            throw RedisError.outOfMemory();
+        } else if (scatterGather.handles(command)) {
+            throw new RedisError("ERR Command not allowed inside a transaction: it spans several groups");
+        }
+        transaction.slot = store.slots().common(transaction.slot, slot);
+        transaction.add(arguments);
+    }
+
+    private void run(Client client, Command command, List<Bytes> arguments, int group) {
+        List<Bytes> stored = forStore(client, command, arguments);
+        LocalCommands.Body body = local.find(command);
+        if (stored == null && body != null) {
+            Reply reply = body.run(client, arguments);
+            calls.executed(command.name(), Bytes.EMPTY);
+            if (reply != null && ChannelCommands.isSubscribing(command)) {
+                client.replyAlways(reply);
+            } else if (reply != null) {
+                client.reply(reply);
+            }
+        } else if (stored != null && scatterGather.handles(command)) {
+            scatterGather.execute(client, command, stored);
+            calls.executed(command.name(), Bytes.EMPTY);
+        } else if (stored != null && command.name().equals(InternalCommands.PUBLISH)) {
+            requests.sendInOrder(client, stored).command =
+                    command.name(); // In order, so that subscribers can see the client's earlier writes.
+        } else if (stored != null) {
+            boolean isBlocking = command.has(Command.Flag.BLOCKING)
+                    && (!command.name().startsWith("xread")
+                            || arguments.stream().anyMatch(word -> word.is("BLOCK")));
+            boolean isReading = command.has(Command.Flag.READONLY) && !isBlocking;
+            PendingRequest pending =
+                    requests.send(client, group, Request.Kind.COMMAND, List.of(stored), List.of(), isReading);
+            pending.command = command.name();
+            if (isBlocking) {
+                client.stalledOn = pending;
+            }
+        }
+    }
+
+    /** Returns the command that the store must run; null for a local command. */
+    private @Nullable List<Bytes> forStore(Client client, Command command, List<Bytes> arguments) {
+        if (command.name().equals(InternalCommands.PUBLISH)) {
+            return InternalCommands.publish(arguments, channels.receivers(arguments.get(1)));
+        } else if (command.name().equals(InternalCommands.CONFIG_SET)) {
+            List<Bytes> replicated = InternalCommands.config(arguments, true);
+            List<Bytes> rest = replicated == null ? null : InternalCommands.config(arguments, false);
+            LocalCommands.Body body = local.find(command);
+            if (rest != null && body != null) {
+                body.run(client, rest); // If the local part is rejected, the whole command is.
+            }
+            return replicated;
+        }
+        return local.find(command) == null ? arguments : null;
+    }
+
+    /**
+     * Returns the command that the store must run inside a transaction; for a local command, one that returns its
+     * precomputed reply.
+     */
+    List<Bytes> inTransaction(Client client, List<Bytes> arguments) {
+        Command command = commands.of(arguments);
+        List<Bytes> stored = forStore(client, command, arguments);
+        LocalCommands.Body body = local.find(command);
+        if (stored != null || body == null) {
+            return stored == null ? arguments : stored;
+        }
+        Reply reply;
+        try {
+            reply = body.run(client, arguments);
+        } catch (RedisError refusal) {
+            reply = refusal.reply();
+        }
+        return InternalCommands.fixedReply(ReplyWriter.write(reply == null ? Reply.NULL : reply, client.isResp3));
+    }
+}

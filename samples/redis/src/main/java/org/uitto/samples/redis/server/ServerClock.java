@@ -1,0 +1,39 @@
+package org.uitto.samples.redis.server;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
+
+/**
+ * The wall clock, in milliseconds, that a leader uses for the keyspace. It is monotonic, and slews toward the system
+ * clock instead of jumping. So a lock neither expires early because the system clock was set, nor lingers because an
+ * earlier leader's clock was ahead. Thread-safe.
+ */
+final class ServerClock implements LongUnaryOperator {
+    private final long startNanos = System.nanoTime();
+    private long lastNanos = startNanos;
+    private long nowNanos = machineNanos();
+
+    private static long machineNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
+    }
+
+    /** Returns the time, which is at least {@code minMillis}, the time of an earlier leader. */
+    @Override
+    public synchronized long applyAsLong(long minMillis) {
+        long nanos = System.nanoTime();
+        long passed = nanos - lastNanos;
+        long behind = machineNanos() - nowNanos - passed;
+        nowNanos += passed + Math.max(-passed / 2, Math.min(passed / 10, behind));
+        nowNanos = Math.max(nowNanos, TimeUnit.MILLISECONDS.toNanos(minMillis));
+        lastNanos = nanos;
+        return TimeUnit.NANOSECONDS.toMillis(nowNanos);
+    }
+
+    long nowMillis() {
+        return applyAsLong(0);
+    }
+
+    long upMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+    }
+}

@@ -1,0 +1,115 @@
+package org.uitto.samples.redis.server;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.uitto.samples.redis.commands.Command;
+import org.uitto.samples.redis.protocol.Bytes;
+import org.uitto.samples.redis.protocol.EncodedReplies;
+import org.uitto.samples.redis.protocol.RedisError;
+import org.uitto.samples.redis.protocol.Reply;
+import org.uitto.samples.redis.replica.Request;
+
+/**
+ * {@code MULTI} and related commands. A transaction is queued on this node until {@code EXEC}, then sent to the store
+ * as one request, with the versions of its watched keys.
+ */
+final class TransactionCommands {
+    private final RedisServer server;
+
+    private TransactionCommands(RedisServer server) {
+        this.server = server;
+    }
+
+    static void addTo(LocalCommands all, RedisServer server) {
+        TransactionCommands transactions = new TransactionCommands(server);
+        all.add("multi", 1, "noscript loading stale fast", transactions::begin);
+        all.add("exec", 1, "noscript loading stale", transactions::execute);
+        all.add("discard", 1, "noscript loading stale fast", (client, arguments) -> {
+            if (client.transaction == null) {
+                throw new RedisError("ERR DISCARD without MULTI");
+            }
+            reset(client);
+            return Reply.OK;
+        });
+        all.add("watch", -2, "noscript loading stale fast", true, transactions::watch);
+        all.add("unwatch", 1, "noscript loading stale fast", (client, arguments) -> {
+            client.watched = List.of();
+            return Reply.OK;
+        });
+    }
+
+    static void reset(Client client) {
+        client.transaction = null;
+        client.watched = List.of();
+    }
+
+    private Reply begin(Client client, List<Bytes> arguments) {
+        if (client.transaction != null) {
+            throw new RedisError("ERR MULTI calls can not be nested");
+        }
+        client.transaction = new Client.Transaction(client.watchedSlot());
+        return Reply.OK;
+    }
+
+    private @Nullable Reply execute(Client client, List<Bytes> arguments) {
+        Client.Transaction transaction = client.transaction;
+        List<Request.Watched> watched = client.watched;
+        if (transaction == null) {
+            throw new RedisError("ERR EXEC without MULTI");
+        }
+        reset(client);
+        if (transaction.isAborted()) {
+            throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
+        }
+        if (transaction.isTooLarge()) {
+            throw new RedisError("EXECABORT Transaction discarded because it has more than "
+                    + Client.Transaction.MAX_BYTES + " bytes.");
+        }
+        List<List<Bytes>> commands = new ArrayList<>();
+        boolean isReading = true;
+        for (List<Bytes> each : transaction.commands) {
+            Command command = server.commands().of(each);
+            commands.add(server.router().inTransaction(client, each));
+            isReading &= command.has(Command.Flag.READONLY);
+            server.statistics().calls.executed(command.name(), Bytes.EMPTY);
+        }
+        int group = server.store().slots().groupOf(transaction.slot);
+        server.requests().send(client, group, Request.Kind.TRANSACTION, commands, watched, isReading);
+        return null;
+    }
+
+    private @Nullable Reply watch(Client client, List<Bytes> arguments) {
+        if (client.transaction != null) {
+            throw new RedisError("ERR WATCH inside MULTI is not allowed");
+        }
+        List<Bytes> keys = arguments.subList(1, arguments.size());
+        Slots slots = server.store().slots();
+        int group = slots.groupOf(slots.common(client.watchedSlot(), Slots.of(keys.get(0))));
+        // EXEC needs the result, so reading stalls until it arrives.
+        client.stalledOn = server.requests().send(client, group, Request.Kind.WATCH, List.of(keys), List.of(), true);
+        return null;
+    }
+
+    /** Records the versions of the watched keys, and returns the client's reply. */
+    static Reply watched(Client client, Request request, Bytes versions) {
+        if (EncodedReplies.isError(versions)) {
+            return new Reply.Encoded(versions); // The store rejected the request.
+        }
+        List<Request.Watched> all = new ArrayList<>(client.watched);
+        Set<Bytes> known = new HashSet<>();
+        all.forEach(each -> known.add(each.key()));
+        ByteBuffer numbers = ByteBuffer.wrap(versions.shared());
+        for (Bytes key : request.commands().get(0)) {
+            long version = numbers.getLong();
+            if (known.add(key)) {
+                all.add(new Request.Watched(key, version));
+            }
+        }
+        client.watched = List.copyOf(all);
+        return Reply.OK;
+    }
+}

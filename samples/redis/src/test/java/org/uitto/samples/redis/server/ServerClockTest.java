@@ -1,0 +1,20 @@
+package org.uitto.samples.redis.server;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+class ServerClockTest {
+    @Test
+    void goesOnFromTheTimeOfAnEarlierLeader() {
+        ServerClock clock = new ServerClock();
+        long ahead = clock.nowMillis() + 3_600_000;
+
+        long taken = clock.applyAsLong(ahead);
+        while (clock.nowMillis() < taken + 2) { // It does not stand still until the machine's clock is there.
+            Thread.onSpinWait();
+        }
+
+        assertTrue(clock.nowMillis() < ahead + 60_000);
+    }
+}

@@ -1,0 +1,149 @@
+package org.uitto.samples.redis.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.uitto.samples.redis.EmbeddedRedis;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.util.SafeEncoder;
+
+/** What clients and dashboards ask of the node itself. */
+@Timeout(120)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init") // Set before the first test.
+class ServerCommandsTest {
+    private static final int PATIENCE_MILLIS = 60_000;
+
+    private EmbeddedRedis redis;
+    private Jedis client;
+
+    @BeforeAll
+    void start(@TempDir Path data) {
+        redis = EmbeddedRedis.start(data);
+        client = new Jedis(redis.uri(), PATIENCE_MILLIS);
+    }
+
+    @AfterAll
+    void stop() {
+        client.close();
+        redis.close();
+    }
+
+    /** The answer as Jedis decodes it; a refusal as its text. */
+    private Object ask(String command) {
+        List<String> words = Arrays.asList(command.split(" "));
+        try {
+            return SafeEncoder.encodeObject(client.sendCommand(
+                    () -> SafeEncoder.encode(words.get(0)),
+                    words.stream().skip(1).toArray(String[]::new)));
+        } catch (JedisDataException refused) {
+            return String.valueOf(refused.getMessage());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "CLIENT KILL, ERR wrong number of arguments for 'client|kill' command",
+        "CLIENT KILL ID 10 more, ERR syntax error",
+        "CLIENT KILL ID 0, ERR client-id should be greater than 0",
+        "CLIENT KILL USER nobody, ERR No such user 'nobody'",
+        "CLIENT KILL SKIPME perhaps, ERR syntax error",
+        "CLIENT LIST ID x, ERR client-id should be greater than 0",
+        "CLIENT NONE, ERR unknown subcommand 'NONE'. Try CLIENT HELP.",
+        "CONFIG SET maxmemory, ERR wrong number of arguments for 'config|set' command",
+        "CONFIG SET maxmemory 1gb maxmemory 2gb, ERR CONFIG SET failed (possibly related to argument 'maxmemory') - duplicate parameter",
+        "CONFIG SET maxmemory-policy allkeys-lru, ERR CONFIG SET failed (possibly related to argument 'maxmemory-policy') - can't set immutable config",
+        "COMMAND LIST FILTERBY, ERR syntax error",
+        "COMMAND DOCS, ERR unknown subcommand 'DOCS'. Try COMMAND HELP.",
+        "CLUSTER SLOTS, ERR This instance has cluster support disabled"
+    })
+    void refusesInRedisWords(String command, String expected) {
+        assertEquals(expected, ask(command));
+    }
+
+    @Test
+    void takesForASettingWhatItIsAnyway() {
+        assertEquals("OK", ask("CONFIG SET maxmemory-policy noeviction"));
+        assertEquals(List.of("maxmemory-policy", "noeviction"), ask("CONFIG GET maxmemory-policy"));
+    }
+
+    @Test
+    void namesWhatACommandCanDo() {
+        assertTrue(ask("CLIENT HELP").toString().contains("UNBLOCK"));
+        assertTrue(ask("OBJECT HELP").toString().contains("ENCODING"));
+        assertEquals(List.of("config|resetstat", "config|set"), ask("COMMAND LIST FILTERBY PATTERN config|*set*"));
+        assertEquals(List.of("key"), ask("COMMAND GETKEYS XGROUP CREATE key group $"));
+    }
+
+    @Test
+    void describesClientsAsRedisDoes() {
+        Object id = ask("CLIENT ID");
+        String fields =
+                "id=" + id + " addr=\\S+ laddr=\\S+ fd=\\d+ name= age=\\d+ idle=\\d+ flags=N db=0 sub=0 psub=0 ssub=0"
+                        + " multi=-1 qbuf=\\d+ qbuf-free=\\d+ argv-mem=\\d+ multi-mem=0 rbs=\\d+ rbp=\\d+ obl=0 oll=0 omem=\\d+"
+                        + " tot-mem=\\d+ events=r cmd=client\\|list user=default redir=-1 resp=\\d lib-name=.*\n";
+        try (Jedis other = new Jedis(redis.uri(), PATIENCE_MILLIS)) {
+            other.ping();
+
+            String list = ask("CLIENT LIST ID " + id).toString();
+
+            assertTrue(list.matches(fields), list);
+            assertEquals(2, ask("CLIENT LIST TYPE normal").toString().lines().count());
+        }
+    }
+
+    @Test
+    void tellsDashboardsWhatTheyLookFor() {
+        String usual = client.info();
+
+        for (String name : List.of(
+                "tcp_port:" + redis.uri().getPort(),
+                "used_memory_human:",
+                "instantaneous_ops_per_sec:",
+                "rdb_last_bgsave_status:ok",
+                "used_cpu_user:",
+                "connected_slaves:0")) {
+            assertTrue(usual.contains("\r\n" + name), () -> name + " is missing in " + usual);
+        }
+        assertFalse(usual.contains("cmdstat_"), usual);
+        assertTrue(client.info("all").contains("\r\ncmdstat_info:calls="));
+        assertTrue(client.info("cpu").startsWith("# CPU\r\nused_cpu_sys:"));
+        assertEquals("", client.info("sentinel"));
+    }
+
+    @Test
+    void countsWhatWasCalled() {
+        ask("CONFIG RESETSTAT");
+
+        ask("MULTI");
+        ask("SET a 1");
+        ask("EXEC");
+        ask("CLIENT KILL ID 0");
+        ask("SET a");
+
+        String calls = client.info("commandstats").replace("usec=0,usec_per_call=0.00,", "");
+        assertTrue(calls.contains("cmdstat_exec:calls=1,rejected_calls=0,failed_calls=0"), calls);
+        assertTrue(calls.contains("cmdstat_set:calls=1,rejected_calls=1,failed_calls=0"), calls);
+        assertTrue(calls.contains("cmdstat_client|kill:calls=1,rejected_calls=0,failed_calls=1"), calls);
+        assertTrue(client.info("errorstats").contains("errorstat_ERR:count=2"));
+    }
+
+    @Test
+    void hasSavedWhateverItHasAnswered() {
+        assertEquals("Background saving started", ask("BGSAVE"));
+        assertTrue((long) ask("LASTSAVE") > 1_700_000_000);
+    }
+}

@@ -1,0 +1,38 @@
+package org.uitto.samples.redis.types;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Arrays;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.uitto.samples.redis.commands.CommandTable;
+import org.uitto.samples.redis.commands.ExecutionContext;
+import org.uitto.samples.redis.protocol.Bytes;
+
+class KeyspaceTest {
+    private static final int COUNT = 1000;
+
+    /** @param taken how many bytes of memory the objects have that each command adds */
+    @ParameterizedTest
+    @CsvSource({
+        "SET %d 1, 184",
+        "SET %d 1 PX 1000, 240",
+        "RPUSH k %d, 88",
+        "SADD k %d, 80",
+        "HSET k %d 1, 152",
+        "ZADD k 1 %d, 152",
+        "XADD k * %d 1, 204"
+    })
+    void countsAtLeastAQuarterOfTheMemoryThatSmallThingsTake(String command, long taken) {
+        ExecutionContext turn = new ExecutionContext(CommandTable.ofKeyspace(), Keyspace.EMPTY, 1, 1);
+        for (int i = 0; i < COUNT; i++) {
+            turn.run(Arrays.stream(command.formatted(i).split(" "))
+                    .map(Bytes::of)
+                    .toList());
+        }
+
+        long counted = turn.state().bytes() / COUNT;
+
+        assertTrue(counted * 4 >= taken, () -> counted + " for " + taken);
+    }
+}

@@ -231,7 +231,7 @@ class MainTest {
         CommandRun run = CommandRun.of("counter", "add", "1", "--config", file.toString(), "--timeout", "0.5");
 
         assertEquals(4, run.exitCode(), run.err());
-        assertTrue(run.err().contains("It had no effect and can be tried again."), run.err());
+        assertTrue(run.err().contains("It had no effect and can be retried."), run.err());
     }
 
     /** The settings of a client whose one node accepts connections and says nothing. */

@@ -104,7 +104,7 @@ class OperateTest {
         Said refused = uitto(SCRIPT, jar, "status", "--config", "no such file.conf");
 
         assertEquals(0, help.exitCode(), help::text);
-        assertTrue(help.text().contains("that of your application"), help::text);
+        assertTrue(help.text().contains("your application's"), help::text);
         assertEquals(3, refused.exitCode(), refused::text);
         assertTrue(refused.text().contains("no such file.conf"), refused::text);
     }

@@ -86,7 +86,7 @@ class UsersTextTest {
             assertEquals(VALUE + "\n", kv(cluster, "get", KEY).out(), "as it is, for another program");
             assertEquals(KEY + "\n", kv(cluster, "list").out());
             assertEquals(
-                    "The value of " + SHOWN_KEY + " is not \\t; it was left alone.",
+                    "The value of " + SHOWN_KEY + " is not \\t; it was not changed.",
                     kv(cluster, "cas", KEY, "\t", "x").err().strip());
             assertEquals(
                     "There is no key " + SHOWN_VALUE + ".",

@@ -72,7 +72,7 @@ class BankTest {
             books.counted(List.of(1L));
 
             browser.await(
-                    "document.getElementById('story').textContent.includes('came to 1, and 200000 were paid in')");
+                    "document.getElementById('story').textContent.includes('found a total of 1, but 200000 were deposited')");
             assertEquals(List.of(), browser.errors());
         }
     }

@@ -191,7 +191,7 @@ class ChatServerTest {
                     JsonNode goodbye = hostile.await("goodbye");
                     assertEquals("too-large", goodbye.path("code").asText());
                     assertEquals(
-                            "A message is text of at most 16384 bytes.",
+                            "A message must be text of at most 16384 bytes.",
                             goodbye.path("reason").asText());
                     other.await("posted");
                 }
@@ -221,7 +221,7 @@ class ChatServerTest {
             JsonNode goodbye = hostile.await("goodbye");
             assertEquals("flood", goodbye.path("code").asText());
             assertEquals(
-                    "Too many messages, too fast: at most 5 a second.",
+                    "Too many messages: the limit is 5 per second.",
                     goodbye.path("reason").asText());
             assertTrue(
                     Heap.usedBytes() - before < 100_000_000,

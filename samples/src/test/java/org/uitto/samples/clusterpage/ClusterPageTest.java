@@ -215,7 +215,7 @@ class ClusterPageTest {
                 }
                 answer = answerToNoOnlooker();
             }
-            assertEquals("This node has 100 onlookers already. Close a page, or try later.", answer);
+            assertEquals("This node has reached its limit of 100 browsers. Close a page, or retry later.", answer);
 
             while (!onlookerIsLetIn()) { // Until those who read nothing are given up.
                 assertEquals(++value, add(node, counter));
@@ -284,7 +284,7 @@ class ClusterPageTest {
         assertEquals(409, act("no json", token, address.url()).statusCode());
         HttpResponse<String> done = act(snapshot, token, address.url());
         assertEquals(200, done.statusCode(), done.body());
-        assertTrue(done.body().startsWith("{\"outcome\":\"a was to take a snapshot: "), done.body());
+        assertTrue(done.body().startsWith("{\"outcome\":\"Snapshot on a: "), done.body());
     }
 
     private static HttpResponse<String> act(String request, String token, String origin)

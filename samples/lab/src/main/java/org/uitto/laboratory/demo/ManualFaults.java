@@ -111,7 +111,7 @@ final class ManualFaults implements PageActions {
                                         .toList()),
                 new PageAction(
                         "mend",
-                        "Mend",
+                        "Restore",
                         "Restores the link between these two nodes.",
                         closed ? List.of() : List.copyOf(cut)));
     }

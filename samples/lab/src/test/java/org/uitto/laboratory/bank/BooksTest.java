@@ -17,7 +17,7 @@ class BooksTest {
         books.counted(List.of(900L, 1_100L));
 
         assertFalse(books.isOk());
-        assertTrue(books.verdict().contains("count 1 came to 1900, and 2000 were paid in"), books::verdict);
+        assertTrue(books.verdict().contains("audit 1 found a total of 1900, but 2000 were deposited"), books::verdict);
     }
 
     @Test

@@ -65,7 +65,7 @@ class TallyTest {
         tally.onReply(0, new Counter.Value(1));
 
         assertEquals(
-                List.of("there are more additions than can be"),
+                List.of("the counter exceeds the number of possible additions"),
                 Verdict.of(tally, 2, true).violations());
     }
 
@@ -75,8 +75,7 @@ class TallyTest {
         tally.onReply(0, new Counter.Value(1));
 
         assertEquals(
-                List.of("two additions were answered with 1"),
-                Verdict.of(tally, 2, true).violations());
+                List.of("two additions returned 1"), Verdict.of(tally, 2, true).violations());
     }
 
     @Test

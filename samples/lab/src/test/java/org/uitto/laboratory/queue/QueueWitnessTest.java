@@ -36,8 +36,7 @@ class QueueWitnessTest {
 
         ledger.redelivered(ONE, System.nanoTime() + 1);
 
-        assertEquals(
-                List.of("entry 1-0 was given again after its acknowledgement was answered"), ledger.violations(true));
+        assertEquals(List.of("entry 1-0 was redelivered after its XACK had succeeded"), ledger.violations(true));
     }
 
     @Test
@@ -51,9 +50,9 @@ class QueueWitnessTest {
 
         assertEquals(
                 List.of(
-                        "entry 1-0 was added after 1-1 and is before it",
-                        "entry 1-0 was given after 1-1 and is before it",
-                        "entry 1-0 was given to a second worker as a new one",
+                        "entry 1-0 was added after 1-1 but does not have a higher id",
+                        "entry 1-0 was delivered after 1-1 but does not have a higher id",
+                        "entry 1-0 was delivered as new to a second worker",
                         "entry 1-0 was acknowledged to its producer and is lost"),
                 ledger.violations(true));
     }

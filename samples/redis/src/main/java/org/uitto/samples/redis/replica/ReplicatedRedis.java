@@ -248,9 +248,8 @@ final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, Com
             if (isLocal
                     && request.kind() == Request.Kind.COMMAND
                     && (uncommitted.contains(request.number()) || unblocked.contains(request.number()))) {
-                return RequestResult
-                        .OUT_OF_BAND; // It comes again, since its first answer was late; what it has waited for was
-                // sent.
+                // A retry after a slow reply; the result is delivered separately.
+                return RequestResult.OUT_OF_BAND;
             }
             Reply reply = switch (request.kind()) {
                 case COMMAND -> run(request.commands().get(0));

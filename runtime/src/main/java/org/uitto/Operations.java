@@ -234,7 +234,7 @@ public final class Operations {
      */
     @InternalApi
     public Runnable follow(CommandTracer tracer) {
-        return CommandTracing.begin(system, tracer);
+        return CommandTracing.install(system, tracer);
     }
 
     /**

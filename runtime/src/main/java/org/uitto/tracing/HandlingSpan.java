@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.uitto.log.LogPosition;
+import org.uitto.replicated.internal.tracing.CommandTracer.CommandLocation;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
-import org.uitto.replicated.internal.tracing.CommandTracer.Place;
 
 /**
  * The leader's span, from the start of handling a command to its reply. The child spans of the phases are created
@@ -19,7 +19,7 @@ final class HandlingSpan implements Handling {
     private static final long NO_INDEX = 0;
 
     private final Span span;
-    private final Place place;
+    private final CommandLocation place;
     private final Tracer tracer;
     private final LogProgressObserver times;
     private final Consumer<TracedEntry> onCommitted;
@@ -32,7 +32,12 @@ final class HandlingSpan implements Handling {
 
     private long index = NO_INDEX;
 
-    HandlingSpan(Span span, Place place, Tracer tracer, LogProgressObserver times, Consumer<TracedEntry> onCommitted) {
+    HandlingSpan(
+            Span span,
+            CommandLocation place,
+            Tracer tracer,
+            LogProgressObserver times,
+            Consumer<TracedEntry> onCommitted) {
         this.span = span;
         this.place = place;
         this.tracer = tracer;

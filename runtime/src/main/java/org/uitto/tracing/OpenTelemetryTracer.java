@@ -40,7 +40,7 @@ final class OpenTelemetryTracer implements CommandTracer {
     }
 
     @Override
-    public Handling handled(Place place, byte[] context) {
+    public Handling handled(CommandLocation place, byte[] context) {
         Span span = tracer.spanBuilder("uitto.handle")
                 .setParent(TraceContextCarrier.read(new String(context, StandardCharsets.UTF_8)))
                 .setSpanKind(SpanKind.SERVER)

@@ -5,38 +5,38 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * How much all replicas of one node may do to compare their states: a small part of one processor, whatever their number and
- * their size. Thread-safe.
+ * Limits the CPU time that all replicas of one node spend on comparing their states to a small share of one core,
+ * regardless of their number and size. Thread-safe.
  */
 public final class ComparisonBudget {
-    private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(1);
+    private static final Duration MAX_IDLE_DELAY = Duration.ofMillis(500);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
-    /** The part of a processor that goes into comparisons is one of so many. */
+    /** Comparisons may use 1/SHARE of one core. */
     private static final int SHARE = 50;
 
-    /** What a comparison takes beside the checksum: an entry in the log, and some messages. */
+    /** The cost of a comparison besides the checksum: a log entry and some messages. */
     private static final long ENTRY_NANOS = Duration.ofMillis(1).toNanos();
 
-    /** For nodes that compare nothing. */
+    /** The budget of a node that never compares states. */
     public static final ComparisonBudget NONE = new ComparisonBudget(Duration.ZERO, Duration.ZERO, () -> 0);
 
     private final Duration interval;
-    private final Duration pause;
+    private final Duration idleDelay;
     private final LongSupplier clock;
     private long freeAtNanos;
 
     /**
-     * All of it is there.
+     * Creates an unused budget.
      *
-     * @param interval how long a group that is always busy goes on before its states are compared; zero for never
-     * @param quiesceAfter after how long in which nothing has happened a group comes to rest; never if zero
+     * @param interval the time between comparisons in a continuously busy group; zero for never
+     * @param quiesceAfter the idle time after which a group becomes quiescent; zero for never
      * @param clock monotonic nanoseconds
      */
     public ComparisonBudget(Duration interval, Duration quiesceAfter, LongSupplier clock) {
         this.interval = interval;
         Duration half = quiesceAfter.dividedBy(2);
-        this.pause = half.isZero() || half.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : half;
+        this.idleDelay = half.isZero() || half.compareTo(MAX_IDLE_DELAY) > 0 ? MAX_IDLE_DELAY : half;
         this.clock = clock;
         this.freeAtNanos = clock.getAsLong();
     }
@@ -49,9 +49,12 @@ public final class ComparisonBudget {
         return interval;
     }
 
-    /** When nothing was written for so long it is a good moment to compare: before the group comes to rest, and with all there is. */
-    Duration pause() {
-        return pause;
+    /**
+     * Returns the idle time after which states are compared: late enough to cover a whole burst of writes, but before
+     * the group becomes quiescent.
+     */
+    Duration idleDelay() {
+        return idleDelay;
     }
 
     long nowNanos() {
@@ -59,14 +62,14 @@ public final class ComparisonBudget {
     }
 
     /**
-     * Books a comparison.
+     * Reserves budget for a comparison.
      *
-     * @return how long to wait for its turn; empty if too many wait, and nothing is booked
+     * @return the delay until it may start; empty if too many are waiting, in which case nothing is reserved
      */
-    synchronized Optional<Duration> book() {
+    synchronized Optional<Duration> reserve() {
         long now = clock.getAsLong();
         long waitNanos = Math.max(0, freeAtNanos - now);
-        if (waitNanos > LONGEST_WAIT.toNanos()) {
+        if (waitNanos > MAX_WAIT.toNanos()) {
             return Optional.empty();
         }
         freeAtNanos = now + waitNanos;
@@ -74,7 +77,7 @@ public final class ComparisonBudget {
         return Optional.of(Duration.ofNanos(waitNanos));
     }
 
-    /** Something took a processor for so long. */
+    /** Charges CPU time to the budget. */
     synchronized void spend(long nanos) {
         freeAtNanos += SHARE * nanos;
     }

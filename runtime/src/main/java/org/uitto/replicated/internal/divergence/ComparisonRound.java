@@ -9,23 +9,23 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.uitto.log.Configuration;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Judged;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.ChecksumReport;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.ComparisonResult;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.Participant;
 import org.uitto.replicated.internal.protocol.ComparisonMessage.StateChecksum;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.StateIs;
 import org.uitto.replicated.internal.protocol.ComparisonMessage.Verdict;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Whereabouts;
 
 /**
- * One comparison of the replicas' states after an index, as the one sees it that proposed it. Who does not answer, be it down or of
- * a version that compares nothing, counts for no state. Not thread-safe.
+ * The proposer's view of one comparison of the replicas' states at an index. A replica that does not report, because it
+ * is down or its version does not compare states, counts for no state. Not thread-safe.
  */
 final class ComparisonRound {
     private final long index;
     private final Configuration members;
-    private final Map<NodeId, StateIs> answers = new TreeMap<>();
-    private final Map<NodeId, Verdict> told = new TreeMap<>();
+    private final Map<NodeId, ChecksumReport> reports = new TreeMap<>();
+    private final Map<NodeId, Verdict> sentVerdicts = new TreeMap<>();
 
-    /** Nobody has answered yet. */
+    /** Creates a round without reports. */
     ComparisonRound(long index, Configuration members) {
         this.index = index;
         this.members = members;
@@ -36,74 +36,74 @@ final class ComparisonRound {
     }
 
     /** Adds a replica's checksum. A replica that repeats it gets its verdict again. */
-    void add(StateIs answer) {
-        told.remove(answer.from().node());
-        answers.put(answer.from().node(), answer);
+    void add(ChecksumReport report) {
+        sentVerdicts.remove(report.from().node());
+        reports.put(report.from().node(), report);
     }
 
-    /** Whether there is more than one state, and none that a majority has. */
+    /** Returns whether the states differ and none has a majority. */
     boolean isDisputed() {
-        return majority().isEmpty() && answers.values().stream().anyMatch(this::differsFromAny);
+        return majority().isEmpty() && reports.values().stream().anyMatch(this::differsFromAny);
     }
 
-    private boolean differsFromAny(StateIs answer) {
-        return answers.values().stream().anyMatch(other -> differ(answer.state(), other.state()));
+    private boolean differsFromAny(ChecksumReport report) {
+        return reports.values().stream().anyMatch(other -> differ(report.state(), other.state()));
     }
 
-    /** Whether nobody is left who could still decide a dispute. */
+    /** Returns whether all members have reported. */
     boolean isComplete() {
-        return answers.keySet().containsAll(members.members().keySet());
+        return reports.keySet().containsAll(members.members().keySet());
     }
 
     private static boolean differ(StateChecksum one, StateChecksum other) {
-        return one.shape().equals(other.shape()) && !one.checksum().equals(other.checksum());
+        return one.schema().equals(other.schema()) && !one.checksum().equals(other.checksum());
     }
 
-    /** The state that enough of the voters have to decide what is committed. */
+    /** Returns the state that a quorum of the voters has. */
     private Optional<StateChecksum> majority() {
-        return answers.values().stream()
-                .map(StateIs::state)
+        return reports.values().stream()
+                .map(ChecksumReport::state)
                 .distinct()
                 .filter(state -> members.isQuorum(nodesWith(state)))
                 .findFirst();
     }
 
     private Set<NodeId> nodesWith(StateChecksum state) {
-        return answers.values().stream()
-                .filter(answer -> answer.state().equals(state))
-                .map(answer -> answer.from().node())
+        return reports.values().stream()
+                .filter(report -> report.state().equals(state))
+                .map(report -> report.from().node())
                 .collect(Collectors.toSet());
     }
 
     /**
-     * What can be told now to each of those that have answered, unless it was told before.
+     * Returns the verdicts that can be decided now and have not been sent yet.
      *
-     * @param isOver whether nobody else is waited for
+     * @param isClosed whether no more reports are awaited
      */
-    Map<Whereabouts, Judged> verdicts(boolean isOver) {
-        Map<Whereabouts, Judged> verdicts = new LinkedHashMap<>();
+    Map<Participant, ComparisonResult> verdicts(boolean isClosed) {
+        Map<Participant, ComparisonResult> verdicts = new LinkedHashMap<>();
         Optional<StateChecksum> majority = majority();
-        boolean isDisputed = majority.isEmpty() && isOver && isDisputed();
-        for (StateIs answer : answers.values()) {
-            Optional<Judged> judged = isDisputed && differsFromAny(answer)
-                    ? Optional.of(new Judged(index, Verdict.DISPUTED, List.of()))
-                    : majority.flatMap(right -> judged(answer, right));
-            judged.filter(verdict -> told.put(answer.from().node(), verdict.verdict()) != verdict.verdict())
-                    .ifPresent(verdict -> verdicts.put(answer.from(), verdict));
+        boolean isDisputed = majority.isEmpty() && isClosed && isDisputed();
+        for (ChecksumReport report : reports.values()) {
+            Optional<ComparisonResult> result = isDisputed && differsFromAny(report)
+                    ? Optional.of(new ComparisonResult(index, Verdict.DISPUTED, List.of()))
+                    : majority.flatMap(majorityState -> result(report, majorityState));
+            result.filter(verdict -> sentVerdicts.put(report.from().node(), verdict.verdict()) != verdict.verdict())
+                    .ifPresent(verdict -> verdicts.put(report.from(), verdict));
         }
         return verdicts;
     }
 
-    private Optional<Judged> judged(StateIs answer, StateChecksum right) {
-        if (answer.state().equals(right)) {
-            return Optional.of(new Judged(index, Verdict.ALIKE, List.of()));
-        } else if (!differ(answer.state(), right)) {
-            return Optional.empty(); // Of other classes: nobody can tell.
+    private Optional<ComparisonResult> result(ChecksumReport report, StateChecksum majorityState) {
+        if (report.state().equals(majorityState)) {
+            return Optional.of(new ComparisonResult(index, Verdict.ALIKE, List.of()));
+        } else if (!differ(report.state(), majorityState)) {
+            return Optional.empty(); // Different schemas are not comparable.
         }
-        List<Whereabouts> sources = answers.values().stream()
-                .filter(each -> each.state().equals(right))
-                .map(StateIs::from)
+        List<Participant> sources = reports.values().stream()
+                .filter(each -> each.state().equals(majorityState))
+                .map(ChecksumReport::from)
                 .toList();
-        return Optional.of(new Judged(index, Verdict.DIFFERS, sources));
+        return Optional.of(new ComparisonResult(index, Verdict.DIFFERS, sources));
     }
 }

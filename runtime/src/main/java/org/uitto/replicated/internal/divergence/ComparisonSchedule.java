@@ -3,35 +3,35 @@ package org.uitto.replicated.internal.divergence;
 import java.time.Duration;
 
 /**
- * When a leader has the states of its group compared next: soon after a burst of writes, now and then while they go on, and the
- * more seldom the longer it takes. Not thread-safe.
+ * Decides when a leader starts the next state comparison: soon after a burst of writes, periodically while writes
+ * continue, and less often the more a comparison costs. Not thread-safe.
  */
 final class ComparisonSchedule {
     /** Nothing has changed since the last comparison. */
     static final long NEVER = Long.MAX_VALUE;
 
-    /** The part of a processor that the comparisons of one group take is one of so many. */
+    /** The comparisons of one group may use 1/SHARE of one core. */
     private static final int SHARE = 100;
 
     private final long intervalNanos;
-    private final long pauseNanos;
+    private final long idleDelayNanos;
     private boolean isChanged;
     private long firstChangeAtNanos;
     private long lastChangeAtNanos;
     private long notBeforeNanos;
 
     /**
-     * @param interval how long writes go on before the states are compared in their midst
-     * @param pause how long there is none before they are compared soon
+     * @param interval the time between comparisons while writes continue
+     * @param idleDelay the time without writes after which the states are compared
      */
-    ComparisonSchedule(Duration interval, Duration pause, long nowNanos) {
+    ComparisonSchedule(Duration interval, Duration idleDelay, long nowNanos) {
         this.intervalNanos = interval.toNanos();
-        this.pauseNanos = pause.toNanos();
+        this.idleDelayNanos = idleDelay.toNanos();
         this.notBeforeNanos = nowNanos;
     }
 
-    /** The state has changed. */
-    void changed(long nowNanos) {
+    /** Records a state change. */
+    void onChange(long nowNanos) {
         if (!isChanged) {
             isChanged = true;
             firstChangeAtNanos = nowNanos;
@@ -39,32 +39,32 @@ final class ComparisonSchedule {
         lastChangeAtNanos = nowNanos;
     }
 
-    /** Makes a comparison due after the pause, whether or not anything has changed or writes go on. */
+    /** Makes a comparison due after the idle delay, whether or not anything has changed or writes continue. */
     void expedite(long nowNanos) {
-        long dueNanos = Math.min(pauseNanos, nanosUntilDue(nowNanos));
-        changed(nowNanos);
+        long dueNanos = Math.min(idleDelayNanos, nanosUntilDue(nowNanos));
+        onChange(nowNanos);
         firstChangeAtNanos = nowNanos + dueNanos - intervalNanos;
         notBeforeNanos = nowNanos;
     }
 
-    /** How long it is until the states are to be compared, 0 if they are now; {@link #NEVER} until something changes. */
+    /** Returns the time until the next comparison: 0 if it is due, and {@link #NEVER} if nothing has changed. */
     long nanosUntilDue(long nowNanos) {
         if (!isChanged) {
             return NEVER;
         }
-        long atPause = lastChangeAtNanos + pauseNanos - nowNanos;
-        long atLatest = firstChangeAtNanos + intervalNanos - nowNanos;
-        return Math.max(0, Math.max(Math.min(atPause, atLatest), notBeforeNanos - nowNanos));
+        long untilIdle = lastChangeAtNanos + idleDelayNanos - nowNanos;
+        long untilInterval = firstChangeAtNanos + intervalNanos - nowNanos;
+        return Math.max(0, Math.max(Math.min(untilIdle, untilInterval), notBeforeNanos - nowNanos));
     }
 
-    /** A comparison has begun. The next is far enough from it that the group does more than to compare. */
-    void begun(long nowNanos) {
+    /** Records the start of a comparison, and enforces a minimum gap before the next. */
+    void onStarted(long nowNanos) {
         isChanged = false;
-        notBeforeNanos = nowNanos + 2 * pauseNanos;
+        notBeforeNanos = nowNanos + 2 * idleDelayNanos;
     }
 
-    /** It took a processor of this node so long. */
-    void took(long nanos, long nowNanos) {
+    /** Records the CPU time that a comparison took on this node. */
+    void recordCost(long nanos, long nowNanos) {
         notBeforeNanos = Math.max(notBeforeNanos, nowNanos + SHARE * nanos);
     }
 }

@@ -26,18 +26,18 @@ import org.uitto.log.internal.EntryKind;
 import org.uitto.log.internal.EntryMetadata;
 import org.uitto.log.internal.Payloads;
 import org.uitto.replicated.internal.codec.ChecksumOutput;
-import org.uitto.replicated.internal.protocol.ComparisonLayout;
+import org.uitto.replicated.internal.protocol.ComparisonCodec;
 import org.uitto.replicated.internal.protocol.ComparisonMessage;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Closes;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.HasItsTurn;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Judged;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.MayBeDue;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.BudgetAvailable;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.CheckSchedule;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.ChecksumComputed;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.ChecksumReport;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.ComparisonResult;
 import org.uitto.replicated.internal.protocol.ComparisonMessage.NotComparable;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.Participant;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.RoundTimeout;
 import org.uitto.replicated.internal.protocol.ComparisonMessage.StateChecksum;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.StateIs;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Summed;
 import org.uitto.replicated.internal.protocol.ComparisonMessage.VerdictOverdue;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Whereabouts;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
 import org.uitto.replicated.internal.state.CommittedState;
@@ -57,7 +57,7 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
     private static final int MAX_ATTEMPTS = 7;
 
     /** The replica's state at an entry that asks for a comparison. */
-    private record Sample(long index, Whereabouts proposer, SnapshotLayout.Content content) {}
+    private record Sample(long index, Participant proposer, SnapshotLayout.Content content) {}
 
     /**
      * What it is given.
@@ -76,7 +76,7 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
             Consumer<ComparisonMessage> verdict,
             StateVerification verification) {}
 
-    private final Whereabouts self;
+    private final Participant self;
     private final ComparisonSetup setup;
     private final ComparisonBudget budget;
     private final CommittedState<?, ?> applied;
@@ -102,17 +102,17 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
     // What this node has proposed last.
     private Configuration members = Configuration.UNKNOWN;
     private @Nullable ComparisonRound round;
-    private final List<StateIs> early = new ArrayList<>();
+    private final List<ChecksumReport> early = new ArrayList<>();
 
     /** Nothing is compared before this node leads, or another that does. */
     public StateComparison(
             NodeId self, ComparisonSetup setup, CommittedState<?, ?> applied, ActorContext<ReplicaInput> context) {
-        this.self = new Whereabouts(self, setup.comparing().contact());
+        this.self = new Participant(self, setup.comparing().contact());
         this.setup = setup;
         this.budget = setup.comparing().budget();
         this.applied = applied;
         this.context = context;
-        this.schedule = new ComparisonSchedule(budget.interval(), budget.pause(), budget.nowNanos());
+        this.schedule = new ComparisonSchedule(budget.interval(), budget.idleDelay(), budget.nowNanos());
         if (!budget.isOff()) {
             applied.observe(this::onNoOp);
         }
@@ -136,8 +136,8 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
         term = newTerm;
         isProposing = false;
         if (!budget.isOff()) {
-            schedule = new ComparisonSchedule(budget.interval(), budget.pause(), budget.nowNanos());
-            schedule.changed(budget.nowNanos());
+            schedule = new ComparisonSchedule(budget.interval(), budget.idleDelay(), budget.nowNanos());
+            schedule.onChange(budget.nowNanos());
             setAlarm();
         }
         if (setup.verification()
@@ -166,7 +166,7 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
         seenIndex = applied.index();
         seenNoOps = 0;
         if (term > 0 && hasChanged && !budget.isOff()) {
-            schedule.changed(budget.nowNanos());
+            schedule.onChange(budget.nowNanos());
             setAlarm();
         }
     }
@@ -182,7 +182,7 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
 
     private void setAlarm(long nanos) {
         isAlarmSet = true;
-        tellLater(Duration.ofNanos(nanos), new MayBeDue());
+        tellLater(Duration.ofNanos(nanos), new CheckSchedule());
     }
 
     private void tellLater(Duration after, ComparisonMessage message) {
@@ -199,12 +199,12 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
             setAlarm();
             return;
         }
-        Optional<Duration> turn = isSumming ? Optional.empty() : budget.book();
+        Optional<Duration> turn = isSumming ? Optional.empty() : budget.reserve();
         if (turn.isEmpty()) {
             setAlarm(ANSWERS_WITHIN.toNanos());
         } else {
             isProposing = true;
-            tellLater(turn.get(), new HasItsTurn());
+            tellLater(turn.get(), new BudgetAvailable());
         }
     }
 
@@ -220,7 +220,7 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
         boolean hasOthers = status.configuration().members().size() > 1;
         if (isProposing && leads && hasOthers) {
             members = status.configuration();
-            schedule.begun(budget.nowNanos());
+            schedule.onStarted(budget.nowNanos());
             setup.propose().accept(Payloads.single(EntryKind.NO_OP, remark()), term);
         } else if (isProposing && leads) {
             setup.verdict().accept(new NotComparable());
@@ -230,7 +230,7 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
 
     private byte[] remark() {
         Output output = new Output(64, -1);
-        ComparisonLayout.writeWhereabouts(output, self);
+        ComparisonCodec.writeParticipant(output, self);
         return EntryMetadata.NONE
                 .with(EntryMetadata.STATE_COMPARISON, output.toBytes())
                 .toBytes();
@@ -239,24 +239,24 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
     /** The state is that after an entry that changes nothing, and may say that it is to be compared here. */
     private void onNoOp(byte[] array, int offset, int length) {
         seenNoOps++;
-        boolean isNew = applied.index() > oldUpTo.index() || applied.shapes().term() > oldUpTo.term();
+        boolean isNew = applied.index() > oldUpTo.index() || applied.schemas().term() > oldUpTo.term();
         if (length > 0 && isNew && applied.hasState()) {
             proposer(array, offset, length).ifPresent(this::sample);
         }
     }
 
     /** Who wants to compare here, if this says so. One that is not understood is none: no remark may ever stop a replica. */
-    private static Optional<Whereabouts> proposer(byte[] array, int offset, int length) {
+    private static Optional<Participant> proposer(byte[] array, int offset, int length) {
         try {
             return EntryMetadata.ofBytes(array, offset, length)
                     .get(EntryMetadata.STATE_COMPARISON)
-                    .map(remark -> ComparisonLayout.readWhereabouts(new Input(remark)));
+                    .map(remark -> ComparisonCodec.readParticipant(new Input(remark)));
         } catch (IllegalArgumentException | KryoException e) {
             return Optional.empty();
         }
     }
 
-    private void sample(Whereabouts proposer) {
+    private void sample(Participant proposer) {
         long index = applied.index();
         if (proposer.equals(self)) {
             round = new ComparisonRound(index, members);
@@ -285,7 +285,7 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
                 CompletableFuture.supplyAsync(() -> checksum(system, content.sessions(), content.state()), aside),
                 (checksum, failure) -> {
                     tellUnwritable(failure);
-                    return new Comparison(new Summed(
+                    return new Comparison(new ChecksumComputed(
                             sample.index(),
                             sample.proposer(),
                             Optional.ofNullable(checksum),
@@ -316,12 +316,12 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
 
     /** This replica knows its own checksum. */
     @Override
-    public void onSummed(Summed summed) {
+    public void onSummed(ChecksumComputed summed) {
         isSumming = false;
         budget.spend(summed.costNanos());
-        schedule.took(summed.costNanos(), budget.nowNanos());
+        schedule.recordCost(summed.costNanos(), budget.nowNanos());
         summed.state().ifPresent(state -> {
-            StateIs answer = new StateIs(self, summed.index(), state);
+            ChecksumReport answer = new ChecksumReport(self, summed.index(), state);
             if (summed.proposer().equals(self)) {
                 onStateIs(answer);
             } else {
@@ -351,19 +351,19 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
         }
     }
 
-    private void send(Whereabouts to, ComparisonMessage.Sent message) {
+    private void send(Participant to, ComparisonMessage.Remote message) {
         setup.comparing().network().accept(to.contact(), new Comparison(message));
     }
 
     /** A replica says what its state is. It may be ahead of this one. */
     @Override
-    public void onStateIs(StateIs answer) {
+    public void onStateIs(ChecksumReport answer) {
         ComparisonRound open = round;
         if (open != null && answer.index() == open.index()) {
             open.add(answer);
             judge(open, open.isComplete());
             if (open.isDisputed() && !open.isComplete()) {
-                tellLater(ANSWERS_WITHIN, new Closes(open.index()));
+                tellLater(ANSWERS_WITHIN, new RoundTimeout(open.index()));
             }
         } else if (answer.index() > applied.index()) {
             early.removeIf(other -> other.from().node().equals(answer.from().node()));
@@ -372,7 +372,7 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
     }
 
     @Override
-    public void onCloses(Closes closes) {
+    public void onCloses(RoundTimeout closes) {
         ComparisonRound open = round;
         if (open != null && open.index() == closes.index()) {
             judge(open, true);
@@ -380,7 +380,8 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
     }
 
     private void judge(ComparisonRound open, boolean isOver) {
-        for (Map.Entry<Whereabouts, Judged> each : open.verdicts(isOver).entrySet()) {
+        for (Map.Entry<Participant, ComparisonResult> each :
+                open.verdicts(isOver).entrySet()) {
             if (each.getKey().equals(self)) {
                 setup.verdict().accept(each.getValue());
             } else {

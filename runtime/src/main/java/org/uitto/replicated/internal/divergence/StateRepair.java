@@ -7,12 +7,12 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.internal.SnapshotInfo;
 import org.uitto.replicated.internal.protocol.ComparisonMessage;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.AskForSnapshot;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Judged;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.LooksForHelp;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.SnapshotIs;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.ComparisonResult;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.Participant;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.RetryRepair;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.SnapshotOffer;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.SnapshotRequest;
 import org.uitto.replicated.internal.protocol.ComparisonMessage.Verdict;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Whereabouts;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
 import org.uitto.replicated.internal.state.SnapshotTaking;
@@ -35,7 +35,7 @@ public final class StateRepair implements ComparisonMessage.RepairHandler {
     private static final Duration FIRST_WAIT = Duration.ofSeconds(10);
     private static final int MOST_DOUBLINGS = 9;
 
-    private final Whereabouts self;
+    private final Participant self;
     private final ConsistencyCheckSetup comparing;
     private final SnapshotTaking snapshots;
     private final ActorContext<ReplicaInput> context;
@@ -46,7 +46,7 @@ public final class StateRepair implements ComparisonMessage.RepairHandler {
     private Optional<String> trouble = Optional.empty();
 
     /** Why this replica's state is to be replaced, if it is. */
-    private @Nullable Judged astray;
+    private @Nullable ComparisonResult astray;
 
     /** What was said of the state up to here is about one that was replaced. */
     private long replacedUpToIndex;
@@ -61,10 +61,10 @@ public final class StateRepair implements ComparisonMessage.RepairHandler {
     private boolean isLeader;
 
     /** Who waits for a snapshot of this replica. */
-    private @Nullable AskForSnapshot asker;
+    private @Nullable SnapshotRequest asker;
 
     public StateRepair(
-            Whereabouts self,
+            Participant self,
             ConsistencyCheckSetup comparing,
             SnapshotTaking snapshots,
             ActorContext<ReplicaInput> context,
@@ -119,7 +119,7 @@ public final class StateRepair implements ComparisonMessage.RepairHandler {
 
     /** The states were compared. */
     @Override
-    public void judged(Judged judged) {
+    public void judged(ComparisonResult judged) {
         boolean isOfUse =
                 judged.verdict() != Verdict.DIFFERS || !judged.sources().isEmpty();
         if (judged.index() <= replacedUpToIndex || !isOfUse) {
@@ -158,7 +158,7 @@ public final class StateRepair implements ComparisonMessage.RepairHandler {
         trouble = trouble.or(() -> Optional.of(words));
     }
 
-    private void differs(Judged judged) {
+    private void differs(ComparisonResult judged) {
         boolean isNews = astray == null;
         astray = judged;
         if (!isNews) {
@@ -183,19 +183,19 @@ public final class StateRepair implements ComparisonMessage.RepairHandler {
 
     /** Does what can be done now, and looks again in a moment: whatever is asked for may get lost. */
     private void lookForHelp() {
-        Judged why = astray;
+        ComparisonResult why = astray;
         if (why == null) {
             return;
         } else if (isLeader) {
             raft.accept(new TransferLeadership(Optional.empty()));
         } else if (comparing.budget().nowNanos() - notBeforeNanos >= 0) {
-            Whereabouts source =
+            Participant source =
                     why.sources().get(questionCount++ % why.sources().size());
-            send(source, new AskForSnapshot(self, snapshots.latestIndex()));
+            send(source, new SnapshotRequest(self, snapshots.latestIndex()));
         }
         if (!isAlarmSet) {
             isAlarmSet = true;
-            context.scheduleOnce(ASK_AGAIN, context.getSelf(), new Comparison(new LooksForHelp()));
+            context.scheduleOnce(ASK_AGAIN, context.getSelf(), new Comparison(new RetryRepair()));
         }
     }
 
@@ -205,13 +205,13 @@ public final class StateRepair implements ComparisonMessage.RepairHandler {
         lookForHelp();
     }
 
-    private void send(Whereabouts to, ComparisonMessage.Sent message) {
+    private void send(Participant to, ComparisonMessage.Remote message) {
         comparing.network().accept(to.contact(), new Comparison(message));
     }
 
     /** Another replica's state is wrong. */
     @Override
-    public void onAskForSnapshot(AskForSnapshot question) {
+    public void onAskForSnapshot(SnapshotRequest question) {
         if (!isAstray()) {
             asker = question;
             raft.accept(new GetSnapshot());
@@ -220,21 +220,21 @@ public final class StateRepair implements ComparisonMessage.RepairHandler {
 
     /** Tells who has asked which one there is. One that is too old for it is replaced; it asks again. */
     public void onSnapshotInUse(Optional<SnapshotInfo> snapshot) {
-        AskForSnapshot question = asker;
+        SnapshotRequest question = asker;
         asker = null;
         if (question == null) {
             return;
         }
         Optional<SnapshotInfo> good = snapshot.filter(info -> info.position().index() >= question.minIndex());
         if (good.isPresent()) {
-            send(question.from(), new SnapshotIs(self.node(), good.get()));
+            send(question.from(), new SnapshotOffer(self.node(), good.get()));
         } else {
             snapshots.ask(context.getSystem().ignoreRef());
         }
     }
 
     @Override
-    public void onSnapshotIs(SnapshotIs offer) {
+    public void onSnapshotIs(SnapshotOffer offer) {
         if (isAstray() && !isLeader) {
             raft.accept(new ReplaceState(offer.snapshot(), offer.source()));
         }

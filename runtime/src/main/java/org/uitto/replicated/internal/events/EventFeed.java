@@ -34,49 +34,53 @@ import org.uitto.role.internal.RaftInput.Entries;
 import org.uitto.role.internal.RaftInput.GetEntries;
 
 /**
- * Gives the committed events of one replica to whoever asks: from the log, as long as that has them, and from what {@link EventHistory} keeps.
- * Readers ask for page after page, so a slow one costs nothing; who is at the end waits here.
+ * Serves the committed events of one replica: from the log while it has them, and otherwise from the
+ * {@link EventHistory}. Readers pull page by page, so a slow reader costs nothing. A request at the end of the log is
+ * held until new events arrive (long polling).
  */
 public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
-    /** A page is one message between nodes, and one event of a journal. It is smaller if messages are. */
+    /**
+     * The maximum page size, unless the maximum message size is smaller. A page is one remote message and one journal
+     * event.
+     */
     static final int PAGE_BYTES = 128 * 1024;
 
-    /** After how long without events a reader is told so, and knows that this replica is alive. */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    /** How long a request is held before it gets an empty page, which shows the reader that this replica is alive. */
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
 
-    /** What an {@link EventFeed} is given. */
+    /** The parameters of an {@link EventFeed}. */
     public record FeedSetup(
-            ActorRef<RaftInput> raft, EventRetention keeping, LongSupplier clock, Supplier<PageOrigin> origin) {
+            ActorRef<RaftInput> raft, EventRetention retention, LongSupplier clock, Supplier<PageOrigin> origin) {
         /** Creates the setup for a replica that does not know its lineage. */
-        FeedSetup(ActorRef<RaftInput> raft, EventRetention keeping, LongSupplier clock) {
-            this(raft, keeping, clock, () -> PageOrigin.UNKNOWN);
+        FeedSetup(ActorRef<RaftInput> raft, EventRetention retention, LongSupplier clock) {
+            this(raft, retention, clock, () -> PageOrigin.UNKNOWN);
         }
     }
 
-    /** All that can reach it. */
+    /** The messages of this actor. */
     public sealed interface Input extends NoSerializationVerificationNeeded {}
 
     /**
-     * What the replica has applied.
+     * The range of entries that the replica has applied.
      *
-     * @param firstIndex from where on it has done so since it started
-     * @param firstTerm from which term on older entries can be read too
-     * @param shapes by whose classes events were written, by their terms
+     * @param firstIndex the first index that it has applied since it started
+     * @param firstTerm the first term whose entries are readable even if they precede {@code firstIndex}
+     * @param schemas the schemas of the events, by term
      */
-    public record Applied(long firstIndex, long firstTerm, long lastIndex, Map<Long, ClassShapes> shapes)
+    public record Applied(long firstIndex, long firstTerm, long lastIndex, Map<Long, ClassShapes> schemas)
             implements Input {}
 
-    /** Somebody wants events. */
-    public record Asked(GetEvents question) implements Input {}
+    /** A reader's request. */
+    public record ReadRequest(GetEvents request) implements Input {}
 
-    /** The log is to be compacted once all up to {@code index} is kept. */
-    public record Awaited(long index, CompletableFuture<Void> done) implements Input {}
+    /** Completes {@code done} when all events up to {@code index} are retained, so that the log can be compacted. */
+    public record AwaitRetained(long index, CompletableFuture<Void> done) implements Input {}
 
-    /** Raft's answer. */
-    record FromLog(Entries entries) implements Input {}
+    /** Raft's reply with log entries. */
+    record LogEntries(Entries entries) implements Input {}
 
-    /** For {@link EventHistory}, which runs as a part of this actor. */
-    record ToHistory(Runnable step) implements Input {}
+    /** A task of the {@link EventHistory}, which runs inside this actor. */
+    record HistoryTask(Runnable step) implements Input {}
 
     private enum Tick implements Input {
         INSTANCE
@@ -90,11 +94,11 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     private final ActorRef<Entries> entries;
     private final Optional<EventHistory> history;
 
-    /** Raft answers in order. */
-    private final Queue<Consumer<Entries>> asked = new ArrayDeque<>();
+    /** The callbacks of pending log reads. Raft replies in order. */
+    private final Queue<Consumer<Entries>> pendingReads = new ArrayDeque<>();
 
     private List<GetEvents> waiting = new ArrayList<>();
-    private List<GetEvents> waitingForLong = new ArrayList<>();
+    private List<GetEvents> expiring = new ArrayList<>();
     private Applied applied = new Applied(1, 0, 0, Map.of());
 
     private EventFeed(ActorContext<Input> context, TimerScheduler<Input> timers, FeedSetup setup) {
@@ -104,9 +108,9 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
         this.pageBytes =
                 MessageRoom.atMost(PAGE_BYTES, context.getSystem().settings().config());
         this.messages = LargeMessages.get(context.getSystem());
-        this.entries = context.messageAdapter(Entries.class, FromLog::new);
-        this.history = setup.keeping().isOn()
-                ? Optional.of(new EventHistory(context, timers, setup.keeping(), setup.clock(), this::fromLog))
+        this.entries = context.messageAdapter(Entries.class, LogEntries::new);
+        this.history = setup.retention().isOn()
+                ? Optional.of(new EventHistory(context, timers, setup.retention(), setup.clock(), this::readLog))
                 : Optional.empty();
         this.timers = timers;
     }
@@ -119,10 +123,10 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     public Receive<Input> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Applied.class, this::onApplied)
-                .onMessage(Asked.class, message -> onAsked(message.question()))
-                .onMessage(FromLog.class, this::onLog)
-                .onMessage(Awaited.class, this::onAwaited)
-                .onMessage(ToHistory.class, message -> {
+                .onMessage(ReadRequest.class, message -> onRequest(message.request()))
+                .onMessage(LogEntries.class, this::onLog)
+                .onMessage(AwaitRetained.class, this::onAwaitRetained)
+                .onMessage(HistoryTask.class, message -> {
                     message.step().run();
                     return this;
                 })
@@ -130,89 +134,95 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
                 .build();
     }
 
-    private Behavior<Input> onApplied(Applied news) {
-        applied = news;
-        serveApplied(waitingForLong);
+    private Behavior<Input> onApplied(Applied update) {
+        applied = update;
+        serveApplied(expiring);
         serveApplied(waiting);
-        history.ifPresent(kept -> kept.applied(news.firstIndex() - 1, news.lastIndex()));
+        history.ifPresent(retained -> retained.applied(update.firstIndex() - 1, update.lastIndex()));
         return this;
     }
 
-    /** The others keep their age: a reader far beyond the end of a busy log must get its empty page, which shows it the history. */
-    private void serveApplied(List<GetEvents> questions) {
-        questions.removeIf(question -> {
-            boolean isApplied = question.firstIndex() <= applied.lastIndex();
+    /**
+     * Other requests keep their age: a reader far beyond the end of a busy log must get its empty page, which shows it
+     * the history.
+     */
+    private void serveApplied(List<GetEvents> requests) {
+        requests.removeIf(request -> {
+            boolean isApplied = request.firstIndex() <= applied.lastIndex();
             if (isApplied) {
-                onAsked(question);
+                onRequest(request);
             }
             return isApplied;
         });
     }
 
-    private Behavior<Input> onAsked(GetEvents question) {
-        if (question.firstIndex() > applied.lastIndex()) {
-            waiting.add(question);
-            tickLater();
+    private Behavior<Input> onRequest(GetEvents request) {
+        if (request.firstIndex() > applied.lastIndex()) {
+            waiting.add(request);
+            scheduleTick();
         } else {
-            fromLog(question.firstIndex(), page -> {
-                if (page.firstIndex() > question.firstIndex() && history.isPresent()) {
+            readLog(request.firstIndex(), page -> {
+                if (page.firstIndex() > request.firstIndex() && history.isPresent()) {
                     history.get()
                             .find(
-                                    question.firstIndex(),
-                                    kept -> tell(
-                                            question,
-                                            kept.filter(found -> found.firstIndex() < page.firstIndex())
-                                                    .map(found -> part(found, question.firstIndex()))
+                                    request.firstIndex(),
+                                    retained -> reply(
+                                            request,
+                                            retained.filter(found -> found.firstIndex() < page.firstIndex())
+                                                    .map(found -> part(found, request.firstIndex()))
                                                     .orElse(page)));
                 } else {
-                    tell(question, page);
+                    reply(request, page);
                 }
             });
         }
         return this;
     }
 
-    /** One event may be larger than a message. */
-    private void tell(GetEvents question, EventPage page) {
+    /** Uses chunking, because a single event may be larger than a message. */
+    private void reply(GetEvents request, EventPage page) {
         Object reply =
-                question.wantsOrigin() ? new SourcedPage(page, setup.origin().get()) : page;
-        messages.tell(question.replyTo().unsafeUpcast(), reply, page.events().length());
+                request.wantsOrigin() ? new SourcedPage(page, setup.origin().get()) : page;
+        messages.tell(request.replyTo().unsafeUpcast(), reply, page.events().length());
     }
 
-    /** Has {@code reader} see a page from {@code index} on, or the first that the log still has; at most what is applied. */
-    private void fromLog(long index, Consumer<EventPage> reader) {
+    /**
+     * Passes {@code reader} a page of applied entries that starts at {@code index}, or at the first entry that the log
+     * still has.
+     */
+    private void readLog(long index, Consumer<EventPage> reader) {
         if (index > applied.lastIndex()) {
             reader.accept(EventPage.empty(index));
             return;
         }
-        asked.add(answer -> {
-            long legible = firstLegible(answer);
-            if (legible > answer.firstIndex()) {
-                fromLog(legible, reader);
+        pendingReads.add(result -> {
+            long readable = firstReadable(result);
+            if (readable > result.firstIndex()) {
+                readLog(readable, reader);
                 return;
             }
             try {
-                reader.accept(
-                        EventLayout.page(answer.firstIndex(), answer.batches(), applied.shapes(), codec, pageBytes));
+                reader.accept(EventPageCodec.page(
+                        result.firstIndex(), result.batches(), applied.schemas(), codec, pageBytes));
             } catch (CodecException e) {
-                throw new IllegalStateException("The committed entries " + answer.batches() + " can't be read", e);
+                throw new IllegalStateException("Cannot read the committed entries " + result.batches(), e);
             }
         });
         setup.raft().tell(new GetEntries(index, applied.lastIndex(), pageBytes, entries));
     }
 
-    private EventPage part(EventPage kept, long firstIndex) {
+    private EventPage part(EventPage retained, long firstIndex) {
         try {
-            return EventLayout.part(kept, firstIndex, codec, pageBytes);
+            return EventPageCodec.part(retained, firstIndex, codec, pageBytes);
         } catch (CodecException e) {
-            throw new IllegalStateException("The kept events from index " + kept.firstIndex() + " can't be read", e);
+            throw new IllegalStateException("Cannot read the retained events from index " + retained.firstIndex(), e);
         }
     }
 
-    /** Before a snapshot the log may have entries of which it is not known by whose classes they were written. */
-    private long firstLegible(Entries answer) {
-        long first = answer.firstIndex();
-        for (EntryBatch batch : answer.batches()) {
+    /** Returns the first readable index. The schemas of entries before a snapshot may be unknown. */
+    private long firstReadable(Entries result) {
+        long first = result.firstIndex();
+        for (EntryBatch batch : result.batches()) {
             if (first >= applied.firstIndex() || batch.term() >= applied.firstTerm()) {
                 break;
             }
@@ -221,30 +231,30 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
         return first;
     }
 
-    private Behavior<Input> onLog(FromLog answer) {
-        asked.remove().accept(answer.entries());
+    private Behavior<Input> onLog(LogEntries result) {
+        pendingReads.remove().accept(result.entries());
         return this;
     }
 
-    private Behavior<Input> onAwaited(Awaited awaited) {
+    private Behavior<Input> onAwaitRetained(AwaitRetained awaited) {
         history.ifPresentOrElse(
-                kept -> kept.await(awaited), () -> awaited.done().complete(null));
+                retained -> retained.await(awaited), () -> awaited.done().complete(null));
         return this;
     }
 
-    private void tickLater() {
+    private void scheduleTick() {
         if (!timers.isTimerActive(Tick.INSTANCE)) {
-            timers.startSingleTimer(Tick.INSTANCE, PATIENCE);
+            timers.startSingleTimer(Tick.INSTANCE, POLL_TIMEOUT);
         }
     }
 
-    /** Who waits since before the last tick has waited long enough. */
+    /** Times out the requests that were already waiting at the previous tick. */
     private Behavior<Input> onTick() {
-        waitingForLong.forEach(question -> tell(question, EventPage.empty(question.firstIndex())));
-        waitingForLong = waiting;
+        expiring.forEach(request -> reply(request, EventPage.empty(request.firstIndex())));
+        expiring = waiting;
         waiting = new ArrayList<>();
-        if (!waitingForLong.isEmpty()) {
-            tickLater();
+        if (!expiring.isEmpty()) {
+            scheduleTick();
         }
         return this;
     }

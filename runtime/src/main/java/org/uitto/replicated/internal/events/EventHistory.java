@@ -19,98 +19,105 @@ import org.uitto.history.HistoryNotice.Added;
 import org.uitto.history.HistoryNotice.Opened;
 import org.uitto.history.HistoryStore;
 import org.uitto.history.HistoryStore.HistorySetup;
-import org.uitto.replicated.internal.events.EventFeed.Awaited;
+import org.uitto.replicated.internal.events.EventFeed.AwaitRetained;
+import org.uitto.replicated.internal.events.EventFeed.HistoryTask;
 import org.uitto.replicated.internal.events.EventFeed.Input;
-import org.uitto.replicated.internal.events.EventFeed.ToHistory;
 
 /**
- * Copies committed events from the log to a {@link HistoryStore}, one page after the other, and lets no log be compacted before. What the log
- * has lost while this replica was not there it gets from the others. A part of {@link EventFeed}: all of it runs there.
+ * Copies committed events from the log to a {@link HistoryStore}, page by page, and delays log compaction until they
+ * are copied. Events that were compacted while this replica was absent are fetched from other replicas. Runs entirely
+ * inside {@link EventFeed}.
  */
 final class EventHistory {
-    private static final Duration PAUSE = Duration.ofSeconds(5);
-    private static final Duration RETRY = Duration.ofSeconds(1);
-    private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(30);
+    private static final Duration REOPEN_DELAY = Duration.ofSeconds(5);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Duration STORE_TIMEOUT = Duration.ofSeconds(30);
 
-    /** The log has the events meanwhile. What is copied one by one takes several times the room: each page says how its classes looked. */
-    private static final Duration GATHERING = Duration.ofMinutes(1);
+    /**
+     * How long events accumulate in the log before they are copied. Copying them one by one would take several times
+     * the space, because each page includes its schemas.
+     */
+    private static final Duration COPY_DELAY = Duration.ofMinutes(1);
 
-    /** Where the log is read. */
+    /** Reads pages from the log. */
     interface Log {
-        /** Has {@code reader} see a page from {@code index} on, or the first that the log still has; at most what is applied. */
+        /**
+         * Passes {@code reader} a page of applied entries that starts at {@code index}, or at the first entry that the
+         * log still has.
+         */
         void read(long index, Consumer<EventPage> reader);
     }
 
     private final ActorContext<Input> context;
     private final TimerScheduler<Input> timers;
-    private final EventRetention keeping;
+    private final EventRetention retention;
     private final LongSupplier clock;
     private final Log log;
     private final ActorRef<HistoryNotice> notices;
-    private final List<Awaited> awaited = new ArrayList<>();
+    private final List<AwaitRetained> awaited = new ArrayList<>();
     private org.apache.pekko.actor.@Nullable ActorRef store;
 
     private long appliedIndex;
 
-    /** Up to here events have gathered for long enough. */
-    private long gatheredIndex;
+    /** The index up to which events are due for copying. */
+    private long dueIndex;
 
-    /** Up to here all events are durable in the store. */
-    private long keptIndex;
+    /** The index up to which all events are durable in the store. */
+    private long retainedIndex;
 
-    /** Up to here the last page in the store goes; there are no events between this and {@link #keptIndex}. */
+    /** The last index of the last page in the store. There are no events between it and {@link #retainedIndex}. */
     private long pagesEndIndex;
 
     private boolean isBusy = true; // Until the store is open.
-    private int opening; // What was asked for before the store was opened again is of no use.
+    private int generation; // Results that were requested before the store was reopened are discarded.
 
-    /** Whether others have shown that they have what comes next, and this replica's log has not. */
+    /** Whether other replicas have the next events, and this replica's log does not. */
     private boolean isBehind;
 
     EventHistory(
             ActorContext<Input> context,
             TimerScheduler<Input> timers,
-            EventRetention keeping,
+            EventRetention retention,
             LongSupplier clock,
             Log log) {
         this.context = context;
         this.timers = timers;
-        this.keeping = keeping;
+        this.retention = retention;
         this.clock = clock;
         this.log = log;
-        this.notices = context.messageAdapter(HistoryNotice.class, notice -> new ToHistory(() -> onNotice(notice)));
+        this.notices = context.messageAdapter(HistoryNotice.class, notice -> new HistoryTask(() -> onNotice(notice)));
         open();
     }
 
     private void open() {
-        HistorySetup setup = new HistorySetup(keeping.persistenceId(), keeping.keep(), clock);
+        HistorySetup setup = new HistorySetup(retention.persistenceId(), retention.keep(), clock);
         org.apache.pekko.actor.ActorRef opened = Adapter.actorOf(context, HistoryStore.props(setup, notices));
-        context.watchWith(Adapter.toTyped(opened), new ToHistory(this::onStoreEnded));
+        context.watchWith(Adapter.toTyped(opened), new HistoryTask(this::onStoreTerminated));
         store = opened;
-        opening++;
+        generation++;
     }
 
     private <T> Consumer<T> unlessReopened(Consumer<T> reader) {
-        int asked = opening;
-        return answer -> {
-            if (asked == opening) {
-                reader.accept(answer);
+        int requestedIn = generation;
+        return result -> {
+            if (requestedIn == generation) {
+                reader.accept(result);
             }
         };
     }
 
-    /** Compaction must not wait for a journal that fails: what is lost here the others have. */
-    private void onStoreEnded() {
+    /** Compaction must not wait for a failed journal. Events that are lost here can be fetched from other replicas. */
+    private void onStoreTerminated() {
         context.getLog()
                 .error(
-                        "The events of {} are not kept for the moment: their journal has failed. It is tried again in {} s.",
-                        keeping.persistenceId(),
-                        PAUSE.toSeconds());
+                        "Event retention for {} is interrupted because its journal failed. Retrying in {} s.",
+                        retention.persistenceId(),
+                        REOPEN_DELAY.toSeconds());
         store = null;
         isBusy = true;
         awaited.forEach(each -> each.done().complete(null));
         awaited.clear();
-        timers.startSingleTimer("open", new ToHistory(this::open), PAUSE);
+        timers.startSingleTimer("open", new HistoryTask(this::open), REOPEN_DELAY);
     }
 
     private void onNotice(HistoryNotice notice) {
@@ -119,106 +126,110 @@ final class EventHistory {
         } else if (notice instanceof Added added) {
             pagesEndIndex = added.lastIndex();
         }
-        keptIndex = pagesEndIndex;
+        retainedIndex = pagesEndIndex;
         isBusy = false;
         release();
-        goOn();
+        copyNext();
     }
 
     /**
-     * More may be kept.
+     * Records that more entries are applied.
      *
-     * @param restoredIndex the index of the last snapshot that replaced the state; the events before it are fetched without delay
+     * @param restoredIndex the index of the last snapshot that replaced the state; the events before it are fetched
+     *     without delay
      */
     void applied(long restoredIndex, long lastIndex) {
         appliedIndex = lastIndex;
-        if (restoredIndex > gatheredIndex) {
-            onGathered();
+        if (restoredIndex > dueIndex) {
+            onCopyDue();
         } else if (!timers.isTimerActive("gathered")) {
-            boolean isFirst = gatheredIndex == 0; // It may lack much that others have.
-            timers.startSingleTimer("gathered", new ToHistory(this::onGathered), isFirst ? Duration.ZERO : GATHERING);
+            boolean isFirst = dueIndex == 0; // The store may lack many events that other replicas have.
+            timers.startSingleTimer("gathered", new HistoryTask(this::onCopyDue), isFirst ? Duration.ZERO : COPY_DELAY);
         }
     }
 
-    private void onGathered() {
-        gatheredIndex = appliedIndex;
-        goOn();
+    private void onCopyDue() {
+        dueIndex = appliedIndex;
+        copyNext();
     }
 
-    /** Completes {@code request} once the log is needed no more up to its index. */
-    void await(Awaited request) {
+    /** Completes {@code request} once the log up to its index is no longer needed. */
+    void await(AwaitRetained request) {
         awaited.add(request);
         release();
-        goOn();
+        copyNext();
     }
 
     private void release() {
         awaited.removeIf(each -> {
-            boolean isKept = store == null || isBehind || each.index() <= pagesEndIndex;
-            return isKept && each.done().complete(null);
+            boolean isRetained = store == null || isBehind || each.index() <= pagesEndIndex;
+            return isRetained && each.done().complete(null);
         });
     }
 
-    private void goOn() {
+    private void copyNext() {
         if (isBusy) {
             return;
-        } else if (keptIndex < (awaited.isEmpty() ? gatheredIndex : appliedIndex)) {
+        } else if (retainedIndex < (awaited.isEmpty() ? dueIndex : appliedIndex)) {
             isBusy = true;
-            log.read(keptIndex + 1, unlessReopened(this::onPage));
+            log.read(retainedIndex + 1, unlessReopened(this::onPage));
         } else if (!awaited.isEmpty()
-                && pagesEndIndex < keptIndex) { // Else nobody would know later that nothing is missing.
+                && pagesEndIndex < retainedIndex) { // An empty page records that this range has no gap.
             add(new EventPage(
-                    pagesEndIndex + 1, keptIndex, 0, EventPage.empty(1).events()));
+                    pagesEndIndex + 1, retainedIndex, 0, EventPage.empty(1).events()));
         }
     }
 
     private void onPage(EventPage page) {
-        boolean isMissing = page.firstIndex() > keptIndex + 1;
-        if (isMissing && keeping.others().isPresent()) {
-            Consumer<Optional<EventPage>> reader = unlessReopened(found -> onPageOfOthers(found, page));
+        boolean isMissing = page.firstIndex() > retainedIndex + 1;
+        if (isMissing && retention.others().isPresent()) {
+            Consumer<Optional<EventPage>> reader = unlessReopened(found -> onRemotePage(found, page));
             context.pipeToSelf(
-                    keeping.others().get().from(keptIndex + 1),
-                    (found, failure) -> new ToHistory(() -> reader.accept(Optional.ofNullable(found))));
+                    retention.others().get().from(retainedIndex + 1),
+                    (found, failure) -> new HistoryTask(() -> reader.accept(Optional.ofNullable(found))));
         } else {
             isBehind = false;
-            take(page, isMissing);
+            storePage(page, isMissing);
         }
     }
 
-    /** A gap in the store is permanent, so this node asks again if no other replies: until its own log has to be compacted. */
-    private void onPageOfOthers(Optional<EventPage> found, EventPage ownNext) {
+    /**
+     * A gap in the store is permanent, so if no other replica replies, this node retries until its own log has to be
+     * compacted.
+     */
+    private void onRemotePage(Optional<EventPage> found, EventPage ownNext) {
         if (found.isEmpty() && awaited.isEmpty()) {
             isBusy = false;
             isBehind = false;
-            timers.startSingleTimer("retry", new ToHistory(this::goOn), RETRY);
+            timers.startSingleTimer("retry", new HistoryTask(this::copyNext), RETRY_DELAY);
             return;
         }
         EventPage next =
                 found.filter(page -> page.firstIndex() < ownNext.firstIndex()).orElse(ownNext);
-        boolean isMissing = next.firstIndex() > keptIndex + 1;
-        isBehind = !isMissing && next.lastIndex() > keptIndex && next.lastIndex() + 1 < ownNext.firstIndex();
+        boolean isMissing = next.firstIndex() > retainedIndex + 1;
+        isBehind = !isMissing && next.lastIndex() > retainedIndex && next.lastIndex() + 1 < ownNext.firstIndex();
         release();
-        take(next, isMissing);
+        storePage(next, isMissing);
     }
 
-    private void take(EventPage page, boolean isMissing) {
+    private void storePage(EventPage page, boolean isMissing) {
         isBusy = false;
         if (isMissing) {
             context.getLog()
                     .warn(
-                            "The events from index {} to {} of {} are gone: no node that answers has them",
-                            keptIndex + 1,
+                            "The events from index {} to {} of {} are lost: no reachable node has them",
+                            retainedIndex + 1,
                             page.firstIndex() - 1,
-                            keeping.persistenceId());
+                            retention.persistenceId());
         }
         if (!page.events().isEmpty()) {
             add(isMissing ? page : page.from(pagesEndIndex + 1));
         } else {
-            keptIndex = Math.max(keptIndex, page.lastIndex());
+            retainedIndex = Math.max(retainedIndex, page.lastIndex());
             if (isMissing) {
-                pagesEndIndex = keptIndex;
+                pagesEndIndex = retainedIndex;
             }
-            goOn();
+            copyNext();
         }
     }
 
@@ -230,16 +241,16 @@ final class EventHistory {
     }
 
     /**
-     * Has {@code reader} see what is kept from {@code index} on; nothing if there is nothing. Not at all while the journal does not answer, for
-     * then it can't be told.
+     * Passes {@code reader} the retained page at {@code index}, or empty if there is none. Does not call it while the
+     * journal is unavailable, because the result is unknown then.
      */
     void find(long index, Consumer<Optional<EventPage>> reader) {
         if (store != null) {
             CompletableFuture<Optional<EventPage>> found = new CompletableFuture<>();
             store.tell(new HistoryStore.Find(index, found), org.apache.pekko.actor.ActorRef.noSender());
             context.pipeToSelf(
-                    found.orTimeout(ANSWERS_WITHIN.toSeconds(), TimeUnit.SECONDS),
-                    (page, failure) -> new ToHistory(() -> {
+                    found.orTimeout(STORE_TIMEOUT.toSeconds(), TimeUnit.SECONDS),
+                    (page, failure) -> new HistoryTask(() -> {
                         if (failure == null) {
                             reader.accept(page);
                         }

@@ -6,17 +6,17 @@ import org.uitto.history.EventPage;
 import org.uitto.log.Lineage;
 import org.uitto.replicated.internal.protocol.PageOrigin;
 
-/** Where committed events of a group are read, page by page. */
+/** A source of a group's committed events, read page by page. */
 public interface EventPages {
     /**
-     * What there is from {@code index} on.
+     * Reads the page that starts at {@code index}.
      *
-     * @return an empty page if nothing was committed there for a while; one that begins later if nobody has anything older; fails if nobody
-     *     answers
+     * @return an empty page if nothing was committed there for a while; a page that starts later if no replica has the
+     *     older events; fails if no replica replies
      */
     CompletionStage<EventPage> from(long index);
 
-    /** Up to where entries are committed, as the leader says after this question. */
+    /** Requests the current commit index from the leader. */
     CompletionStage<Long> committedIndex();
 
     /** Returns the origin of the latest page that had a lineage. It changes to another history only if the previous one has no leader. */

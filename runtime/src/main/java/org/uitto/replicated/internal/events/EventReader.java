@@ -9,57 +9,57 @@ import org.uitto.kryo.ClassShapes;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
-/** Turns pages of committed events into what the application has persisted. Not thread-safe. */
+/** Deserializes the application's events from event pages. Not thread-safe. */
 public final class EventReader {
     private final ValueCodec codec;
 
-    /** One that reads by the classes and serializers of {@code system}. */
+    /** Creates a reader that uses the classes and serializers of {@code system}. */
     public EventReader(ActorSystem<?> system) {
         this.codec = new ValueCodec(system);
     }
 
     /**
-     * What a command has persisted.
+     * The events that one command has persisted.
      *
-     * @param index of its entry in the log
-     * @param timeMillis when it was handled, by the group's time, in milliseconds since 1970
-     * @param events in order, at least one
+     * @param index the index of its log entry
+     * @param timeMillis the group's time when it was handled, in milliseconds since the epoch
+     * @param events the events in order; at least one
      */
     public record Persisted(long index, long timeMillis, List<Object> events) {
-        /** Makes one. */
+        /** Copies the list. */
         public Persisted {
             events = List.copyOf(events);
         }
     }
 
     /**
-     * The events on {@code page} from {@code firstIndex} on.
+     * Returns the events on {@code page} from {@code firstIndex}.
      *
-     * @throws IllegalStateException if this system's classes can't read one
+     * @throws IllegalStateException if an event cannot be deserialized with this system's classes
      */
     public List<Persisted> read(EventPage page, long firstIndex) {
         List<Persisted> found = new ArrayList<>();
-        long[] at = {firstIndex};
+        long[] nextIndex = {firstIndex};
         try {
-            EventLayout.read(page, codec, (index, timeMillis, input, end, shapes) -> {
-                if (index >= at[0]) { // Pages may overlap.
-                    at[0] = index + 1;
-                    found.add(new Persisted(index, timeMillis, events(input, end, shapes)));
+            EventPageCodec.read(page, codec, (index, timeMillis, input, end, schemas) -> {
+                if (index >= nextIndex[0]) { // Pages may overlap.
+                    nextIndex[0] = index + 1;
+                    found.add(new Persisted(index, timeMillis, events(input, end, schemas)));
                 }
             });
         } catch (CodecException e) {
             throw new IllegalStateException(
-                    "The event at index " + (at[0] - 1) + " can't be read here: " + e.getMessage()
-                            + ". Does this system have the classes and registrations of the nodes that write events? Update it.",
+                    "Cannot deserialize the event at index " + (nextIndex[0] - 1) + ": " + e.getMessage()
+                            + ". Update this system to the classes and registrations of the nodes that write the events.",
                     e);
         }
         return found;
     }
 
-    private List<Object> events(Input input, int end, ClassShapes shapes) throws CodecException {
+    private List<Object> events(Input input, int end, ClassShapes schemas) throws CodecException {
         List<Object> events = new ArrayList<>(1);
         while (input.position() < end) {
-            events.add(codec.read(input, shapes, codec::tell));
+            events.add(codec.read(input, schemas, codec::tell));
         }
         return events;
     }

@@ -7,17 +7,17 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 
 /**
- * Whether a replica keeps the events of its group when its log is compacted.
+ * The settings for retaining a group's events beyond log compaction.
  *
- * @param isOn whether it does
- * @param keep how long they stay; empty for ever
- * @param others where those are found that it has not seen itself
+ * @param isOn whether events are retained
+ * @param keep the retention period; empty for unlimited
+ * @param others the source of events that this replica has missed
  */
 public record EventRetention(boolean isOn, Optional<Duration> keep, String persistenceId, Optional<EventPages> others) {
-    /** Events go with the log. */
+    /** Events are deleted with the log. */
     public static final EventRetention OFF = new EventRetention(false, Optional.empty(), "", Optional.empty());
 
-    /** The persistence id under which a journal keeps the events of {@code group} that {@code node} has seen. */
+    /** Returns the persistence id under which {@code node} retains the events of {@code group}. */
     public static String persistenceId(GroupId group, NodeId node) {
         return HistoryStore.persistenceId(group, node);
     }

@@ -6,18 +6,19 @@ import org.uitto.log.NodeId;
 import org.uitto.log.internal.SnapshotInfo;
 
 /**
- * What replicas say to each other while they compare their states, and to themselves. Any of it may be lost: then less is compared,
- * or it is said again. Only those that understand it are told: who proposed a comparison, and who has taken part in it.
+ * The messages that replicas send each other, and themselves, to compare their states. Any of them may be lost; the
+ * message is then retried, or fewer states are compared. They are sent only to nodes that are known to understand them:
+ * the proposer of a comparison and its participants.
  */
 public sealed interface ComparisonMessage {
-    /** Goes to the one of the two whom it is for. */
-    void reach(ComparisonHandler comparison, RepairHandler repair);
+    /** Calls the handler of this message. */
+    void dispatch(ComparisonHandler comparison, RepairHandler repair);
 
     /** Handles the messages that compare checksums. */
     interface ComparisonHandler {
-        void onStateIs(StateIs message);
+        void onStateIs(ChecksumReport message);
 
-        void onSummed(Summed message);
+        void onSummed(ChecksumComputed message);
 
         void onVerdictOverdue(VerdictOverdue message);
 
@@ -25,16 +26,16 @@ public sealed interface ComparisonMessage {
 
         void onHasItsTurn();
 
-        void onCloses(Closes message);
+        void onCloses(RoundTimeout message);
     }
 
     /** Handles the messages that verify or replace the state of a replica. */
     interface RepairHandler {
-        void judged(Judged message);
+        void judged(ComparisonResult message);
 
-        void onAskForSnapshot(AskForSnapshot message);
+        void onAskForSnapshot(SnapshotRequest message);
 
-        void onSnapshotIs(SnapshotIs message);
+        void onSnapshotIs(SnapshotOffer message);
 
         void onNotComparable();
 
@@ -43,88 +44,88 @@ public sealed interface ComparisonMessage {
         void onLooksForHelp();
     }
 
-    /** What goes from node to node. */
-    sealed interface Sent extends ComparisonMessage {}
+    /** A message between nodes. */
+    sealed interface Remote extends ComparisonMessage {}
 
     /**
      * The checksum of a state.
      *
-     * @param shape names the classes that it is of: states of others are not to be compared with it
+     * @param schema identifies the classes of the state; only checksums with the same schema are comparable
      */
-    record StateChecksum(String checksum, String shape) {}
+    record StateChecksum(String checksum, String schema) {}
 
     /**
-     * Where a replica is, and of which start.
+     * The node and the incarnation of a replica.
      *
-     * @param contact see {@code ConsistencyCheckSetup.contact()}
+     * @param contact see {@link ConsistencyCheckSetup#contact()}
      */
-    record Whereabouts(NodeId node, String contact) {}
+    record Participant(NodeId node, String contact) {}
 
-    /** To the one who proposed the comparison at {@code index}: the state after it. */
-    record StateIs(Whereabouts from, long index, StateChecksum state) implements Sent {
+    /** Reports the checksum of the state at {@code index} to the proposer of that comparison. */
+    record ChecksumReport(Participant from, long index, StateChecksum state) implements Remote {
         @Override
-        public void reach(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
             comparison.onStateIs(this);
         }
     }
 
-    /** What came of a comparison for one of those who took part. */
+    /** The result of a comparison for one participant. */
     enum Verdict {
         /** A majority has the same state. */
         ALIKE,
-        /** A majority has another state. */
+        /** The state has diverged: a majority has a different one. */
         DIFFERS,
-        /** There are several states, and no majority for any. */
+        /** There are several states, and none has a majority. */
         DISPUTED
     }
 
     /**
-     * What came of the comparison at {@code index} for the one who is told.
+     * Informs a participant of its verdict in the comparison at {@code index}.
      *
-     * @param sources those with the state of the majority, for who differs; else nobody
+     * @param sources for a diverged replica, the replicas that have the majority's state; otherwise empty
      */
-    record Judged(long index, Verdict verdict, List<Whereabouts> sources) implements Sent {
-        public Judged {
+    record ComparisonResult(long index, Verdict verdict, List<Participant> sources) implements Remote {
+        public ComparisonResult {
             sources = List.copyOf(sources);
         }
 
         @Override
-        public void reach(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
             repair.judged(this);
         }
     }
 
     /**
-     * Asks one whose state is right for a snapshot of it.
+     * Requests a snapshot from a replica that has the majority's state.
      *
-     * @param minIndex up to where it must reach at least
+     * @param minIndex the lowest acceptable index of the snapshot
      */
-    record AskForSnapshot(Whereabouts from, long minIndex) implements Sent {
+    record SnapshotRequest(Participant from, long minIndex) implements Remote {
         @Override
-        public void reach(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
             repair.onAskForSnapshot(this);
         }
     }
 
-    /** The answer to {@link AskForSnapshot}: {@code source} has this one, to be fetched like any. */
-    record SnapshotIs(NodeId source, SnapshotInfo snapshot) implements Sent {
+    /** The reply to {@link SnapshotRequest}: the snapshot can be fetched from {@code source} like any other. */
+    record SnapshotOffer(NodeId source, SnapshotInfo snapshot) implements Remote {
         @Override
-        public void reach(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
             repair.onSnapshotIs(this);
         }
     }
 
     /**
-     * This replica has made a checksum of its own state.
+     * This replica has computed the checksum of its own state.
      *
-     * @param proposer who compares
-     * @param state empty if the state could not be turned to bytes
-     * @param costNanos how long it took
+     * @param proposer the proposer of the comparison
+     * @param state empty if the state could not be serialized
+     * @param costNanos the time that the computation took
      */
-    record Summed(long index, Whereabouts proposer, Optional<StateChecksum> state, long costNanos)
+    record ChecksumComputed(long index, Participant proposer, Optional<StateChecksum> state, long costNanos)
             implements ComparisonMessage {
         @Override
-        public void reach(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
             comparison.onSummed(this);
         }
     }
@@ -132,7 +133,7 @@ public sealed interface ComparisonMessage {
     /** No verdict on the restored state is to be expected. */
     record NotComparable() implements ComparisonMessage {
         @Override
-        public void reach(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
             repair.onNotComparable();
         }
     }
@@ -140,47 +141,47 @@ public sealed interface ComparisonMessage {
     /** Requests have waited long enough for the verification of the restored state. */
     record HoldExpired(int number) implements ComparisonMessage {
         @Override
-        public void reach(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
             repair.onHoldExpired(number);
         }
     }
 
     /** The checksum of an unverified state, or the verdict on it, may have been lost. */
-    record VerdictOverdue(Whereabouts proposer, StateIs checksum, int attempt) implements ComparisonMessage {
+    record VerdictOverdue(Participant proposer, ChecksumReport checksum, int attempt) implements ComparisonMessage {
         @Override
-        public void reach(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
             comparison.onVerdictOverdue(this);
         }
     }
 
-    /** It may be time to compare. */
-    record MayBeDue() implements ComparisonMessage {
+    /** A comparison may be due. */
+    record CheckSchedule() implements ComparisonMessage {
         @Override
-        public void reach(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
             comparison.onMayBeDue();
         }
     }
 
-    /** It is this group's turn to compare. */
-    record HasItsTurn() implements ComparisonMessage {
+    /** The budget that was reserved for this group's comparison is now available. */
+    record BudgetAvailable() implements ComparisonMessage {
         @Override
-        public void reach(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
             comparison.onHasItsTurn();
         }
     }
 
-    /** Whoever wanted to say something about the comparison at {@code index} has had the time for it. */
-    record Closes(long index) implements ComparisonMessage {
+    /** The time for reporting checksums for the comparison at {@code index} is over. */
+    record RoundTimeout(long index) implements ComparisonMessage {
         @Override
-        public void reach(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
             comparison.onCloses(this);
         }
     }
 
-    /** A replica whose state differs looks whether there is something to be done about it. */
-    record LooksForHelp() implements ComparisonMessage {
+    /** A diverged replica retries its repair. */
+    record RetryRepair() implements ComparisonMessage {
         @Override
-        public void reach(ComparisonHandler comparison, RepairHandler repair) {
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
             repair.onLooksForHelp();
         }
     }

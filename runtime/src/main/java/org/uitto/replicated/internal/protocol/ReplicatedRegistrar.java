@@ -218,8 +218,8 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
                 Comparison.class,
                 COMPARISON,
                 new Layout<>(
-                        (output, comparison) -> ComparisonLayout.write(output, limits, comparison),
-                        input -> ComparisonLayout.read(input, limits)));
+                        (output, comparison) -> ComparisonCodec.write(output, limits, comparison),
+                        input -> ComparisonCodec.read(input, limits)));
         registrations.register(
                 GetEvents.class,
                 GET_EVENTS,

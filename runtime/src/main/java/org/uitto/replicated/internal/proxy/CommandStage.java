@@ -29,13 +29,13 @@ import org.uitto.replicated.internal.protocol.StreamAnswers.StreamAnswer;
 import scala.runtime.BoxedUnit;
 
 /**
- * Hands commands over to a proxy, many in one message, and yields their replies in the order of the elements. All commands bear the
- * same address for their replies, that of the running stream; which reply is whose the proxy knows.
+ * A stream stage that sends commands to a proxy in batches, and emits their replies in element order. All commands have
+ * the stage's actor as their reply-to reference; the proxy matches the replies to the commands.
  */
 public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape<In, Reply>> {
     private static final String TIMER = "tick";
 
-    /** How often in the time that a reply may take this looks which are overdue. */
+    /** The number of timeout checks per timeout period. */
     private static final int TICKS = 8;
 
     private final Inlet<In> in = Inlet.create("CommandStage.in");
@@ -50,7 +50,7 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
     public CommandStage(
             ActorRef<Command> proxy, int inFlight, Duration timeout, Function2<In, ActorRef<Reply>, Command> command) {
         if (inFlight < 1) {
-            throw new IllegalArgumentException("At least one command has to be in flight, not " + inFlight);
+            throw new IllegalArgumentException("inFlight must be at least 1, not " + inFlight);
         }
         this.proxy = proxy.unsafeUpcast();
         this.inFlight = inFlight;
@@ -71,9 +71,9 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
                 .orElse(Supervision.stoppingDecider()));
     }
 
-    /** What became of one command; none of the two as long as that is not known. */
+    /** The reply or failure of one command; both are null while it is pending. */
     private static final class Slot {
-        final long madeAtTick;
+        final long createdAtTick;
 
         @Nullable
         Object reply;
@@ -81,11 +81,11 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
         @Nullable
         Throwable failure;
 
-        Slot(long madeAtTick) {
-            this.madeAtTick = madeAtTick;
+        Slot(long createdAtTick) {
+            this.createdAtTick = createdAtTick;
         }
 
-        boolean isOpen() {
+        boolean isPending() {
             return reply == null && failure == null;
         }
     }
@@ -93,14 +93,17 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
     private final class Logic extends TimerGraphStageLogic {
         private final scala.Function1<Throwable, Supervision.Directive> decider;
 
-        /** Where a command's slot is: its ticket, counted around. Those from {@code oldest} to before {@code next} are in use. */
+        /**
+         * A ring buffer, indexed by ticket. Tickets from {@code oldest} (inclusive) to {@code next} (exclusive) are in
+         * use.
+         */
         private final @Nullable Slot[] slots = new Slot[inFlight];
 
         private long oldest;
         private long next;
         private long tick;
-        private List<Object> gathered = new ArrayList<>();
-        private final AsyncCallback<Object> send = createAsyncCallback(ignored -> sendGathered());
+        private List<Object> batch = new ArrayList<>();
+        private final AsyncCallback<Object> send = createAsyncCallback(ignored -> sendBatch());
         private @Nullable ActorRef<Object> self;
 
         Logic(scala.Function1<Throwable, Supervision.Directive> decider) {
@@ -110,7 +113,7 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
                 @Override
                 public void onPush() {
                     take(grab(in));
-                    pullIfRoom();
+                    pullIfCapacity();
                 }
 
                 @Override
@@ -121,7 +124,7 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
             setHandler(out, new AbstractOutHandler() {
                 @Override
                 public void onPull() {
-                    yieldReplies();
+                    emitReplies();
                 }
             });
         }
@@ -142,20 +145,20 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
         }
 
         private void take(In element) {
-            Command made;
+            Command created;
             try {
-                made = command.apply(element, self().unsafeUpcast());
+                created = command.apply(element, self().unsafeUpcast());
             } catch (Throwable thrown) {
                 Throwable e = UserFailures.contain(thrown);
-                if (stopsAt(e)) {
+                if (shouldStop(e)) {
                     failStage(e);
                 }
                 return;
             }
             slots[index(next++)] = new Slot(tick);
-            gathered.add(made);
-            if (gathered.size() == 1) {
-                send.invoke(this); // Behind all that upstream has at hand.
+            batch.add(created);
+            if (batch.size() == 1) {
+                send.invoke(this); // Runs after upstream has pushed all elements that it has available.
             }
         }
 
@@ -163,65 +166,65 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
             return (int) (ticket % inFlight);
         }
 
-        private boolean stopsAt(Throwable failure) {
+        private boolean shouldStop(Throwable failure) {
             return decider.apply(failure) == Supervision.stop();
         }
 
-        private void sendGathered() {
-            proxy.tell(new StreamedCommands(gathered, next - gathered.size(), self().unsafeUpcast()));
-            gathered = new ArrayList<>();
+        private void sendBatch() {
+            proxy.tell(new StreamedCommands(batch, next - batch.size(), self().unsafeUpcast()));
+            batch = new ArrayList<>();
         }
 
-        private void pullIfRoom() {
+        private void pullIfCapacity() {
             if (next - oldest < inFlight && !hasBeenPulled(in) && !isClosed(in)) {
                 pull(in);
             }
         }
 
         private void onMessage(Object message) {
-            if (message instanceof StreamAnswers answers) {
-                answers.answers().forEach(this::settle);
-                yieldReplies();
+            if (message instanceof StreamAnswers replies) {
+                replies.answers().forEach(this::complete);
+                emitReplies();
             } else {
                 failStage(
                         new IllegalStateException(
-                                "The actor has replied " + message.getClass().getName()
-                                        + " by another way than the reply of its effect, so nobody can tell to which command of the stream."
+                                "The actor sent " + message.getClass().getName()
+                                        + " outside of its effect's reply, so it cannot be matched to a command of the stream."
                                         + " Use Effect.reply or thenReply in its command handler, or mapAsync with an ask here."));
             }
         }
 
-        private void settle(StreamAnswer answer) {
-            Slot slot = answer.ticket() < oldest ? null : slots[index(answer.ticket())];
-            if (slot == null || !slot.isOpen()) {
-                return; // Came too late.
-            } else if (answer instanceof StreamAnswers.Reply replied) {
+        private void complete(StreamAnswer reply) {
+            Slot slot = reply.ticket() < oldest ? null : slots[index(reply.ticket())];
+            if (slot == null || !slot.isPending()) {
+                return; // The reply arrived too late.
+            } else if (reply instanceof StreamAnswers.Reply replied) {
                 slot.reply = replied.reply();
-            } else if (answer instanceof StreamAnswers.Failure failed) {
+            } else if (reply instanceof StreamAnswers.Failure failed) {
                 slot.failure = failed.reason();
             }
         }
 
-        private void yieldReplies() {
+        private void emitReplies() {
             while (oldest < next && isAvailable(out)) {
                 Slot slot = requireNonNull(slots[index(oldest)]);
-                if (slot.isOpen()) {
+                if (slot.isPending()) {
                     break;
                 }
                 slots[index(oldest++)] = null;
                 if (slot.failure == null) {
                     push(out, reply(slot));
-                } else if (stopsAt(slot.failure)) {
+                } else if (shouldStop(slot.failure)) {
                     failStage(slot.failure);
                     return;
                 }
             }
             if (!completeIfDone()) {
-                pullIfRoom();
+                pullIfCapacity();
             }
         }
 
-        @SuppressWarnings("unchecked") // The type of the reply is that of the ref that the command was made with.
+        @SuppressWarnings("unchecked") // The reply has the type of the ref that the command was created with.
         private Reply reply(Slot slot) {
             return (Reply) requireNonNull(slot.reply);
         }
@@ -239,13 +242,14 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
             tick++;
             for (long ticket = oldest; ticket < next; ticket++) {
                 Slot slot = requireNonNull(slots[index(ticket)]);
-                if (tick - slot.madeAtTick <= TICKS) {
-                    break; // Those behind it are younger.
-                } else if (slot.isOpen()) {
-                    slot.failure = new TimeoutException("No reply within " + timeout);
+                if (tick - slot.createdAtTick <= TICKS) {
+                    break; // The remaining commands are more recent.
+                } else if (slot.isPending()) {
+                    slot.failure = new TimeoutException(
+                            "No reply within " + org.uitto.text.internal.Durations.format(timeout));
                 }
             }
-            yieldReplies();
+            emitReplies();
         }
     }
 }

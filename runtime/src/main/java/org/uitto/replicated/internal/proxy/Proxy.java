@@ -69,7 +69,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     private final ActorRef<ProxyInput> returnAddress;
     private final ValueCodec codec;
     private final LeaderFinder leaders;
-    private final Commands commands;
+    private final CommandQueue commands;
     private final Reads reads;
     private final RejectionLog rejections;
     /** Streams with answers that they have not been told. */
@@ -91,13 +91,13 @@ public final class Proxy extends AbstractBehavior<Object> {
         CommandPacker packer = new CommandPacker(codec, AskHome.of(returnAddress), settings, this::onRejectedHere);
         this.leaders = new LeaderFinder(setup.locator(), settings, returnAddress);
         LargeMessages messages = LargeMessages.get(context.getSystem());
-        this.commands = new Commands(setup.group(), settings, packer, returnAddress, messages);
+        this.commands = new CommandQueue(setup.group(), settings, packer, returnAddress, messages);
         this.reads = new Reads(
                 setup.locator(),
                 settings,
                 packer,
                 returnAddress,
-                commands.patience(),
+                commands.timeouts(),
                 replica -> messages.isComing(returnAddress, replica));
         this.tokens = new ReadTokens(setup.group(), history);
         this.rejections = new RejectionLog(context::getLog);
@@ -240,12 +240,12 @@ public final class Proxy extends AbstractBehavior<Object> {
      * a message has gathered, nothing waits for what is in the mailbox, which may be much more than can ever be taken.
      */
     private void scheduleFlush() {
-        if (commands.isWorthSending() && leaders.leader().isPresent()) {
+        if (commands.hasFullBatch() && leaders.leader().isPresent()) {
             sendCommands();
             tellStreams();
             keepTicking();
         }
-        if (!flushScheduled && (commands.canGo() || reads.waitingCount() > 0)) {
+        if (!flushScheduled && (commands.canSend() || reads.waitingCount() > 0)) {
             flushScheduled = true;
             getContext().getSelf().tell(Flush.INSTANCE);
         }
@@ -293,7 +293,7 @@ public final class Proxy extends AbstractBehavior<Object> {
         codec.beginRun();
         try {
             for (Answer answer : answers.answers()) {
-                Optional<PendingCommand> command = commands.taken(answer);
+                Optional<PendingCommand> command = commands.takeFor(answer);
                 if (command.isPresent()) {
                     isAwaited = true;
                     onAnswer(command.get(), answer, again);
@@ -305,8 +305,8 @@ public final class Proxy extends AbstractBehavior<Object> {
         if (isAwaited) {
             tokens.seen(answers.appliedIndex(), Lineage.UNKNOWN);
         }
-        commands.forgetAnswered();
-        commands.waitAgain(again);
+        commands.removeCompleted();
+        commands.requeue(again);
         tellStreams();
         scheduleFlush();
         return this;
@@ -404,25 +404,25 @@ public final class Proxy extends AbstractBehavior<Object> {
     private void follow(LeaderIs news) {
         boolean isLeader = leaders.hears(news);
         if (leaders.takesPieces()) {
-            commands.takesPieces();
+            commands.enableChunking();
         }
         if (isLeader) {
             history.confirm(news, now());
-            commands.isLed(news.term());
+            commands.onLeader(news.term());
             tellStreams();
             scheduleFlush();
         }
     }
 
     private Behavior<Object> onSessionOpened(SessionOpened opened) {
-        if (commands.sessionOpened(opened.session())) {
+        if (commands.onSessionOpened(opened.session())) {
             scheduleFlush();
         }
         return this;
     }
 
     private Behavior<Object> onSessionUnknown(SessionUnknown unknown) {
-        commands.sessionUnknown(unknown.attempt());
+        commands.onSessionUnknown(unknown.attempt());
         tellStreams();
         scheduleFlush();
         return this;
@@ -431,7 +431,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     private Behavior<Object> onTick() {
         ticking = false;
         long now = now();
-        commands.takeLate(now).forEach(this::giveUp);
+        commands.takeTimedOut(now).forEach(this::giveUp);
         if (commands.resendOverdue(now)) {
             keepTicking();
         }
@@ -443,7 +443,7 @@ public final class Proxy extends AbstractBehavior<Object> {
         tellStreams();
         scheduleFlush();
         boolean lacksLeader = needsLeader() && leaders.leader().isEmpty();
-        if (tokens.takeDoubt() || lacksLeader || commands.isSentInVain(now) || reads.isAskingInVain(now)) {
+        if (tokens.takeDoubt() || lacksLeader || commands.suspectsLeader(now) || reads.isAskingInVain(now)) {
             leaders.searchIfDue(now);
         }
         keepTicking();

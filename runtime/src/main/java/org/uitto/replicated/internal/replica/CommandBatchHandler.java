@@ -18,8 +18,8 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.session.Origin;
 import org.uitto.replicated.internal.state.Leadership;
+import org.uitto.replicated.internal.tracing.CommandTracer.CommandLocation;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
-import org.uitto.replicated.internal.tracing.CommandTracer.Place;
 import org.uitto.replicated.internal.tracing.CommandTracing;
 
 /** Passes the commands of a batch, local or serialized, to the {@link Leadership} in order. */
@@ -109,7 +109,8 @@ final class CommandBatchHandler<Command, Event, State> {
         byte[] context = contexts.at((int) (number - sending.firstNumber()));
         return context.length == 0
                 ? Handling.NONE
-                : tracing.tracer().handled(new Place(group, self, sending.term(), sending.session(), number), context);
+                : tracing.tracer()
+                        .handled(new CommandLocation(group, self, sending.term(), sending.session(), number), context);
     }
 
     /**
@@ -117,7 +118,7 @@ final class CommandBatchHandler<Command, Event, State> {
      * leader had other classes.
      */
     private static boolean isNew(Leadership<?, ?, ?> leadership, Origin origin) {
-        return !origin.sending().again() || !leadership.repeats().isKnown(origin.key(), origin.proxy());
+        return !origin.sending().again() || !leadership.repeats().isDuplicate(origin.key(), origin.proxy());
     }
 
     @SuppressWarnings("unchecked")

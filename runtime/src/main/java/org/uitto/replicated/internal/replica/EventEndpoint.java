@@ -18,40 +18,41 @@ import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.role.internal.RaftInput;
 
 /**
- * A replica's door to those who read committed events: they are served by {@link EventFeed}, an actor of its own, so that none of them holds
- * the replica up. There is none before somebody asks, unless events are kept. Not thread-safe.
+ * Passes requests for committed events to the replica's {@link EventFeed}, a separate actor, so that readers cannot
+ * delay the replica. The feed starts on the first request, or immediately if events are retained. Not thread-safe.
  */
 final class EventEndpoint {
     private final ActorContext<ReplicaInput> context;
     private final ActorRef<RaftInput> raft;
     private final CommittedState<?, ?> applied;
-    private final EventRetention keeping;
+    private final EventRetention retention;
     private final LongSupplier clock;
     private final ReplicaLineage lineage;
     private @Nullable ActorRef<EventFeed.Input> feed;
     private long firstIndex = 1;
     private long firstTerm;
-    private TermSchemas toldShapes = TermSchemas.NONE;
-    private Map<Long, ClassShapes> shapes = Map.of();
+    private TermSchemas sentSchemas = TermSchemas.NONE;
+    private Map<Long, ClassShapes> schemas = Map.of();
 
-    /** @param clock milliseconds since 1970 */
+    /** @param clock milliseconds since the epoch */
     EventEndpoint(
             ActorContext<ReplicaInput> context,
             ActorRef<RaftInput> raft,
             CommittedState<?, ?> applied,
-            EventRetention keeping,
+            EventRetention retention,
             LongSupplier clock,
             ReplicaLineage lineage) {
         this.context = context;
         this.raft = raft;
         this.applied = applied;
-        this.keeping = keeping;
+        this.retention = retention;
         this.clock = clock;
         this.lineage = lineage;
-        keeping.others()
+        retention
+                .others()
                 .ifPresent(
                         others -> others.requireHistory(() -> lineage.origin().lineage()));
-        if (keeping.isOn()) {
+        if (retention.isOn()) {
             feed();
         }
     }
@@ -60,44 +61,47 @@ final class EventEndpoint {
         ActorRef<EventFeed.Input> open = feed;
         if (open == null) {
             open = context.spawn(
-                    EventFeed.create(new FeedSetup(raft, keeping, clock, lineage::origin)),
+                    EventFeed.create(new FeedSetup(raft, retention, clock, lineage::origin)),
                     "events",
                     DispatcherSelector.sameAsParent());
-            context.watch(open); // It fails no more than the replica itself, which would start over with it.
+            context.watch(open); // If the feed fails, the replica restarts with it.
             feed = open;
             applied();
         }
         return open;
     }
 
-    void ask(GetEvents question) {
-        feed().tell(new EventFeed.Asked(question));
+    void request(GetEvents request) {
+        feed().tell(new EventFeed.ReadRequest(request));
     }
 
-    /** The state was taken over from a snapshot. Of what led to it the log still has the end, which can be read if its classes are known. */
-    void restored() {
+    /**
+     * Records that the state was restored from a snapshot. The log may still have entries before the snapshot, which
+     * are readable if their schemas are known.
+     */
+    void onRestored() {
         firstIndex = applied.index() + 1;
-        firstTerm = applied.earlierShapes().firstTerm();
+        firstTerm = applied.earlierSchemas().firstTerm();
     }
 
-    /** More is applied. */
+    /** Notifies the feed that more entries are applied. */
     void applied() {
         if (feed != null) {
-            if (!applied.shapes().equals(toldShapes)) {
-                toldShapes = applied.shapes();
-                shapes = applied.shapesByTerm();
+            if (!applied.schemas().equals(sentSchemas)) {
+                sentSchemas = applied.schemas();
+                schemas = applied.schemasByTerm();
             }
-            feed.tell(new EventFeed.Applied(firstIndex, firstTerm, applied.index(), shapes));
+            feed.tell(new EventFeed.Applied(firstIndex, firstTerm, applied.index(), schemas));
         }
     }
 
-    /** Done when the log may be compacted up to {@code index}. */
-    CompletableFuture<Void> kept(long index) {
+    /** Returns a future that completes when the log may be compacted up to {@code index}. */
+    CompletableFuture<Void> whenRetained(long index) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        if (feed == null || !keeping.isOn()) {
+        if (feed == null || !retention.isOn()) {
             done.complete(null);
         } else {
-            feed.tell(new EventFeed.Awaited(index, done));
+            feed.tell(new EventFeed.AwaitRetained(index, done));
         }
         return done;
     }

@@ -34,10 +34,10 @@ final class OutdatedLeaderTransfer {
 
     /** This node was elected for {@code term}, or still leads then. Does nothing if it knows all that has happened. */
     void leads(long term) {
-        if (!applied.gaps().isBehind()) {
+        if (!applied.skipped().isBehind()) {
             return;
         }
-        Optional<NodeId> knower = applied.gaps().knower().filter(node -> isKnowersTurn && !node.equals(self));
+        Optional<NodeId> knower = applied.skipped().knower().filter(node -> isKnowersTurn && !node.equals(self));
         isKnowersTurn = !isKnowersTurn;
         raft.tell(new TransferLeadership(knower));
         context.scheduleOnce(AGAIN_AFTER, context.getSelf(), new GiveWay(term));
@@ -45,8 +45,8 @@ final class OutdatedLeaderTransfer {
 
     /** What is wrong, for the operator. */
     Optional<String> trouble() {
-        return applied.gaps().isBehind()
-                ? Optional.of("Its classes have no place for " + applied.gaps()
+        return applied.skipped().isBehind()
+                ? Optional.of("Its classes have no place for " + applied.skipped()
                         + ", which a newer version of the application has written: until it runs that version it neither leads nor"
                         + " answers. Update it.")
                 : Optional.empty();

@@ -58,7 +58,7 @@ final class ReadEndpoint<Command, Event, State> {
         return commands.leadership() == null
                 && (isLeftOut.getAsBoolean()
                         || repair.redirectsReads(commands.leader().isPresent())
-                        || applied.gaps().isBehind()
+                        || applied.skipped().isBehind()
                         || applied.isBroken());
     }
 

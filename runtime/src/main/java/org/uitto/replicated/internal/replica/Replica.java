@@ -151,7 +151,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         this.lineage = new ReplicaLineage(applied, setup.version(), this::giveLineage);
         this.events = new EventEndpoint(context, raft, applied, setup.keeping(), setup.clock(), lineage);
         this.snapshots = new SnapshotTaking(
-                setup.self(), setup.settings(), applied, context, events::kept, raft::tell, setup.clock());
+                setup.self(), setup.settings(), applied, context, events::whenRetained, raft::tell, setup.clock());
 
         this.requests =
                 new LeaderRequests(setup.self(), context.getSelf(), raft, OperatorAccess.get(context.getSystem()));
@@ -172,7 +172,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     private void connect(HostingBehavior host) {
         host.goBy(setup.clock());
         host.useVersion(setup.version());
-        applied.announceTo(host, setup.version());
+        applied.attachHost(host, setup.version());
         if (!(behavior instanceof WatchedBehavior)) { // The testkit reports the failure of an entity instead.
             host.failures().ifPresent(HostingBehavior.Failures::isolate);
         }
@@ -188,7 +188,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     private StateRepair newStateRepair(ActorContext<ReplicaInput> context) {
         return new StateRepair(
-                new ComparisonMessage.Whereabouts(
+                new ComparisonMessage.Participant(
                         setup.self(), setup.comparing().contact()),
                 setup.comparing(),
                 snapshots,
@@ -268,7 +268,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 .onMessage(WhoLeads.class, stays(door::onLeaderQuery))
                 .onMessage(ReadBatch.class, stays(reads::ask))
                 .onMessage(PiecesAgreed.class, stays(agreed -> onPiecesAgreed()))
-                .onMessage(GetEvents.class, stays(events::ask))
+                .onMessage(GetEvents.class, stays(events::request))
                 .onMessage(FromRaftStatus.class, stays(answer -> onRaftStatus(answer.status())))
                 .onMessage(GetReplicaStatus.class, stays(statuses::ask))
                 .onMessage(GetStateTrouble.class, stays(statuses::tellStateTrouble))
@@ -306,7 +306,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     @Override
     public Behavior<ReplicaInput> onLogRecovered(LogRecovered recovered) {
-        applied.replaysUpTo(recovered.last().index());
+        applied.setReplayEnd(recovered.last().index());
         signals.recovered(recovered.last());
         comparison.recovered(recovered.last(), !setup.version().isAtLeast(ProtocolVersion.THIRD));
         return this;
@@ -407,7 +407,10 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                                 + " gets it from there as soon as it runs that version. Update it.",
                         setup.self(),
                         omission.text(),
-                        applied.gaps().knower().map(node -> " on node " + node).orElse(""));
+                        applied.skipped()
+                                .knower()
+                                .map(node -> " on node " + node)
+                                .orElse(""));
     }
 
     private void onTimerRings(TimerRings timer) {
@@ -447,7 +450,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             return unusable(
                     "The snapshot of the state after index " + restored.index(), "restored", UserFailures.contain(e));
         }
-        events.restored();
+        events.onRestored();
         repair.verification().end();
         snapshots.restored(applied.index(), restored.bytes().lengthBytes());
         onApplied();
@@ -494,7 +497,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     }
 
     private void onComparison(ComparisonMessage message) {
-        message.reach(comparison, repair);
+        message.dispatch(comparison, repair);
         if (!holdsCommands()) {
             door.handleHeld();
         }
@@ -509,7 +512,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 + " arguments?";
         getContext().getLog().error(reason, cause);
         raft.tell(new StateMachineFailed(reason));
-        applied.breaks();
+        applied.markBroken();
         endLeadership();
         reads.stateChanged();
         return this;
@@ -555,13 +558,13 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     public Behavior<ReplicaInput> onLeadershipGained(LeadershipGained gained) {
         SpeculativeState<State> ahead;
         try {
-            ahead = applied.ahead(gained.uncommitted());
+            ahead = applied.speculate(gained.uncommitted());
         } catch (Throwable e) {
             return unusable("The entries " + gained.uncommitted(), "applied", UserFailures.contain(e));
         }
         long term = gained.term();
         door.onElected(term);
-        if (applied.gaps().isBehind()) {
+        if (applied.skipped().isBehind()) {
             givingWay.leads(term);
             return this; // Nobody is told that this node leads: its answers would be wrong.
         }
@@ -587,7 +590,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     @Override
     public Behavior<ReplicaInput> onLeaderChanged(LeaderChanged changed) {
         endLeadership();
-        applied.isLedBy(changed.leader());
+        applied.setLeader(changed.leader());
         door.onLeaderChanged(changed.term(), changed.leader());
         reads.stateChanged();
         updateLineage();

@@ -28,7 +28,7 @@ final class ReplicaLineage {
 
     /** Updates the view after entries were applied or the leader changed. */
     void update(long term, boolean hasLeader) {
-        isConfirmed |= hasLeader && applied.shapes().term() >= term;
+        isConfirmed |= hasLeader && applied.schemas().term() >= term;
         lineage = applied.lineage();
         isCurrent = isConfirmed && hasLeader;
         giveToBehavior(lineage);

@@ -50,7 +50,7 @@ final class StatusAnswers<Event, State> {
 
     /** What its classes have no place for is in no snapshot of this replica either. */
     void tellStateTrouble(GetStateTrouble question) {
-        SkippedData gaps = applied.gaps();
+        SkippedData gaps = applied.skipped();
         question.replyTo()
                 .tell(repair.objectionToBackup()
                         .orElse(gaps.isEmpty() ? "" : "Its classes have no place for " + gaps + ". Update them."));
@@ -73,7 +73,7 @@ final class StatusAnswers<Event, State> {
     }
 
     private ReplicaStatus status(GroupStatus group, String digest) {
-        SkippedData gaps = applied.gaps();
+        SkippedData gaps = applied.skipped();
         return new ReplicaStatus(
                 group.trouble()
                         .or(repair::trouble)

@@ -18,8 +18,9 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
 
 /**
- * What one term of leadership knows of commands that may be sent again, so that each takes effect once (thesis §6.3): those that
- * are committed, those that earlier leaders have left uncommitted, and those that this one has under way. Not thread-safe.
+ * Detects retried commands during one term of leadership, so that each takes effect once (thesis §6.3). It checks the
+ * committed commands, those that earlier leaders left uncommitted, and this leader's own uncommitted ones. Not
+ * thread-safe.
  */
 public final class Deduplicator {
     /** The proxy that has sent commands of one session in this term. */
@@ -37,44 +38,44 @@ public final class Deduplicator {
 
     private final ToLongFunction<ActorRef<?>> owners;
     private final Sessions sessions;
-    private final ReplyBatcher answers;
+    private final ReplyBatcher replies;
     private final Supplier<Set<CommandKey>> handledHere;
 
-    // What earlier leaders have left that is not committed yet, and who has asked for commands of it again.
+    // The uncommitted commands and sessions of earlier leaders, and the proxies that have retried these commands.
     private final Set<CommandKey> inherited;
     private final Map<Long, Long> inheritedSessions;
-    private final Map<CommandKey, ActorRef<ProxyInput>> askedAgain = new HashMap<>();
+    private final Map<CommandKey, ActorRef<ProxyInput>> retriedBy = new HashMap<>();
 
     private final Map<Long, Sender> senders = new HashMap<>();
-    /** What this leadership had under way when the present batch came, if that brings anything again. */
-    private Set<CommandKey> underWay = Set.of();
+    /** This leader's uncommitted commands when the current batch arrived; empty unless the batch is a retry. */
+    private Set<CommandKey> inFlight = Set.of();
 
     /**
-     * @param ahead what the log held beyond what is committed when the leadership began
-     * @param sessions the committed ones
-     * @param handledHere names the commands that this leadership has handled and that are not committed
+     * @param speculative the uncommitted part of the log when the leadership began
+     * @param sessions the committed sessions
+     * @param handledHere supplies the commands that this leader has handled and that are not committed yet
      * @param owners identifies a proxy, see {@link ProxyAddress#ownerOf}
      */
     public Deduplicator(
-            SpeculativeState<?> ahead,
+            SpeculativeState<?> speculative,
             Sessions sessions,
-            ReplyBatcher answers,
+            ReplyBatcher replies,
             Supplier<Set<CommandKey>> handledHere,
             ToLongFunction<ActorRef<?>> owners) {
         this.owners = owners;
-        this.inherited = new HashSet<>(ahead.commands());
-        this.inheritedSessions = new HashMap<>(ahead.sessions());
+        this.inherited = new HashSet<>(speculative.commands());
+        this.inheritedSessions = new HashMap<>(speculative.sessions());
         this.sessions = sessions;
-        this.answers = answers;
+        this.replies = replies;
         this.handledHere = handledHere;
     }
 
     /**
-     * Whether the commands of {@code batch} are to be handled. Not those of a message that comes late: what is in it may have
-     * been sent and handled again since. The proxy sends it again.
+     * Returns whether the commands of {@code batch} should be handled. A batch that arrives out of order is dropped,
+     * because its commands may have been retried and handled since; the proxy retries it.
      *
-     * <p>A session's id is a log index, which another history of the group may have given to another proxy. That proxy is told that its
-     * session is unknown, and opens a new one.
+     * <p>A session's id is a log index, which another history of the group may have given to another proxy. That proxy
+     * gets {@code SessionUnknown}, and opens a new session.
      */
     public boolean admit(CommandBatch batch, long timeMillis) {
         Sending sending = batch.sending();
@@ -96,7 +97,7 @@ public final class Deduplicator {
         sender.latestAttempt = sending.attempt();
         sender.endNumber = Math.max(
                 sender.endNumber, sending.firstNumber() + batch.payload().count());
-        underWay = sending.again() ? handledHere.get() : Set.of();
+        inFlight = sending.again() ? handledHere.get() : Set.of();
         return true;
     }
 
@@ -136,38 +137,39 @@ public final class Deduplicator {
     }
 
     /**
-     * Whether a command that was sent again has been handled before, here or by an earlier leader. It is answered then, now or
-     * when it is committed.
+     * Returns whether a retried command was already handled by this or an earlier leader. If so, it gets its reply now
+     * or when it is committed.
      */
-    public boolean isKnown(CommandKey command, ActorRef<ProxyInput> proxy) {
+    public boolean isDuplicate(CommandKey command, ActorRef<ProxyInput> proxy) {
         Optional<byte[]> reply = sessions.reply(command.session(), command.number());
         if (reply.isPresent()) {
-            answers.add(proxy, Answer.ofCommitted(command.number(), reply.get()));
+            replies.add(proxy, Answer.ofCommitted(command.number(), reply.get()));
             return true;
         } else if (inherited.contains(command)) {
-            askedAgain.put(command, proxy);
+            retriedBy.put(command, proxy);
             return true;
         }
-        return underWay.contains(command) || sessions.isAnswered(command.session(), command.number());
+        return inFlight.contains(command) || sessions.isAnswered(command.session(), command.number());
     }
 
-    /** A session that was begun under an earlier leader is committed. */
-    public void inheritedCommitted(long session) {
-        inheritedSessions.remove(session); // From here on the committed sessions tell whether it still counts.
+    /** Records that a session opened under an earlier leader is committed. */
+    public void onInheritedCommitted(long session) {
+        inheritedSessions.remove(session); // From now on, the committed sessions determine whether it is still valid.
     }
 
-    /** A command of an earlier leader is committed. */
-    public void inheritedCommitted(CommandEntry command) {
+    /** Records that a command of an earlier leader is committed. */
+    public void onInheritedCommitted(CommandEntry command) {
         inherited.remove(command.key());
-        ActorRef<ProxyInput> asker = askedAgain.remove(command.key());
-        if (asker != null) {
-            answers.add(
-                    asker, Answer.ofCommitted(command.number(), command.reply().orElse(new byte[0])));
+        ActorRef<ProxyInput> retrier = retriedBy.remove(command.key());
+        if (retrier != null) {
+            replies.add(
+                    retrier,
+                    Answer.ofCommitted(command.number(), command.reply().orElse(new byte[0])));
         }
     }
 
-    /** Sessions that are over send nothing any more. Looks for them if it remembers more than there can be. */
-    public void forgetEnded(int maxSessions, long timeMillis) {
+    /** Removes the senders of expired sessions, if there are more senders than there can be sessions. */
+    public void removeExpired(int maxSessions, long timeMillis) {
         if (senders.size() > 2L * maxSessions) {
             senders.keySet().removeIf(session -> !sessions.contains(session, timeMillis));
         }

@@ -8,11 +8,13 @@ import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.EntryKind;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
-/** When commands were handled, as the log tells. */
+/** Reads the timestamps of commands from log entries. */
 public final class EntryTimes {
     private EntryTimes() {}
 
-    /** When the last command in {@code batches} was handled, by the group's time; empty if none is there. */
+    /**
+     * Returns the group's time at which the last command in {@code batches} was handled; empty if there is no command.
+     */
     public static Optional<Instant> last(List<EntryBatch> batches) {
         long[] last = {0};
         for (EntryBatch batch : batches) {
@@ -29,7 +31,7 @@ public final class EntryTimes {
         try {
             return CommandEntry.read(entry).timeMillis();
         } catch (CodecException e) {
-            return 0; // Of a version that writes them otherwise: nothing depends on it.
+            return 0; // Written by a version with another format. Nothing depends on the time.
         }
     }
 }

@@ -43,70 +43,75 @@ import org.uitto.replicated.internal.session.SpeculativeState;
 import org.uitto.replicated.internal.state.HandledCommand.Proposed;
 import org.uitto.role.internal.AgreedVersion;
 
-/** What a replica has applied of its log: the committed state, and with it the sessions. Snapshots hold both. */
+/**
+ * The state machine of a replica: applies committed entries to the state and the sessions. A snapshot contains both.
+ */
 public final class CommittedState<Event, State> {
-    private static final byte[] NOTHING = {};
+    private static final byte[] NO_BYTES = {};
 
     private final EventHandler<State, Event> eventHandler;
     private final State emptyState;
     private final ValueCodec codec;
-    private final Consumer<Omission> toldFirstOmissions;
-    private final Consumer<Omission> leavesOutParts = this::leaveOutPart;
+    private final Consumer<Omission> omissionListener;
+    private final Consumer<Omission> partSkipper = this::skipPart;
     private final Input entry = new Input();
 
-    /** Events that were read and are still to be applied; none between two calls. */
-    private final List<Event> due = new ArrayList<>();
+    /** Events that are deserialized but not applied yet. Empty between calls. */
+    private final List<Event> pendingEvents = new ArrayList<>();
 
     private @Nullable HostingBehavior host;
     private HostingBehavior.@Nullable Failures failures;
     private AgreedVersion version = new AgreedVersion();
-    private NoOps noOps = (array, offset, length) -> {};
+    private NoOpObserver noOpObserver = (array, offset, length) -> {};
     private State state;
     private Sessions sessions = new Sessions();
-    private TermSchemas shapes = TermSchemas.NONE;
-    private final SchemaHistory earlierShapes = new SchemaHistory();
-    private SkippedData gaps = new SkippedData();
+    private TermSchemas schemas = TermSchemas.NONE;
+    private final SchemaHistory earlierSchemas = new SchemaHistory();
+    private SkippedData skipped = new SkippedData();
     private Lineage lineage = Lineage.UNKNOWN;
     private long index;
     private boolean isBroken;
     private long replayEndsAtIndex;
     private Optional<NodeId> leader = Optional.empty();
 
-    /** Looks at entries that change no state, each when the state is that after it. */
-    public interface NoOps {
-        /** The entry's body is {@code length} bytes of {@code array} from {@code offset}, valid during the call. */
+    /** Observes no-op entries, each after all preceding entries have been applied. */
+    public interface NoOpObserver {
+        /**
+         * Receives the entry's body as {@code length} bytes of {@code array} from {@code offset}, valid only during the
+         * call.
+         */
         void applied(byte[] array, int offset, int length);
     }
 
-    /** Nothing yet. Nobody is told what is left out. */
+    /** Creates an empty state machine that does not report skipped data. */
     public CommittedState(State emptyState, EventHandler<State, Event> eventHandler, ValueCodec codec) {
         this(emptyState, eventHandler, codec, omission -> {});
     }
 
     /**
-     * Nothing yet.
+     * Creates an empty state machine.
      *
-     * @param toldOmissions is told each thing that this node's classes have no place for, once
+     * @param omissionListener called once for each field, constant or class that this node does not know
      */
     public CommittedState(
             State emptyState,
             EventHandler<State, Event> eventHandler,
             ValueCodec codec,
-            Consumer<Omission> toldOmissions) {
+            Consumer<Omission> omissionListener) {
         this.emptyState = emptyState;
         this.state = emptyState;
         this.eventHandler = eventHandler;
         this.codec = codec;
-        this.toldFirstOmissions = toldOmissions;
+        this.omissionListener = omissionListener;
     }
 
-    /** Has {@code observer} look at the entries that change no state from now on. */
-    public void observe(NoOps observer) {
-        noOps = observer;
+    /** Sets the observer of no-op entries. */
+    public void observe(NoOpObserver observer) {
+        noOpObserver = observer;
     }
 
-    /** Has {@code hosting} told from now on which events it is about to be given. */
-    public void announceTo(HostingBehavior hosting, AgreedVersion agreed) {
+    /** Attaches the hosting behavior, which is then notified of events before they are applied. */
+    public void attachHost(HostingBehavior hosting, AgreedVersion agreed) {
         host = hosting;
         failures = hosting.failures().orElse(null);
         version = agreed;
@@ -118,7 +123,7 @@ public final class CommittedState<Event, State> {
 
     /** Returns whether the state can be compared with that of other replicas, which may run other code. */
     public boolean isComparable() {
-        return gaps.isEmpty() && (failures == null || !failures.retainsEvents(state));
+        return skipped.isEmpty() && (failures == null || !failures.retainsEvents(state));
     }
 
     /** Returns whether only the log and the previous snapshot can keep the data of failed entities, so that no snapshot may be taken. */
@@ -130,12 +135,12 @@ public final class CommittedState<Event, State> {
         return state;
     }
 
-    /** Whether there is a state: a behavior may have none before its first event. */
+    /** Returns whether the state is non-null. It may be null before the first event. */
     public boolean hasState() {
         return state != null;
     }
 
-    /** The state, which must be there. */
+    /** Returns the state, which must be non-null. */
     Object stateAsValue() {
         return Objects.requireNonNull(state);
     }
@@ -149,18 +154,21 @@ public final class CommittedState<Event, State> {
         return lineage;
     }
 
-    /** What the state lacks. */
-    public SkippedData gaps() {
-        return gaps;
+    /** Returns the data that was skipped and is missing from the state. */
+    public SkippedData skipped() {
+        return skipped;
     }
 
-    /** The index of the last entry that was applied; 0 before the first. */
+    /** Returns the index of the last applied entry; 0 before the first. */
     public long index() {
         return index;
     }
 
-    /** What is committed could not be applied: the state is not that of the others, and will not be. */
-    public void breaks() {
+    /**
+     * Records that a committed entry could not be applied, so the state has permanently diverged from the other
+     * replicas.
+     */
+    public void markBroken() {
         isBroken = true;
     }
 
@@ -168,37 +176,41 @@ public final class CommittedState<Event, State> {
         return isBroken;
     }
 
-    /** Another node leads, whose classes write what comes, or nobody known. */
-    public void isLedBy(Optional<NodeId> newLeader) {
+    /** Sets the remote leader whose classes write the next entries; empty if unknown. */
+    public void setLeader(Optional<NodeId> newLeader) {
         leader = newLeader;
     }
 
-    /** The log held entries up to here when this node started, written while it or its classes were others. */
-    public void replaysUpTo(long lastIndex) {
+    /**
+     * Sets the last index of the log at startup. Entries up to it may have been written with other versions of the
+     * classes.
+     */
+    public void setReplayEnd(long lastIndex) {
         replayEndsAtIndex = lastIndex;
     }
 
     /**
      * Applies committed entries.
      *
-     * @param leading this node's leadership, if it has one: it knows the state after each command that it has handled
+     * @param leadership this node's leadership, if any; it supplies the precomputed state after each command that it
+     *     has handled
      */
-    public void apply(EntryBatch batch, @Nullable Leadership<?, Event, State> leading) throws CodecException {
+    public void apply(EntryBatch batch, @Nullable Leadership<?, Event, State> leadership) throws CodecException {
         codec.beginRun();
         try {
-            applyEach(batch, leading);
-            applyDue();
+            applyEach(batch, leadership);
+            applyPending();
         } finally {
-            due.clear();
+            pendingEvents.clear();
             codec.endRun();
         }
     }
 
-    private void applyEach(EntryBatch batch, @Nullable Leadership<?, Event, State> leading) throws CodecException {
-        boolean handledHere = leading != null && batch.term() == leading.term();
-        @Nullable Leadership<?, Event, State> handler = handledHere ? leading : null;
+    private void applyEach(EntryBatch batch, @Nullable Leadership<?, Event, State> leadership) throws CodecException {
+        boolean handledHere = leadership != null && batch.term() == leadership.term();
+        @Nullable Leadership<?, Event, State> handler = handledHere ? leadership : null;
         index = batch.firstIndex() - 1;
-        enter(batch.term());
+        enterTerm(batch.term());
         batch.payloads().forEach((kind, array, offset, length) -> {
             index++;
             switch (kind) {
@@ -212,98 +224,103 @@ public final class CommittedState<Event, State> {
                         CommandEntry command = CommandEntry.read(entry);
                         record(command);
                         readEvents();
-                        if (leading != null) {
-                            leading.repeats().inheritedCommitted(command);
+                        if (leadership != null) {
+                            leadership.repeats().onInheritedCommitted(command);
                         }
                     }
                 }
                 case SESSION_OPENED -> {
                     sessions.open(index, SessionOpening.read(array, offset, length));
-                    if (handler == null && leading != null) {
-                        leading.repeats().inheritedCommitted(index);
+                    if (handler == null && leadership != null) {
+                        leadership.repeats().onInheritedCommitted(index);
                     } else if (handler != null) {
                         handler.sessionOpened(index);
                     }
                 }
                 case NO_OP -> {
-                    applyDue();
-                    shapes = shapes.and(noted(array, offset, length));
+                    applyPending();
+                    schemas = schemas.and(schemasIn(array, offset, length));
                     if (length > 0) {
-                        correctedTimeIn(remarks(array, offset, length)).ifPresent(sessions::setTimeBack);
+                        correctedTimeIn(metadata(array, offset, length)).ifPresent(sessions::setTimeBack);
                     }
                     lineage = lineageAfter(lineage, batch.term(), index, array, offset, length);
-                    noOps.applied(array, offset, length);
+                    noOpObserver.applied(array, offset, length);
                 }
                 case CONFIGURATION -> {}
             }
         });
     }
 
-    /** Reads the rest of {@link #entry}. As long as nothing is left out, its events are applied with the others of their batch. */
+    /**
+     * Reads the events in the rest of {@link #entry}. Unless data was skipped, they are applied together with the rest
+     * of the batch.
+     */
     private void readEvents() throws CodecException {
         while (!entry.end()) {
-            Optional<Event> event = event(shapes, index);
-            if (event.isPresent() && gaps.isEmpty()) {
-                due.add(event.get());
+            Optional<Event> event = event(schemas, index);
+            if (event.isPresent() && skipped.isEmpty()) {
+                pendingEvents.add(event.get());
             } else {
-                applyDue();
+                applyPending();
                 state = after(state, event);
             }
         }
     }
 
-    private void applyDue() {
-        if (host != null && due.size() > 1) {
-            host.expect(state, due);
+    private void applyPending() {
+        if (host != null && pendingEvents.size() > 1) {
+            host.expect(state, pendingEvents);
         }
         if (eventHandler instanceof GuardedBehavior.Replaying<State, Event> replaying) {
-            state = replaying.applyAll(state, due);
+            state = replaying.applyAll(state, pendingEvents);
         } else {
-            for (Event event : due) {
+            for (Event event : pendingEvents) {
                 state = eventHandler.apply(state, event);
             }
         }
-        due.clear();
+        pendingEvents.clear();
     }
 
     private void record(CommandEntry command) throws CodecException {
         sessions.record(command);
-        shapes = shapes.and(command.schemasAfterReply(codec));
+        schemas = schemas.and(command.schemasAfterReply(codec));
     }
 
-    private void enter(long term) {
-        if (term != shapes.term()) {
-            earlierShapes.add(shapes);
+    private void enterTerm(long term) {
+        if (term != schemas.term()) {
+            earlierSchemas.add(schemas);
         }
-        shapes = shapes.at(term);
+        schemas = schemas.at(term);
     }
 
-    /** The shapes of the classes that have written the events in the log, by the terms of these. */
-    public Map<Long, ClassShapes> shapesByTerm() {
-        return earlierShapes.with(shapes);
+    /** Returns the schemas of the events in the log, by term. */
+    public Map<Long, ClassShapes> schemasByTerm() {
+        return earlierSchemas.with(schemas);
     }
 
-    /** The same for the terms before that of {@link #shapes()}. */
-    public SchemaHistory earlierShapes() {
-        return earlierShapes;
+    /** Returns the schemas of the terms before that of {@link #schemas()}. */
+    public SchemaHistory earlierSchemas() {
+        return earlierSchemas;
     }
 
-    /** What the entry of kind NO_OP says of classes. */
-    private ClassShapes noted(byte[] array, int offset, int length) throws CodecException {
-        byte[] remark = length == 0
-                ? NOTHING
-                : remarks(array, offset, length).get(EntryMetadata.CLASS_SHAPES).orElse(NOTHING);
-        return codec.shapes(remark, 0, remark.length);
+    /** Returns the schemas in the metadata of a no-op entry. */
+    private ClassShapes schemasIn(byte[] array, int offset, int length) throws CodecException {
+        byte[] schemaBytes = length == 0
+                ? NO_BYTES
+                : metadata(array, offset, length)
+                        .get(EntryMetadata.CLASS_SHAPES)
+                        .orElse(NO_BYTES);
+        return codec.shapes(schemaBytes, 0, schemaBytes.length);
     }
 
     private static Lineage lineageAfter(Lineage before, long term, long atIndex, byte[] array, int offset, int length)
             throws CodecException {
         return length == 0
                 ? before
-                : LineageFormat.after(before, new LogPosition(term, atIndex), remarks(array, offset, length));
+                : LineageFormat.after(before, new LogPosition(term, atIndex), metadata(array, offset, length));
     }
 
-    private static EntryMetadata remarks(byte[] array, int offset, int length) throws CodecException {
+    private static EntryMetadata metadata(byte[] array, int offset, int length) throws CodecException {
         try {
             return EntryMetadata.ofBytes(array, offset, length);
         } catch (IllegalArgumentException e) {
@@ -311,54 +328,59 @@ public final class CommittedState<Event, State> {
         }
     }
 
-    /** What is to be once {@code uncommitted}, the rest of the log, is committed too. */
-    public SpeculativeState<State> ahead(List<EntryBatch> uncommitted) throws CodecException {
-        Lookout lookout = new Lookout();
+    /** Returns the state that results once {@code uncommitted}, the rest of the log, is committed too. */
+    public SpeculativeState<State> speculate(List<EntryBatch> uncommitted) throws CodecException {
+        Speculation speculation = new Speculation();
         for (EntryBatch batch : uncommitted) {
-            lookout.index = batch.firstIndex() - 1;
-            lookout.shapesThen = lookout.shapesThen.at(batch.term());
-            batch.payloads().forEach(lookout::see);
+            speculation.index = batch.firstIndex() - 1;
+            speculation.speculativeSchemas = speculation.speculativeSchemas.at(batch.term());
+            batch.payloads().forEach(speculation::apply);
         }
         return new SpeculativeState<>(
-                lookout.seen, lookout.commands, lookout.begun, lookout.timeMillis, lookout.lineageThen);
+                speculation.speculativeState,
+                speculation.commands,
+                speculation.openedSessions,
+                speculation.timeMillis,
+                speculation.speculativeLineage);
     }
 
-    /** Goes through what is not committed yet, and changes nothing. */
-    private final class Lookout {
+    /** Applies uncommitted entries speculatively, without changing the committed state. */
+    private final class Speculation {
         private final Set<CommandKey> commands = new HashSet<>();
-        private final Map<Long, Long> begun = new HashMap<>();
-        private Lineage lineageThen = lineage;
-        private State seen = state;
-        private TermSchemas shapesThen = shapes;
+        private final Map<Long, Long> openedSessions = new HashMap<>();
+        private Lineage speculativeLineage = lineage;
+        private State speculativeState = state;
+        private TermSchemas speculativeSchemas = schemas;
         private long timeMillis = sessions.timeMillis();
         private long index;
 
-        private void see(EntryKind kind, byte[] array, int offset, int length) throws CodecException {
+        private void apply(EntryKind kind, byte[] array, int offset, int length) throws CodecException {
             index++;
             switch (kind) {
                 case EVENTS -> {
                     entry.setBuffer(array, offset, length);
                     CommandEntry command = CommandEntry.read(entry);
                     commands.add(command.key());
-                    shapesThen = shapesThen.and(command.schemasAfterReply(codec));
+                    speculativeSchemas = speculativeSchemas.and(command.schemasAfterReply(codec));
                     timeMillis = Math.max(timeMillis, command.timeMillis());
-                    seen = afterEvents(seen, shapesThen, index);
+                    speculativeState = afterEvents(speculativeState, speculativeSchemas, index);
                 }
                 case SESSION_OPENED -> {
                     SessionOpening opening = SessionOpening.read(array, offset, length);
-                    begun.put(index, opening.owner());
+                    openedSessions.put(index, opening.owner());
                     timeMillis = Math.max(timeMillis, opening.timeMillis());
                 }
                 case NO_OP -> {
-                    shapesThen = shapesThen.and(noted(array, offset, length));
-                    lineageThen = lineageAfter(lineageThen, shapesThen.term(), index, array, offset, length);
+                    speculativeSchemas = speculativeSchemas.and(schemasIn(array, offset, length));
+                    speculativeLineage =
+                            lineageAfter(speculativeLineage, speculativeSchemas.term(), index, array, offset, length);
                 }
                 case CONFIGURATION -> {}
             }
         }
     }
 
-    /** The state once the rest of {@link #entry} has happened to {@code before}. */
+    /** Returns the state after applying the events in the rest of {@link #entry} to {@code before}. */
     private State afterEvents(State before, TermSchemas writtenAs, long atIndex) throws CodecException {
         State after = before;
         while (!entry.end()) {
@@ -367,18 +389,18 @@ public final class CommittedState<Event, State> {
         return after;
     }
 
-    /** The next event; empty if it is one of a newer version of the application. */
+    /** Reads the next event; empty if it comes from a newer version of the application. */
     @SuppressWarnings("unchecked")
     private Optional<Event> event(TermSchemas writtenAs, long atIndex) throws CodecException {
         int start = entry.position();
         try {
-            return Optional.of((Event) codec.read(entry, writtenAs.shapes(), leavesOutParts));
+            return Optional.of((Event) codec.read(entry, writtenAs.shapes(), partSkipper));
         } catch (CodecException e) {
             // A class that a running leader knows indicates a rolling update: then this node should not lead.
             boolean isFromNewerLeader = e.unknown().isPresent() && atIndex > replayEndsAtIndex;
             Optional<Object> placeholder = isFromNewerLeader ? Optional.empty() : placeholder(start, writtenAs);
             if (placeholder.isEmpty()) {
-                leaveOut(Extent.EVENTS, unknownIn(e, atIndex));
+                skip(Extent.EVENTS, unknownIn(e, atIndex));
             }
             return (Optional<Event>) placeholder;
         }
@@ -397,8 +419,9 @@ public final class CommittedState<Event, State> {
     }
 
     /**
-     * What this node's classes lack for a value that can't be read. What another node writes now it has written by its classes, whatever
-     * is wrong with these here. What was there when this node started is refused by classes that have come later.
+     * Returns what this node's classes lack to read a value, or rethrows the failure. A value that a running leader has
+     * written is valid for its classes, so any rejection here counts as a version mismatch. A value from before this
+     * node started was rejected by newer classes, which is an error.
      */
     private Omission unknownIn(CodecException failure, long atIndex) throws CodecException {
         Optional<Omission> unknown = failure.unknown();
@@ -408,69 +431,73 @@ public final class CommittedState<Event, State> {
         return unknown.orElseThrow(() -> failure);
     }
 
-    private void leaveOutPart(Omission omission) {
-        leaveOut(Extent.PARTS, omission);
+    private void skipPart(Omission omission) {
+        skip(Extent.PARTS, omission);
     }
 
-    private void leaveOut(Extent extent, Omission omission) {
-        if (gaps.note(extent, omission, leader)) {
-            toldFirstOmissions.accept(omission);
+    private void skip(Extent extent, Omission omission) {
+        if (skipped.note(extent, omission, leader)) {
+            omissionListener.accept(omission);
         }
     }
 
-    /** An event that needs one that was left out can't be applied without it, and is left out as well. */
+    /**
+     * Applies an event. After an event was skipped, later events that fail because they depend on it are skipped too.
+     */
     private State after(State before, Optional<Event> event) {
         try {
-            return event.isEmpty() || gaps.isStateless() ? before : eventHandler.apply(before, event.get());
+            return event.isEmpty() || skipped.isStateless() ? before : eventHandler.apply(before, event.get());
         } catch (Throwable e) {
-            if (!gaps.isBehind()) {
+            if (!skipped.isBehind()) {
                 throw e;
             }
-            leaveOut(Extent.EVENTS, Omission.ofAnything("events that need those (" + UserFailures.describe(e) + ")"));
+            skip(Extent.EVENTS, Omission.ofAnything("events that depend on those (" + UserFailures.describe(e) + ")"));
             return before;
         }
     }
 
-    /** What a snapshot of this moment holds. There must be a state. */
+    /** Returns the content of a snapshot of the current state, which must be non-null. */
     public SnapshotLayout.Content content() {
         Output output = new Output(256, -1);
         sessions.write(output);
         return new SnapshotLayout.Content(output.toBytes(), stateAsValue());
     }
 
-    /** The shapes of the classes that have written the events of this term, the one in which {@link #index()} is. */
-    public TermSchemas shapes() {
-        return shapes;
+    /** Returns the schemas of the events in the term of {@link #index()}. */
+    public TermSchemas schemas() {
+        return schemas;
     }
 
-    /** Takes over what a snapshot holds of everything up to {@code position}. */
+    /** Replaces the state and the sessions with those of a snapshot at {@code position}. */
     @SuppressWarnings("unchecked")
     public void restore(LogPosition position, SnapshotBytes bytes) throws CodecException {
         SnapshotLayout layout = new SnapshotLayout(codec);
         SnapshotLayout.Opened snapshot = layout.open(bytes);
         sessions = snapshot.sessions();
-        EntryMetadata remarks = snapshot.remarks();
-        remarks.get(EntryMetadata.SESSION_OWNERS).ifPresent(sessions::restoreOwners);
+        EntryMetadata metadata = snapshot.remarks();
+        metadata.get(EntryMetadata.SESSION_OWNERS).ifPresent(sessions::restoreOwners);
         // A snapshot from Uitto 0.2 has no lineage; the one that was applied here describes a prefix of it.
-        lineage = remarks.get(EntryMetadata.LINEAGE).map(LineageFormat::ofBytes).orElse(lineage);
-        Optional<byte[]> logShapes = remarks.get(EntryMetadata.LOG_SHAPES);
-        shapes = logShapes.isEmpty()
+        lineage =
+                metadata.get(EntryMetadata.LINEAGE).map(LineageFormat::ofBytes).orElse(lineage);
+        Optional<byte[]> logSchemas = metadata.get(EntryMetadata.LOG_SHAPES);
+        schemas = logSchemas.isEmpty()
                 ? TermSchemas.unknown(position.term())
-                : TermSchemas.ofBytes(logShapes.get(), codec);
-        earlierShapes.restore(remarks.get(EntryMetadata.EARLIER_LOG_SHAPES), shapes, codec);
-        gaps = new SkippedData();
+                : TermSchemas.ofBytes(logSchemas.get(), codec);
+        earlierSchemas.restore(metadata.get(EntryMetadata.EARLIER_LOG_SHAPES), schemas, codec);
+        skipped = new SkippedData();
         index = position.index();
         for (Omission omission :
-                SkippedData.omissions(remarks.get(EntryMetadata.OMISSIONS).orElse(NOTHING))) {
-            Extent missing =
-                    omission.part().isEmpty() ? Extent.EVENTS : Extent.PARTS; // Whole classes are missing with events.
-            leaveOut(codec.hasPlaceFor(omission) ? Extent.STATE : missing, omission);
+                SkippedData.omissions(metadata.get(EntryMetadata.OMISSIONS).orElse(NO_BYTES))) {
+            Extent missing = omission.part().isEmpty()
+                    ? Extent.EVENTS
+                    : Extent.PARTS; // An unknown class means that whole events are missing.
+            skip(codec.hasPlaceFor(omission) ? Extent.STATE : missing, omission);
         }
-        state = emptyState; // The memory may have no room for two.
+        state = emptyState; // Releases the old state first, because two may not fit into memory.
         try {
-            state = (State) layout.stateOf(snapshot, leavesOutParts);
+            state = (State) layout.stateOf(snapshot, partSkipper);
         } catch (CodecException e) {
-            leaveOut(Extent.STATE, unknownIn(e, index));
+            skip(Extent.STATE, unknownIn(e, index));
         }
         if (failures != null) {
             state = (State) failures.restored(state);

@@ -111,7 +111,7 @@ public final class Leadership<Command, Event, State> {
     private final LeadershipSetup setup;
     private final ReplyBatcher answers;
     private final Deduplicator repeats;
-    private final EffectSteps<Event, State> steps;
+    private final EffectRunner<Event, State> steps;
     private final RejectionLog rejections;
     private final TransitionCheck roundTrips;
     private final Output entry = new Output(1024, -1);
@@ -151,7 +151,7 @@ public final class Leadership<Command, Event, State> {
         this.setup = setup;
         this.answers = setup.answers();
         this.repeats = new Deduplicator(ahead, setup.sessions(), answers, this::keysUnderWay, this::ownerOf);
-        this.steps = new EffectSteps<>(setup.codec(), setup.limits(), setup.log());
+        this.steps = new EffectRunner<>(setup.codec(), setup.limits(), setup.log());
         this.roundTrips = new TransitionCheck(setup.codec().system(), false, () -> timeMillis);
         this.rejections = new RejectionLog(setup::log);
     }
@@ -168,7 +168,7 @@ public final class Leadership<Command, Event, State> {
                 timeMillis, settings.sessionExpiry().toMillis(), settings.maxSessions(), ownerOf(proxy));
         proposals.add(EntryKind.SESSION_OPENED, opening.toBytes());
         openers.add(proxy);
-        repeats.forgetEnded(settings.maxSessions(), timeMillis);
+        repeats.removeExpired(settings.maxSessions(), timeMillis);
     }
 
     private long ownerOf(ActorRef<?> proxy) {

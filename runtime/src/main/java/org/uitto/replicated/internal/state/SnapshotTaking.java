@@ -122,14 +122,14 @@ public final class SnapshotTaking {
     public void applied(long lengthBytes) {
         untakenBytes += lengthBytes;
         if (isFit && !isOver && !isUnderWay() && applied.hasState() && isDue() && !isLogNeeded()) {
-            if (!applied.gaps().isEmpty()) {
+            if (!applied.skipped().isEmpty()) {
                 context.getLog()
                         .error(
                                 "The log has grown to {} bytes while this node's classes have no place for {}. A snapshot is taken"
                                         + " without that: once this node runs newer classes, remove its data, and it gets the whole"
                                         + " state from its peers.",
                                 untakenBytes,
-                                applied.gaps());
+                                applied.skipped());
             }
             take();
         }
@@ -140,9 +140,9 @@ public final class SnapshotTaking {
      * node runs the version that others run already. Not for ever, though.
      */
     private boolean isLogNeeded() {
-        return applied.gaps().isStateless()
+        return applied.skipped().isStateless()
                 || applied.needsLogForFailedEntities()
-                || (!applied.gaps().isEmpty()
+                || (!applied.skipped().isEmpty()
                         && (untakenBytes - usualBytes()) / PATIENCE_WITH_GAPS < settings.snapshotAfterBytes());
     }
 
@@ -182,10 +182,10 @@ public final class SnapshotTaking {
             replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, trouble));
         } else if (isUnderWay()) {
             replyTo.tell(outcome(SnapshotOutcome.Result.UNDER_WAY, Optional.empty()));
-        } else if (!applied.gaps().isEmpty()) {
+        } else if (!applied.skipped().isEmpty()) {
             replyTo.tell(outcome(
                     SnapshotOutcome.Result.FAILED,
-                    Optional.of("This node's classes have no place for " + applied.gaps()
+                    Optional.of("This node's classes have no place for " + applied.skipped()
                             + ", so its state is not whole. Update this node.")));
         } else if (applied.needsLogForFailedEntities()) {
             replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, Optional.of(FAILED_ENTITIES)));
@@ -244,13 +244,13 @@ public final class SnapshotTaking {
         if (applied.lineage().isKnown()) {
             remarks = remarks.with(EntryMetadata.LINEAGE, LineageFormat.toBytes(applied.lineage()));
         }
-        if (applied.shapes().isWhole()) {
-            remarks = remarks.with(EntryMetadata.LOG_SHAPES, applied.shapes().toBytes())
+        if (applied.schemas().isWhole()) {
+            remarks = remarks.with(EntryMetadata.LOG_SHAPES, applied.schemas().toBytes())
                     .with(
                             EntryMetadata.EARLIER_LOG_SHAPES,
-                            applied.earlierShapes().toBytes());
+                            applied.earlierSchemas().toBytes());
         }
-        byte[] omissions = applied.gaps().toBytes();
+        byte[] omissions = applied.skipped().toBytes();
         return omissions.length > 0 ? remarks.with(EntryMetadata.OMISSIONS, omissions) : remarks;
     }
 

@@ -7,64 +7,64 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicationException;
 
 /**
- * Follows commands from their callers to the leader and back, for {@code org.uitto.tracing}. Thread-safe; none of its methods
- * blocks.
+ * Traces commands from the caller to the leader and back, for {@code org.uitto.tracing}. Thread-safe; no method may
+ * block.
  */
 @InternalApi
 public interface CommandTracer {
-    /** Follows nothing. */
+    /** Traces nothing. */
     CommandTracer NONE = new CommandTracer() {};
 
     /**
-     * A caller sends a command that it wants answered, on the thread on which this runs.
+     * Called on the caller's thread when it sends a command that expects a reply.
      *
-     * @param isRead whether any replica may answer it
-     * @return empty if nobody wants to know what becomes of it
+     * @param isRead whether any replica may serve it
+     * @return empty if the command is not traced
      */
     default Optional<Call> called(GroupId group, Object command, boolean isRead) {
         return Optional.empty();
     }
 
     /**
-     * A leader is about to handle a command.
+     * Called when a leader is about to handle a command.
      *
-     * @param context what {@link Call#context} said where it comes from
+     * @param context the sender's {@link Call#context}
      */
-    default Handling handled(Place place, byte[] context) {
+    default Handling handled(CommandLocation location, byte[] context) {
         return Handling.NONE;
     }
 
-    /** Where a command is handled, and which one it is: {@code number} counts those of a session. */
-    record Place(GroupId group, NodeId node, long term, long session, long number) {}
+    /** Identifies a command and the leader that handles it. {@code number} is its sequence number in the session. */
+    record CommandLocation(GroupId group, NodeId node, long term, long session, long number) {}
 
-    /** A command as its caller sees it. */
+    /** The caller's side of a traced command. */
     interface Call {
-        /** What travels with the command to whoever leads; may be empty. Not to be changed. */
+        /** Returns the trace context to send to the leader; may be empty. The array must not be modified. */
         byte[] context();
 
-        /** The command leaves for the leader of {@code term}, perhaps not for the first time. */
+        /** Called each time the command is sent to the leader of {@code term}, including retries. */
         void sent(long term, long session, long number);
 
         /**
-         * The caller has its reply, or there is none to come.
+         * Called when the command has completed.
          *
-         * @param failure why it has none; empty if all went well
+         * @param failure the failure; empty on success
          */
         void ended(Optional<ReplicationException> failure);
     }
 
-    /** A command as its leader sees it. */
+    /** The leader's side of a traced command. */
     interface Handling {
-        /** Of no interest to anybody. */
+        /** Records nothing. */
         Handling NONE = new Handling() {};
 
-        /** What the command has changed is committed, as the entry at {@code index}, and applied. */
+        /** Called when the command's events are committed and applied, as the entry at {@code index}. */
         default void committed(long index) {}
 
         /**
-         * The answer leaves.
+         * Called when the reply is sent.
          *
-         * @param outcome in a word: {@code answered}, {@code repeated} for one that was handled before, or why it failed
+         * @param outcome {@code answered}, {@code repeated} for a duplicate, or the reason for the failure
          */
         default void ended(String outcome) {}
     }

@@ -4,7 +4,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
-/** Who follows the commands of an actor system, if anybody does. Thread-safe. */
+/** The extension that holds the command tracer of an actor system, if one is installed. Thread-safe. */
 public final class CommandTracing implements Extension {
     private static final Id ID = new Id();
 
@@ -16,31 +16,31 @@ public final class CommandTracing implements Extension {
         return ID.apply(system);
     }
 
-    /** At this moment. */
+    /** Returns the current tracer. */
     public CommandTracer tracer() {
         return tracer;
     }
 
     /**
-     * Has {@code tracer} follow the commands of {@code system}, until what is returned is run.
+     * Installs {@code tracer} in {@code system}, and returns the action that uninstalls it.
      *
-     * @throws IllegalStateException if another does
+     * @throws IllegalStateException if another tracer is installed
      */
-    public static Runnable begin(ActorSystem<?> system, CommandTracer tracer) {
+    public static Runnable install(ActorSystem<?> system, CommandTracer tracer) {
         CommandTracing tracing = of(system);
-        CommandTracer harmless = new FailSafeTracer(tracer, system.log());
-        if (!tracing.replace(CommandTracer.NONE, harmless)) {
+        CommandTracer failSafe = new FailSafeTracer(tracer, system.log());
+        if (!tracing.replace(CommandTracer.NONE, failSafe)) {
             throw new IllegalStateException(
-                    "The commands of " + system.name() + " are traced already: end that first, or do without this");
+                    "The commands of " + system.name() + " are already traced: stop the existing tracing first");
         }
-        return () -> tracing.replace(harmless, CommandTracer.NONE);
+        return () -> tracing.replace(failSafe, CommandTracer.NONE);
     }
 
-    @SuppressWarnings("ReferenceEquality") // Each is itself.
+    @SuppressWarnings("ReferenceEquality") // Tracers are compared by identity.
     private synchronized boolean replace(CommandTracer before, CommandTracer after) {
-        boolean isThere = tracer == before;
-        tracer = isThere ? after : tracer;
-        return isThere;
+        boolean isCurrent = tracer == before;
+        tracer = isCurrent ? after : tracer;
+        return isCurrent;
     }
 
     private static final class Id extends ExtensionId<CommandTracing> {

@@ -9,8 +9,8 @@ import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicationException;
 
 /**
- * Has a tracer fail without harm to the command that it follows: samplers and processors of users run within it, on the threads of proxies and
- * replicas. What has failed is followed no further.
+ * Wraps a tracer so that its failures cannot affect the traced command. A tracer runs the user's samplers and span
+ * processors on the threads of proxies and replicas. A command whose tracing fails continues untraced.
  */
 final class FailSafeTracer implements CommandTracer {
     private final CommandTracer tracer;
@@ -25,18 +25,18 @@ final class FailSafeTracer implements CommandTracer {
     @Override
     public Optional<Call> called(GroupId group, Object command, boolean isRead) {
         return orElse(
-                Optional.empty(), () -> tracer.called(group, command, isRead).map(HarmlessCall::new));
+                Optional.empty(), () -> tracer.called(group, command, isRead).map(FailSafeCall::new));
     }
 
     @Override
-    public Handling handled(Place place, byte[] context) {
+    public Handling handled(CommandLocation location, byte[] context) {
         return orElse(Handling.NONE, () -> {
-            Handling handling = tracer.handled(place, context);
-            return isNone(handling) ? Handling.NONE : new HarmlessHandling(handling);
+            Handling handling = tracer.handled(location, context);
+            return isNone(handling) ? Handling.NONE : new FailSafeHandling(handling);
         });
     }
 
-    @SuppressWarnings("ReferenceEquality") // There is one.
+    @SuppressWarnings("ReferenceEquality") // NONE is a singleton.
     private static boolean isNone(Handling handling) {
         return handling == Handling.NONE;
     }
@@ -48,8 +48,8 @@ final class FailSafeTracer implements CommandTracer {
             Throwable e = UserFailures.contain(thrown);
             if (hasFailed.compareAndSet(false, true)) {
                 log.warn(
-                        "A command can't be traced, and others may follow: the sampler or the span processor that was given to"
-                                + " OpenTelemetry has failed. Commands go on without their traces",
+                        "Tracing a command failed in the sampler or span processor that was passed to"
+                                + " OpenTelemetry. Affected commands continue without traces; further failures are not logged",
                         e);
             }
             return fallback;
@@ -63,11 +63,11 @@ final class FailSafeTracer implements CommandTracer {
         });
     }
 
-    private final class HarmlessCall implements Call {
+    private final class FailSafeCall implements Call {
         private final Call call;
         private final byte[] context;
 
-        HarmlessCall(Call call) {
+        FailSafeCall(Call call) {
             this.call = call;
             this.context = call.context();
         }
@@ -88,10 +88,10 @@ final class FailSafeTracer implements CommandTracer {
         }
     }
 
-    private final class HarmlessHandling implements Handling {
+    private final class FailSafeHandling implements Handling {
         private final Handling handling;
 
-        HarmlessHandling(Handling handling) {
+        FailSafeHandling(Handling handling) {
             this.handling = handling;
         }
 

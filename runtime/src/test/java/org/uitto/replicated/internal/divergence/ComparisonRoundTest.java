@@ -11,11 +11,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.Configuration;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Judged;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.ChecksumReport;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.ComparisonResult;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.Participant;
 import org.uitto.replicated.internal.protocol.ComparisonMessage.StateChecksum;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.StateIs;
 import org.uitto.replicated.internal.protocol.ComparisonMessage.Verdict;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Whereabouts;
 
 /** Who is told what when the states of replicas are compared. */
 class ComparisonRoundTest {
@@ -26,8 +26,8 @@ class ComparisonRoundTest {
                 INDEX, Configuration.of(Stream.of(nodes).map(NodeId::new).toList()));
     }
 
-    private static Whereabouts at(String node) {
-        return new Whereabouts(new NodeId(node), node + ":1~1");
+    private static Participant at(String node) {
+        return new Participant(new NodeId(node), node + ":1~1");
     }
 
     private static void says(ComparisonRound round, String node, String checksum) {
@@ -35,7 +35,7 @@ class ComparisonRoundTest {
     }
 
     private static void says(ComparisonRound round, String node, String checksum, String shape) {
-        round.add(new StateIs(at(node), INDEX, new StateChecksum(checksum, shape)));
+        round.add(new ChecksumReport(at(node), INDEX, new StateChecksum(checksum, shape)));
     }
 
     private static Map<String, Verdict> told(ComparisonRound round, boolean isOver) {
@@ -53,9 +53,9 @@ class ComparisonRoundTest {
 
         says(round, "b", "1");
 
-        Map<Whereabouts, Judged> verdicts = round.verdicts(false);
-        assertEquals(new Judged(INDEX, Verdict.DIFFERS, List.of(at("a"), at("b"))), verdicts.get(at("c")));
-        assertEquals(new Judged(INDEX, Verdict.ALIKE, List.of()), verdicts.get(at("a")));
+        Map<Participant, ComparisonResult> verdicts = round.verdicts(false);
+        assertEquals(new ComparisonResult(INDEX, Verdict.DIFFERS, List.of(at("a"), at("b"))), verdicts.get(at("c")));
+        assertEquals(new ComparisonResult(INDEX, Verdict.ALIKE, List.of()), verdicts.get(at("a")));
         assertEquals(3, verdicts.size());
     }
 

@@ -22,33 +22,33 @@ class ComparisonScheduleTest {
     void nothingIsDueUntilSomethingChanges() {
         assertEquals(ComparisonSchedule.NEVER, schedule.nanosUntilDue(SECOND));
 
-        schedule.changed(SECOND);
-        schedule.begun(SECOND);
+        schedule.onChange(SECOND);
+        schedule.onStarted(SECOND);
 
         assertEquals(ComparisonSchedule.NEVER, schedule.nanosUntilDue(9 * SECOND));
     }
 
     @Test
     void isDueSoonAfterABurstAndInTheMidstOfOneThatDoesNotEnd() {
-        schedule.changed(SECOND);
+        schedule.onChange(SECOND);
         assertEquals(500 * MILLI, schedule.nanosUntilDue(SECOND));
 
         for (long now = SECOND; now <= 10 * SECOND; now += 100 * MILLI) {
-            schedule.changed(now);
+            schedule.onChange(now);
             assertTrue(schedule.nanosUntilDue(now) > 0);
         }
-        schedule.changed(11 * SECOND);
+        schedule.onChange(11 * SECOND);
 
         assertEquals(0, schedule.nanosUntilDue(11 * SECOND));
     }
 
     @Test
     void aStateThatTakesLongIsComparedSeldom() {
-        schedule.changed(SECOND);
-        schedule.begun(2 * SECOND);
-        schedule.took(2 * SECOND, 4 * SECOND);
+        schedule.onChange(SECOND);
+        schedule.onStarted(2 * SECOND);
+        schedule.recordCost(2 * SECOND, 4 * SECOND);
 
-        schedule.changed(5 * SECOND);
+        schedule.onChange(5 * SECOND);
 
         assertEquals(199 * SECOND, schedule.nanosUntilDue(5 * SECOND));
     }
@@ -60,7 +60,7 @@ class ComparisonScheduleTest {
         long spentNanos = 0;
 
         while (now.get() < 60 * SECOND) {
-            if (budget.book().isPresent()) {
+            if (budget.reserve().isPresent()) {
                 budget.spend(4 * MILLI);
                 spentNanos += 4 * MILLI;
             }
@@ -73,7 +73,7 @@ class ComparisonScheduleTest {
     @Test
     void groupsThatWantToCompareAtOnceTakeTurns() {
         ComparisonBudget budget = new ComparisonBudget(Duration.ofSeconds(10), Duration.ofSeconds(2), () -> 0);
-        List<Duration> turns = Stream.generate(budget::book)
+        List<Duration> turns = Stream.generate(budget::reserve)
                 .limit(1_000)
                 .flatMap(Optional::stream)
                 .toList();

@@ -29,9 +29,9 @@ import org.uitto.log.internal.Payloads;
 import org.uitto.log.store.LogStore;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.events.EventFeed.Applied;
-import org.uitto.replicated.internal.events.EventFeed.Asked;
-import org.uitto.replicated.internal.events.EventFeed.Awaited;
+import org.uitto.replicated.internal.events.EventFeed.AwaitRetained;
 import org.uitto.replicated.internal.events.EventFeed.FeedSetup;
+import org.uitto.replicated.internal.events.EventFeed.ReadRequest;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
 import org.uitto.replicated.internal.session.CommandEntry;
@@ -102,8 +102,8 @@ class EventFeedTest {
             public CompletionStage<EventPage> from(long index) {
                 long first = Math.max(oldest, index - 2);
                 try {
-                    return CompletableFuture.completedFuture(
-                            EventLayout.page(first, entries(first, first + 6), Map.of(), codec, EventFeed.PAGE_BYTES));
+                    return CompletableFuture.completedFuture(EventPageCodec.page(
+                            first, entries(first, first + 6), Map.of(), codec, EventFeed.PAGE_BYTES));
                 } catch (ValueCodec.CodecException e) {
                     throw new AssertionError(e);
                 }
@@ -126,7 +126,7 @@ class EventFeedTest {
         EventReader events = new EventReader(KIT.system());
         List<Object> read = new ArrayList<>();
         for (long next = first; next <= last; ) {
-            feed.tell(new Asked(new GetEvents(next, reader.getRef())));
+            feed.tell(new ReadRequest(new GetEvents(next, reader.getRef())));
             EventPage page = reader.receiveMessage();
             assertFalse(page.firstIndex() > next, page::toString);
             events.read(page, next).forEach(persisted -> read.addAll(persisted.events()));
@@ -143,7 +143,7 @@ class EventFeedTest {
 
     private static void awaitKept(ActorRef<EventFeed.Input> feed, long index) throws Exception {
         CompletableFuture<Void> kept = new CompletableFuture<>();
-        feed.tell(new Awaited(index, kept));
+        feed.tell(new AwaitRetained(index, kept));
         kept.get(1, TimeUnit.MINUTES);
     }
 
@@ -176,7 +176,7 @@ class EventFeedTest {
 
         feed.tell(new Applied(31, 2, 45, Map.of())); // The entries are of term 1.
         TestProbe<EventPage> reader = KIT.createTestProbe(EventPage.class);
-        feed.tell(new Asked(new GetEvents(21, reader.getRef())));
+        feed.tell(new ReadRequest(new GetEvents(21, reader.getRef())));
         assertEquals(31, reader.receiveMessage().firstIndex());
         assertEquals(events(31, 45), read(feed, 31, 45));
     }
@@ -189,9 +189,9 @@ class EventFeedTest {
         awaitKept(feed, 30); // Not held up by what the others have.
         TestProbe<EventPage> reader = KIT.createTestProbe(EventPage.class);
         reader.awaitAssert(() -> {
-            feed.tell(new Asked(new GetEvents(1, reader.getRef())));
+            feed.tell(new ReadRequest(new GetEvents(1, reader.getRef())));
             assertEquals(1, reader.receiveMessage().firstIndex());
-            feed.tell(new Asked(new GetEvents(30, reader.getRef())));
+            feed.tell(new ReadRequest(new GetEvents(30, reader.getRef())));
             assertEquals(true, reader.receiveMessage().firstIndex() <= 30);
             return null;
         });
@@ -207,7 +207,7 @@ class EventFeedTest {
         TestProbe<EventPage> reader = KIT.createTestProbe(EventPage.class);
 
         reader.awaitAssert(() -> {
-            feed.tell(new Asked(new GetEvents(1, reader.getRef())));
+            feed.tell(new ReadRequest(new GetEvents(1, reader.getRef())));
             assertEquals(22, reader.receiveMessage().firstIndex());
             return null;
         });
@@ -235,7 +235,7 @@ class EventFeedTest {
         feed.tell(new Applied(31, 2, 45, Map.of()));
         assertEquals(1, question.get(1, TimeUnit.MINUTES));
         CompletableFuture<Void> kept = new CompletableFuture<>();
-        feed.tell(new Awaited(45, kept));
+        feed.tell(new AwaitRetained(45, kept));
         read(feed, 45, 45); // Answered after that.
         assertFalse(kept.isDone());
 
@@ -262,14 +262,14 @@ class EventFeedTest {
         feed.tell(new Applied(31, 2, 45, Map.of()));
         TestProbe<EventPage> reader = KIT.createTestProbe(EventPage.class);
         reader.awaitAssert(() -> {
-            feed.tell(new Asked(new GetEvents(45, reader.getRef())));
+            feed.tell(new ReadRequest(new GetEvents(45, reader.getRef())));
             return reader.receiveMessage();
         });
         awaitKept(feed, 45);
         baseIndex = 45;
 
         assertEquals(events(31, 45), read(feed, 31, 45));
-        feed.tell(new Asked(new GetEvents(1, reader.getRef())));
+        feed.tell(new ReadRequest(new GetEvents(1, reader.getRef())));
         assertEquals(31, reader.receiveMessage().firstIndex());
     }
 

@@ -59,7 +59,7 @@ class EventLayoutTest {
         List<Object> events = new ArrayList<>();
         for (int next = 1; next <= batches.size(); ) {
             EventPage page =
-                    EventLayout.page(next, batches.subList(next - 1, batches.size()), shapes, codec, MAX_BYTES);
+                    EventPageCodec.page(next, batches.subList(next - 1, batches.size()), shapes, codec, MAX_BYTES);
             assertTrue(page.events().length() <= MAX_BYTES || page.lastIndex() == next, page::toString);
             reader.read(page, next).forEach(persisted -> events.addAll(persisted.events()));
             next = (int) page.lastIndex() + 1;
@@ -83,7 +83,7 @@ class EventLayoutTest {
                         .<Object>mapToObj(Incremented::new)
                         .toList(),
                 events);
-        EventPage first = EventLayout.page(1, batches.subList(0, 100), Map.of(1L, shapes), codec, MAX_BYTES);
+        EventPage first = EventPageCodec.page(1, batches.subList(0, 100), Map.of(1L, shapes), codec, MAX_BYTES);
         assertEquals(100, first.lastIndex());
     }
 
@@ -94,13 +94,13 @@ class EventLayoutTest {
             batches.add(batch(1 + index / 1000, index, new Incremented(index)));
         }
         ClassShapes shapes = codec.takeShapes();
-        EventPage page = EventLayout.page(1, batches, Map.of(1L, shapes, 2L, shapes), codec, 1 << 20);
+        EventPage page = EventPageCodec.page(1, batches, Map.of(1L, shapes, 2L, shapes), codec, 1 << 20);
         assertTrue(page.events().length() > 3 * MAX_BYTES, page::toString);
         EventReader reader = new EventReader(KIT.system());
         List<Object> events = new ArrayList<>();
 
         for (long next = 1; next <= page.lastIndex(); ) {
-            EventPage part = EventLayout.part(page, next, codec, MAX_BYTES);
+            EventPage part = EventPageCodec.part(page, next, codec, MAX_BYTES);
             assertEquals(next, part.firstIndex());
             assertTrue(part.events().length() <= MAX_BYTES, part::toString);
             reader.read(part, next).forEach(persisted -> events.addAll(persisted.events()));
@@ -119,10 +119,10 @@ class EventLayoutTest {
         List<EntryBatch> batches = List.of(batch(1, 1, new Incremented(1)), batch(1, 2, "text"), batch(2, 3, "text"));
         ClassShapes said = codec.takeShapes();
 
-        EventPage page = EventLayout.page(1, batches, Map.of(), codec, MAX_BYTES);
+        EventPage page = EventPageCodec.page(1, batches, Map.of(), codec, MAX_BYTES);
 
         List<ClassShapes> found = new ArrayList<>();
-        EventLayout.read(page, codec, (index, timeMillis, input, end, shapes) -> found.add(shapes));
+        EventPageCodec.read(page, codec, (index, timeMillis, input, end, shapes) -> found.add(shapes));
         assertEquals(List.of(said, said, ClassShapes.NONE), found);
     }
 
@@ -143,7 +143,7 @@ class EventLayoutTest {
         for (long index = 1; index <= 9; index++) {
             batches.add(batch(1 + index / 4, index, new Incremented(index)));
         }
-        EventPage page = EventLayout.page(1, batches, Map.of(1L, codec.takeShapes()), codec, MAX_BYTES);
+        EventPage page = EventPageCodec.page(1, batches, Map.of(1L, codec.takeShapes()), codec, MAX_BYTES);
 
         for (long last = 1; last <= 9; last++) {
             EventPage cut = page.upTo(last);

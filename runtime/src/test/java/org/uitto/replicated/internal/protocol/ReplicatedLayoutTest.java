@@ -32,13 +32,13 @@ import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.internal.Lineages;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.AskForSnapshot;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Judged;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.SnapshotIs;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.ChecksumReport;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.ComparisonResult;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.Participant;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.SnapshotOffer;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.SnapshotRequest;
 import org.uitto.replicated.internal.protocol.ComparisonMessage.StateChecksum;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.StateIs;
 import org.uitto.replicated.internal.protocol.ComparisonMessage.Verdict;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Whereabouts;
 import org.uitto.replicated.internal.protocol.ProxyInput.Answers;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
@@ -99,7 +99,7 @@ class ReplicatedLayoutTest {
 
     private static final NodeId N1 = new NodeId("n1");
     private static final NodeId N2 = new NodeId("n2");
-    private static final Whereabouts HERE = new Whereabouts(N1, "h:1~7");
+    private static final Participant HERE = new Participant(N1, "h:1~7");
 
     private static ReplicaStatus leading() {
         PeerStatus peer =
@@ -262,16 +262,16 @@ class ReplicatedLayoutTest {
                         146,
                         "524546555345c4" + none + "6eef"),
                 Arguments.of(
-                        new Comparison(new StateIs(HERE, 300, new StateChecksum("ab", "cd"))),
+                        new Comparison(new ChecksumReport(HERE, 300, new StateChecksum("ab", "cd"))),
                         162,
                         "01" + here + "ac02" + "61e2" + "63e4"),
                 Arguments.of(
-                        new Comparison(new Judged(300, Verdict.DIFFERS, List.of(HERE))),
+                        new Comparison(new ComparisonResult(300, Verdict.DIFFERS, List.of(HERE))),
                         162,
                         "02" + "ac02" + "444946464552d3" + "01" + here),
-                Arguments.of(new Comparison(new AskForSnapshot(HERE, 300)), 162, "03" + here + "ac02"),
+                Arguments.of(new Comparison(new SnapshotRequest(HERE, 300)), 162, "03" + here + "ac02"),
                 Arguments.of(
-                        new Comparison(new SnapshotIs(
+                        new Comparison(new SnapshotOffer(
                                 N1, new SnapshotInfo(new LogPosition(5, 300), Configuration.of(List.of(N1)), 10, 7))),
                         162,
                         "04" + "6eb1" + "05ac02" + configuration + "0a" + "07"));

@@ -27,11 +27,11 @@ import org.uitto.replicated.internal.Statuses;
 import org.uitto.replicated.internal.divergence.ComparisonBudget;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.protocol.ComparisonMessage;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.AskForSnapshot;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Judged;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.SnapshotIs;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.ComparisonResult;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.Participant;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.SnapshotOffer;
+import org.uitto.replicated.internal.protocol.ComparisonMessage.SnapshotRequest;
 import org.uitto.replicated.internal.protocol.ComparisonMessage.Verdict;
-import org.uitto.replicated.internal.protocol.ComparisonMessage.Whereabouts;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
@@ -55,8 +55,8 @@ import org.uitto.role.internal.RaftNotice.StateReplaced;
 
 /** What a replica does once it is told that its state is not the majority's, and for others that are told so. */
 class StateRepairTest {
-    private static final Whereabouts HERE = new Whereabouts(new NodeId("a"), "a:1~1");
-    private static final Whereabouts OTHER = new Whereabouts(new NodeId("b"), "b:1~5");
+    private static final Participant HERE = new Participant(new NodeId("a"), "a:1~1");
+    private static final Participant OTHER = new Participant(new NodeId("b"), "b:1~5");
 
     private record Told(String contact, ReplicaInput message) {}
 
@@ -82,7 +82,7 @@ class StateRepairTest {
     }
 
     private void differs(long index) {
-        bench.replica.tell(new Comparison(new Judged(index, Verdict.DIFFERS, List.of(OTHER))));
+        bench.replica.tell(new Comparison(new ComparisonResult(index, Verdict.DIFFERS, List.of(OTHER))));
     }
 
     private void assertTold(ComparisonMessage message) throws InterruptedException {
@@ -120,11 +120,11 @@ class StateRepairTest {
     @Test
     void answersNoReadsUntilItHasTheStateOfTheMajority() throws Exception {
         differs(2);
-        assertTold(new AskForSnapshot(HERE, 0));
+        assertTold(new SnapshotRequest(HERE, 0));
         assertEquals(Failure.NOT_LEADER, assertInstanceOf(Failed.class, read()).failure());
         bench.proxy.expectMessageClass(LeaderIs.class, PATIENCE);
         assertTrue(trouble().orElse("").contains("not that of the majority after index 2"));
-        bench.replica.tell(new Comparison(new SnapshotIs(OTHER.node(), snapshotAt(1))));
+        bench.replica.tell(new Comparison(new SnapshotOffer(OTHER.node(), snapshotAt(1))));
         assertEquals(
                 new ReplaceState(snapshotAt(1), OTHER.node()),
                 bench.raft.expectMessageClass(ReplaceState.class, PATIENCE));
@@ -166,16 +166,16 @@ class StateRepairTest {
 
     @Test
     void givesOthersItsSnapshotOrTakesOne() throws Exception {
-        bench.replica.tell(new Comparison(new AskForSnapshot(OTHER, 2)));
+        bench.replica.tell(new Comparison(new SnapshotRequest(OTHER, 2)));
         bench.raft.expectMessageClass(GetSnapshot.class, PATIENCE);
         bench.notices.tell(new SnapshotInUse(Optional.of(snapshotAt(1))));
         assertEquals(
                 2, bench.raft.expectMessageClass(SnapshotTaken.class, PATIENCE).index());
 
-        bench.replica.tell(new Comparison(new AskForSnapshot(OTHER, 2)));
+        bench.replica.tell(new Comparison(new SnapshotRequest(OTHER, 2)));
         bench.raft.expectMessageClass(GetSnapshot.class, PATIENCE);
         bench.notices.tell(new SnapshotInUse(Optional.of(snapshotAt(2))));
 
-        assertTold(new SnapshotIs(HERE.node(), snapshotAt(2)));
+        assertTold(new SnapshotOffer(HERE.node(), snapshotAt(2)));
     }
 }

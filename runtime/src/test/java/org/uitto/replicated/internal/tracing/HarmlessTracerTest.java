@@ -11,13 +11,13 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.tracing.CommandTracer.Call;
+import org.uitto.replicated.internal.tracing.CommandTracer.CommandLocation;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
-import org.uitto.replicated.internal.tracing.CommandTracer.Place;
 
 /** What a sampler or a span processor of a user throws reaches no command. */
 class HarmlessTracerTest {
     private static final GroupId GROUP = new GroupId("one");
-    private static final Place PLACE = new Place(GROUP, new NodeId("a"), 1, 2, 3);
+    private static final CommandLocation PLACE = new CommandLocation(GROUP, new NodeId("a"), 1, 2, 3);
     private static final byte[] CONTEXT = {1};
 
     /** Its spans begin, if they do, and fail ever after. */
@@ -50,7 +50,7 @@ class HarmlessTracerTest {
         }
 
         @Override
-        public Handling handled(Place place, byte[] context) {
+        public Handling handled(CommandLocation place, byte[] context) {
             if (fromTheBeginning) {
                 throw failure();
             }

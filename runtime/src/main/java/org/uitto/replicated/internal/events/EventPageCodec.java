@@ -15,42 +15,43 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.session.CommandEntry;
 
 /**
- * How committed events stand on an {@link EventPage}: without the replies and whatever else the log has beside them, and with the shapes of
- * their classes, so that each page can be read by itself.
+ * Encodes committed events in an {@link EventPage}: without the replies and other data of the log, and with the schemas
+ * of their classes, so that each page is self-contained.
  *
- * <p>Layout, repeated to the end: length of the shapes (varint), shapes, number of commands (varint); then for each command its index, its
- * time, the length of its events (varints), and these as {@link ValueCodec} writes them. {@link EventPage#upTo} relies on it.
+ * <p>Layout, repeated to the end: length of the schemas (varint), schemas, number of commands (varint); then for each
+ * command its index, its time, the length of its events (varints), and the events as {@link ValueCodec} writes them.
+ * {@link EventPage#upTo} relies on this layout.
  */
-final class EventLayout {
-    private EventLayout() {}
+final class EventPageCodec {
+    private EventPageCodec() {}
 
-    /** Sees the events of one command. */
+    /** Receives the events of one command. */
     interface Visitor {
-        /** The events are what {@code input} holds up to {@code end}. */
-        void command(long index, long timeMillis, Input input, int end, ClassShapes shapes) throws CodecException;
+        /** The events are the bytes of {@code input} up to {@code end}. */
+        void command(long index, long timeMillis, Input input, int end, ClassShapes schemas) throws CodecException;
     }
 
     /**
-     * The events of consecutive entries, as many as there is room for, but those of one command at least.
+     * Builds a page from consecutive entries: as many as fit, but at least the events of one command.
      *
-     * @param firstIndex where the page begins, also if there is no entry
-     * @param shapes by the terms of the entries; a term that has none is missing. Its events are taken for written by classes like those of
-     *     {@code codec}, and are given the shapes of these, since later ones may be others
-     * @param maxBytes how large the page may be
+     * @param firstIndex the first index of the page, even if there is no entry
+     * @param schemas the schemas by term. The events of a term without schemas are assumed to match the classes of
+     *     {@code codec}, whose schemas are stored with them because the classes may change later
+     * @param maxBytes the maximum size of the page
      */
     static EventPage page(
-            long firstIndex, List<EntryBatch> batches, Map<Long, ClassShapes> shapes, ValueCodec codec, int maxBytes)
+            long firstIndex, List<EntryBatch> batches, Map<Long, ClassShapes> schemas, ValueCodec codec, int maxBytes)
             throws CodecException {
-        Writing page = new Writing(firstIndex, codec, maxBytes);
+        PageBuilder page = new PageBuilder(firstIndex, codec, maxBytes);
         for (EntryBatch batch : batches) {
-            page.enter(batch.term(), shapes.getOrDefault(batch.term(), ClassShapes.NONE));
+            page.enterTerm(batch.term(), schemas.getOrDefault(batch.term(), ClassShapes.NONE));
             batch.payloads().forEach(page::add);
         }
-        return page.ended();
+        return page.build();
     }
 
-    /** A page that is being written. The shapes stand once before all commands of a term, however many batches these came in. */
-    private static final class Writing {
+    /** Builds one page. The schemas are written once per term, however many batches the term has. */
+    private static final class PageBuilder {
         private static final int MAX_HEADER_BYTES = 3 * 9;
 
         private final long firstIndex;
@@ -59,27 +60,27 @@ final class EventLayout {
         private final Output output = new Output(1024, -1);
         private final Output commands = new Output(1024, -1);
         private final Input entry = new Input();
-        private ClassShapes shapes = ClassShapes.NONE;
-        private boolean areSaid;
+        private ClassShapes schemas = ClassShapes.NONE;
+        private boolean hasLoggedSchemas;
         private int count;
         private long term;
         private long index;
         private long timeMillis;
         private boolean isFull;
 
-        Writing(long firstIndex, ValueCodec codec, int maxBytes) {
+        PageBuilder(long firstIndex, ValueCodec codec, int maxBytes) {
             this.firstIndex = firstIndex;
             this.codec = codec;
             this.maxBytes = maxBytes;
             this.index = firstIndex - 1;
         }
 
-        void enter(long newTerm, ClassShapes newShapes) {
+        void enterTerm(long newTerm, ClassShapes newSchemas) {
             if (newTerm != term) {
                 endTerm();
                 term = newTerm;
-                shapes = newShapes;
-                areSaid = !shapes.isEmpty();
+                schemas = newSchemas;
+                hasLoggedSchemas = !schemas.isEmpty();
             }
         }
 
@@ -89,10 +90,10 @@ final class EventLayout {
                 CommandEntry command = CommandEntry.read(entry);
                 int begin = entry.position();
                 int eventBytes = offset + length - begin;
-                if (!areSaid) {
-                    shapes = shapes.and(codec.ownShapes(entry));
+                if (!hasLoggedSchemas) {
+                    schemas = schemas.and(codec.ownShapes(entry));
                 }
-                isFull = eventBytes > 0 && !hasRoomFor(eventBytes);
+                isFull = eventBytes > 0 && !fits(eventBytes);
                 if (eventBytes > 0 && !isFull) {
                     write(index + 1, command.timeMillis(), array, begin, eventBytes);
                 }
@@ -111,36 +112,36 @@ final class EventLayout {
             commands.writeBytes(array, begin, eventBytes);
         }
 
-        /** Takes a command over from another page, unless it is before the beginning of this one. */
-        void copy(long commandIndex, long commandMillis, Input input, int end, ClassShapes itsShapes) {
-            if (!itsShapes.equals(shapes)) {
+        /** Copies a command from another page, unless it precedes the start of this one. */
+        void copy(long commandIndex, long commandMillis, Input input, int end, ClassShapes commandSchemas) {
+            if (!commandSchemas.equals(schemas)) {
                 endTerm();
-                shapes = itsShapes;
+                schemas = commandSchemas;
             }
             int eventBytes = end - input.position();
-            isFull |= !hasRoomFor(eventBytes);
+            isFull |= !fits(eventBytes);
             if (commandIndex >= firstIndex && !isFull) {
                 write(commandIndex, commandMillis, input.getBuffer(), input.position(), eventBytes);
                 index = commandIndex;
             }
         }
 
-        /** With all that {@code page} has left, unless that was too much. */
-        EventPage endedWith(EventPage page) {
+        /** Builds the page, extended to the end of {@code page} unless it is full. */
+        EventPage buildUpToEndOf(EventPage page) {
             index = isFull ? index : page.lastIndex();
-            return ended();
+            return build();
         }
 
-        private boolean hasRoomFor(int eventBytes) {
+        private boolean fits(int eventBytes) {
             int writtenBytes = output.position() + commands.position();
             return writtenBytes == 0
-                    || (long) writtenBytes + shapes.lengthBytes() + eventBytes + 2 * MAX_HEADER_BYTES <= maxBytes;
+                    || (long) writtenBytes + schemas.lengthBytes() + eventBytes + 2 * MAX_HEADER_BYTES <= maxBytes;
         }
 
         private void endTerm() {
             if (count > 0) {
-                output.writeVarInt(shapes.lengthBytes(), true);
-                shapes.write(output);
+                output.writeVarInt(schemas.lengthBytes(), true);
+                schemas.write(output);
                 output.writeVarInt(count, true);
                 output.writeBytes(commands.getBuffer(), 0, commands.position());
                 commands.reset();
@@ -148,44 +149,44 @@ final class EventLayout {
             }
         }
 
-        EventPage ended() {
+        EventPage build() {
             endTerm();
             return new EventPage(firstIndex, index, timeMillis, ByteString.fromArrayUnsafe(output.toBytes()));
         }
     }
 
     /**
-     * What {@code page} has from {@code firstIndex} on, or as much of that as there is room for, but the events of one command at least: it
-     * may have been written when messages could be larger.
+     * Returns the part of {@code page} from {@code firstIndex} that fits into {@code maxBytes}, but at least the events
+     * of one command. A stored page may date from a larger maximum message size.
      */
     static EventPage part(EventPage page, long firstIndex, ValueCodec codec, int maxBytes) throws CodecException {
         if (page.events().length() <= maxBytes) {
             return page;
         }
-        Writing part = new Writing(Math.max(firstIndex, page.firstIndex()), codec, maxBytes);
+        PageBuilder part = new PageBuilder(Math.max(firstIndex, page.firstIndex()), codec, maxBytes);
         read(page, codec, part::copy);
-        return part.endedWith(page);
+        return part.buildUpToEndOf(page);
     }
 
-    /** Shows each command on a page to {@code visitor}, in order. */
+    /** Passes each command on a page to {@code visitor}, in order. */
     static void read(EventPage page, ValueCodec codec, Visitor visitor) throws CodecException {
         Input input = new Input(page.events().toArrayUnsafe());
         try {
             while (!input.end()) {
-                int shapesBytes = input.readVarInt(true);
-                ClassShapes shapes = codec.shapes(input.getBuffer(), input.position(), shapesBytes);
-                input.skip(shapesBytes);
+                int schemaBytes = input.readVarInt(true);
+                ClassShapes schemas = codec.shapes(input.getBuffer(), input.position(), schemaBytes);
+                input.skip(schemaBytes);
                 for (int left = input.readVarInt(true); left > 0; left--) {
                     long index = input.readVarLong(true);
                     long timeMillis = input.readVarLong(true);
                     int eventBytes = input.readVarInt(true);
                     int end = input.position() + eventBytes;
-                    visitor.command(index, timeMillis, input, end, shapes);
+                    visitor.command(index, timeMillis, input, end, schemas);
                     input.setPosition(end);
                 }
             }
         } catch (KryoException | IndexOutOfBoundsException | NegativeArraySizeException e) {
-            throw new CodecException("A page of events is damaged: " + e.getMessage(), e);
+            throw new CodecException("An event page is corrupt: " + e.getMessage(), e);
         }
     }
 }

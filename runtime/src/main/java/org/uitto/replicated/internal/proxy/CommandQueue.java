@@ -23,13 +23,13 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.proxy.CommandPacker.Packed;
 
 /**
- * The commands of one proxy that have no answer: those that wait to be sent, and those that were. It numbers them in a session
- * (thesis §6.3). What a lost leader has not answered is sent to the next one, under the same number: it takes effect once, and gets
- * its first reply. Not thread-safe.
+ * The pending commands of one proxy: those waiting to be sent, and those in flight. Numbers them within a session
+ * (thesis §6.3). After a leader change, commands without a reply are retried under the same sequence number, so that
+ * each takes effect once and gets its original reply. Not thread-safe.
  */
-final class Commands {
-    /** How many waiting commands make a message that it is worth sending at once. */
-    private static final int ENOUGH_GATHERED = 1024;
+final class CommandQueue {
+    /** The number of waiting commands at which a batch is sent without further delay. */
+    private static final int EAGER_BATCH_SIZE = 1024;
 
     private final String group;
     private final ProxySettings settings;
@@ -37,11 +37,11 @@ final class Commands {
     private final ActorRef<ProxyInput> returnAddress;
     private final Backoff sessionRequest;
     private final LargeMessages messages;
-    private final RetryTimeouts patience;
-    private SizeLimit largest;
+    private final RetryTimeouts timeouts;
+    private SizeLimit maxCommandSize;
     private Optional<ActorRef<ReplicaInput>> latestLeader = Optional.empty();
 
-    // In the order of their numbers; those that were sent before come first.
+    // In sequence number order; retries come first.
     private final ArrayDeque<PendingCommand> waiting = new ArrayDeque<>();
     private final List<SentBatch> sent = new ArrayList<>();
     private Optional<Long> session = Optional.empty();
@@ -50,12 +50,12 @@ final class Commands {
     private long nextAttempt = 1;
 
     /**
-     * None yet.
+     * Creates an empty queue.
      *
-     * @param group the name of the replicated actor, for messages
-     * @param messages the way to other nodes
+     * @param group the name of the replicated actor, for error messages
+     * @param messages the transport to other nodes
      */
-    Commands(
+    CommandQueue(
             String group,
             ProxySettings settings,
             CommandPacker packer,
@@ -67,28 +67,28 @@ final class Commands {
         this.returnAddress = returnAddress;
         this.sessionRequest = new Backoff(settings.suspectAfter());
         this.messages = messages;
-        this.patience = new RetryTimeouts(() -> messages.isComing(returnAddress)
+        this.timeouts = new RetryTimeouts(() -> messages.isComing(returnAddress)
                 || latestLeader
                         .filter(leader -> messages.waitingFor(leader) > 0)
                         .isPresent());
-        this.largest = packer.limit();
+        this.maxCommandSize = packer.limit();
     }
 
-    /** How long answers are waited for. */
-    RetryTimeouts patience() {
-        return patience;
+    /** Returns the timeout policy for replies. */
+    RetryTimeouts timeouts() {
+        return timeouts;
     }
 
-    /** The group takes commands that are larger than a message. */
-    void takesPieces() {
-        largest = messages.atLeast(packer.limit());
+    /** Raises the size limit, because the group accepts chunked commands. */
+    void enableChunking() {
+        maxCommandSize = messages.atLeast(packer.limit());
     }
 
     void add(PendingCommand command) {
         waiting.add(command);
     }
 
-    /** How many wait to be sent. */
+    /** Returns the number of commands that are waiting to be sent. */
     int waitingCount() {
         return waiting.size();
     }
@@ -97,21 +97,21 @@ final class Commands {
         return waiting.isEmpty() && sent.isEmpty();
     }
 
-    /** Whether any may be sent, given a leader. */
-    boolean canGo() {
+    /** Returns whether a batch can be sent, provided that a leader is known. */
+    boolean canSend() {
         return !waiting.isEmpty() && sent.size() < settings.maxBatchesInFlight();
     }
 
-    /** Whether so many may be sent that nothing is won by waiting for more. */
-    boolean isWorthSending() {
-        return waiting.size() >= ENOUGH_GATHERED && canGo() && session.isPresent();
+    /** Returns whether enough commands can be sent that waiting for more would gain nothing. */
+    boolean hasFullBatch() {
+        return waiting.size() >= EAGER_BATCH_SIZE && canSend() && session.isPresent();
     }
 
     /**
-     * Sends what can be sent, or first asks for a session.
+     * Sends as many commands as possible, or requests a session if there is none.
      *
-     * @param leader the replica that leads {@code term}
-     * @param isLocal whether it is in this process
+     * @param leader the leader of {@code term}
+     * @param isLocal whether the leader is in this process
      */
     void flush(ActorRef<ReplicaInput> leader, boolean isLocal, long term, long nowNanos) {
         if (waiting.isEmpty()) {
@@ -126,14 +126,16 @@ final class Commands {
     }
 
     private void send(ActorRef<ReplicaInput> leader, boolean isLocal, long term, long inSession, long nowNanos) {
-        while (canGo() && firstNumberWaiting() - firstUnanswered() < Sending.MAX_AHEAD && isWayFree(leader)) {
+        while (canSend()
+                && firstNumberWaiting() - firstUnanswered() < Sending.MAX_AHEAD
+                && hasTransportCapacity(leader)) {
             Optional<Packed> packed =
-                    isLocal ? Optional.of(packer.local(waiting)) : packer.serialized(waiting, largest);
+                    isLocal ? Optional.of(packer.local(waiting)) : packer.serialized(waiting, maxCommandSize);
             if (packed.isPresent()) {
                 List<PendingCommand> commands = packed.get().commands();
-                boolean again = false;
+                boolean isRetry = false;
                 for (PendingCommand command : commands) {
-                    again |= command.isInDoubt();
+                    isRetry |= command.isInDoubt();
                     if (!command.hasNumber()) {
                         command.number(nextNumber++);
                     }
@@ -142,24 +144,24 @@ final class Commands {
                 SentBatch batch = new SentBatch(nextAttempt++, term, nowNanos, commands);
                 sent.add(batch);
                 Sending sending = new Sending(
-                        inSession, term, batch.attempt(), commands.get(0).number(), firstUnanswered(), again, true);
+                        inSession, term, batch.attempt(), commands.get(0).number(), firstUnanswered(), isRetry, true);
                 CommandPayload payload = packed.get().payload();
                 int lengthBytes = payload instanceof SerializedCommands serialized
                         ? serialized.bytes().length()
                         : 0;
-                // In order: a leader takes none that another has overtaken.
+                // Order matters, because a leader drops a batch that a later one has overtaken.
                 messages.tellInOrder(
                         leader, new CommandBatch(returnAddress, sending, payload), lengthBytes, batch.attempt());
             }
         }
     }
 
-    /** Whether what was sent to {@code leader} and given up since is not on its way still. */
-    private boolean isWayFree(ActorRef<ReplicaInput> leader) {
+    /** Returns whether the transport has capacity; abandoned batches may still be queued for {@code leader}. */
+    private boolean hasTransportCapacity(ActorRef<ReplicaInput> leader) {
         return messages.waitingFor(leader) < settings.maxBatchesInFlight();
     }
 
-    /** The lowest number without an answer; all before it are done with. */
+    /** Returns the lowest sequence number without a reply. All lower ones are complete. */
     private long firstUnanswered() {
         long first = firstNumberWaiting();
         for (SentBatch batch : sent) {
@@ -174,19 +176,22 @@ final class Commands {
                 : waiting.element().number();
     }
 
-    /** The command that {@code answer} is for, unless it was answered before or sent again since. */
-    Optional<PendingCommand> taken(Answer answer) {
+    /**
+     * Removes and returns the command that {@code reply} belongs to; empty if it already has a reply or was retried
+     * since.
+     */
+    Optional<PendingCommand> takeFor(Answer reply) {
         for (SentBatch batch : sent) {
-            Optional<PendingCommand> command = batch.take(answer);
+            Optional<PendingCommand> command = batch.take(reply);
             if (command.isPresent()) {
                 return command;
             }
         }
-        return answer.attempt() == Answer.ANY_ATTEMPT ? takenFromWaiting(answer.number()) : Optional.empty();
+        return reply.attempt() == Answer.ANY_ATTEMPT ? takeFromWaiting(reply.number()) : Optional.empty();
     }
 
-    /** An earlier leader has answered after all, before the command was sent to the next one. */
-    private Optional<PendingCommand> takenFromWaiting(long number) {
+    /** Handles a late reply from an earlier leader, for a command that is waiting to be retried. */
+    private Optional<PendingCommand> takeFromWaiting(long number) {
         for (PendingCommand command : waiting) {
             if (!command.isInDoubt() || command.number() > number) {
                 break;
@@ -198,20 +203,23 @@ final class Commands {
         return Optional.empty();
     }
 
-    /** What was answered in full is done with. */
-    void forgetAnswered() {
+    /** Removes the batches whose commands all have a reply. */
+    void removeCompleted() {
         sent.removeIf(SentBatch::isAnswered);
     }
 
-    /** Commands that are to be sent again wait, each in its place. What may have been handled can't go in another session. */
-    void waitAgain(List<PendingCommand> commands) {
+    /**
+     * Requeues commands for a retry, in sequence number order. A command that may have been handled fails if its
+     * session has ended, because a retry could not be deduplicated.
+     */
+    void requeue(List<PendingCommand> commands) {
         if (commands.isEmpty()) {
             return;
         }
         List<PendingCommand> all = new ArrayList<>(waiting);
         for (PendingCommand command : commands) {
             if (command.isInDoubt() && !isOfThisSession(command) && !command.hasLeftSession()) {
-                failForgotten(command);
+                failSessionLost(command);
             } else {
                 all.add(command);
             }
@@ -225,28 +233,28 @@ final class Commands {
         return session.filter(current -> current == command.session()).isPresent();
     }
 
-    private void failForgotten(PendingCommand command) {
+    private void failSessionLost(PendingCommand command) {
         command.asker()
-                .failed(new ReplicationException.UnknownOutcome(
-                        group + " has forgotten the session of this proxy while the command was under way"
-                                + " (uitto.sessions.expire-after, uitto.sessions.max-count)"));
+                .failed(new ReplicationException.UnknownOutcome("The session of this proxy with " + group
+                        + " expired or was evicted while the command was in flight"
+                        + " (uitto.sessions.expire-after, uitto.sessions.max-count)"));
     }
 
-    /** There is a leader of {@code term}: what was sent to an earlier one is sent again. */
-    void isLed(long term) {
+    /** Handles a new leader of {@code term}: requeues the commands that were sent to earlier leaders. */
+    void onLeader(long term) {
         if (term > latestTerm) {
             latestTerm = term;
             sessionRequest.reset();
         }
-        waitAgain(takeBackIf(batch -> batch.term() < term));
+        requeue(recallIf(batch -> batch.term() < term));
     }
 
-    private List<PendingCommand> takeBackIf(Predicate<SentBatch> inVain) {
-        List<SentBatch> lost = sent.stream().filter(inVain).toList();
+    private List<PendingCommand> recallIf(Predicate<SentBatch> isLost) {
+        List<SentBatch> lost = sent.stream().filter(isLost).toList();
         sent.removeAll(lost);
-        List<PendingCommand> takenBack = new ArrayList<>();
-        lost.forEach(batch -> takenBack.addAll(batch.takeRest()));
-        return takenBack;
+        List<PendingCommand> recalled = new ArrayList<>();
+        lost.forEach(batch -> recalled.addAll(batch.takeRest()));
+        return recalled;
     }
 
     /**
@@ -254,63 +262,66 @@ final class Commands {
      * began within that part still deduplicates them. A later one does not exist there, and neither does any of its commands.
      */
     void leaveHistory(long sharedIndex) {
-        List<PendingCommand> again = takeBackIf(batch -> true);
+        List<PendingCommand> retries = recallIf(batch -> true);
         latestTerm = 0;
-        largest = packer.limit();
+        maxCommandSize = packer.limit();
         if (session.filter(id -> id > sharedIndex).isPresent()) {
-            Stream.concat(again.stream(), waiting.stream())
+            Stream.concat(retries.stream(), waiting.stream())
                     .filter(this::isOfThisSession)
                     .forEach(PendingCommand::leaveSession);
             session = Optional.empty();
         }
-        waitAgain(again);
+        requeue(retries);
     }
 
-    /** A session has begun. Returns whether it is of use: there may be one already. */
-    boolean sessionOpened(long opened) {
+    /** Handles a newly opened session. Returns whether it is used, which it is not if there already is one. */
+    boolean onSessionOpened(long opened) {
         boolean isNeeded = session.isEmpty();
         session = session.or(() -> Optional.of(opened));
         return isNeeded;
     }
 
-    /** The leader knows nothing of the session in which message {@code attempt} was sent, and has handled none of it. */
-    void sessionUnknown(long attempt) {
-        List<PendingCommand> again = takeBackIf(batch -> batch.attempt() == attempt);
-        again.forEach(PendingCommand::notHandled);
-        if (again.stream().anyMatch(this::isOfThisSession)) {
+    /**
+     * Handles the leader's reply that it does not know the session of batch {@code attempt}, and has handled none of
+     * its commands.
+     */
+    void onSessionUnknown(long attempt) {
+        List<PendingCommand> retries = recallIf(batch -> batch.attempt() == attempt);
+        retries.forEach(PendingCommand::notHandled);
+        if (retries.stream().anyMatch(this::isOfThisSession)) {
             session = Optional.empty();
             sessionRequest.reset();
-            again.addAll(waiting);
+            retries.addAll(waiting);
             waiting.clear();
         }
-        waitAgain(again);
+        requeue(retries);
     }
 
-    /** Takes what has had no answer for too long. */
-    List<PendingCommand> takeLate(long nowNanos) {
-        patience.look(nowNanos);
-        List<PendingCommand> late = new ArrayList<>();
+    /** Removes and returns the commands that have timed out. */
+    List<PendingCommand> takeTimedOut(long nowNanos) {
+        timeouts.look(nowNanos);
+        List<PendingCommand> timedOut = new ArrayList<>();
         long limitNanos = settings.giveUpAfter().toNanos();
-        while (!waiting.isEmpty() && patience.isOver(waiting.element().acceptedAtNanos(), limitNanos, nowNanos)) {
-            late.add(waiting.remove());
+        while (!waiting.isEmpty() && timeouts.isOver(waiting.element().acceptedAtNanos(), limitNanos, nowNanos)) {
+            timedOut.add(waiting.remove());
         }
-        sent.forEach(batch -> late.addAll(batch.takeLate(patience, limitNanos, nowNanos)));
-        forgetAnswered();
-        return late;
+        sent.forEach(batch -> timedOut.addAll(batch.takeLate(timeouts, limitNanos, nowNanos)));
+        removeCompleted();
+        return timedOut;
     }
 
-    /** Has what is overdue sent again. Returns whether anything is. */
+    /** Requeues the batches whose retry timeout has expired. Returns whether there were any. */
     boolean resendOverdue(long nowNanos) {
-        List<PendingCommand> overdue = takeBackIf(batch -> patience.isOver(
+        List<PendingCommand> overdue = recallIf(batch -> timeouts.isOver(
                 batch.sentAtNanos(), Backoff.nanosAfter(settings.resendAfter(), batch.sendings()), nowNanos));
-        waitAgain(overdue);
+        requeue(overdue);
         return !overdue.isEmpty();
     }
 
-    /** Whether the leader that these commands went to, or are to go to, may be gone. */
-    boolean isSentInVain(long nowNanos) {
-        long patienceNanos = settings.suspectAfter().toNanos();
+    /** Returns whether the leader is suspected to be down, because a batch or the session request has no reply. */
+    boolean suspectsLeader(long nowNanos) {
+        long suspectAfterNanos = settings.suspectAfter().toNanos();
         return (!waiting.isEmpty() && session.isEmpty())
-                || sent.stream().anyMatch(batch -> nowNanos - batch.sentAtNanos() >= patienceNanos);
+                || sent.stream().anyMatch(batch -> nowNanos - batch.sentAtNanos() >= suspectAfterNanos);
     }
 }

@@ -19,43 +19,45 @@ import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedHere;
 import org.uitto.replicated.internal.session.Origin;
 
-/** Does what a command's effect says, once its time has come, and makes the command's answer. Not thread-safe. */
-final class EffectSteps<Event, State> {
+/** Runs the side effects of a command after its commit, and creates the reply for its proxy. Not thread-safe. */
+final class EffectRunner<Event, State> {
     private final ValueCodec codec;
     private final ValueLimits limits;
     private final Logger log;
     private boolean stopRequested;
 
-    EffectSteps(ValueCodec codec, ValueLimits limits, Logger log) {
+    EffectRunner(ValueCodec codec, ValueLimits limits, Logger log) {
         this.codec = codec;
         this.limits = limits;
         this.log = log;
     }
 
-    /** The reply that goes by way of the proxy: the first one for whom the command says it is. */
+    /**
+     * Returns the reply that is sent through the proxy: the first one addressed to the command's reply-to reference.
+     */
     Optional<Object> replyFor(Origin origin, Effect<Event, State> effect, State after) {
         for (Step<State> step : Inside.steps(effect)) {
-            if (isFor(origin, step)) {
+            if (isReplyTo(origin, step)) {
                 return Optional.of(((Step.Reply<State>) step).messageFor(after));
             }
         }
         return Optional.empty();
     }
 
-    private boolean isFor(Origin origin, Step<State> step) {
+    private boolean isReplyTo(Origin origin, Step<State> step) {
         return step instanceof Step.Reply<State> reply
                 && Objects.equals(reply.replyTo(), origin.replyTo().orElse(null));
     }
 
-    /** Takes all steps of {@code handled}. Returns what its proxy is answered. */
+    /** Runs all side effects of {@code handled}, and returns the reply for its proxy. */
     Answer run(HandledCommand<Event, State> handled) {
-        @Nullable Answer answer = handled.answer.orElse(null);
+        @Nullable Answer result = handled.answer.orElse(null);
         boolean replied = false;
         for (Step<State> step : Inside.steps(handled.effect)) {
             try {
-                if (!replied && isFor(handled.origin, step)) {
+                if (!replied && isReplyTo(handled.origin, step)) {
                     replied = true;
-                    answer = answer == null ? read(handled, (Step.Reply<State>) step) : answer;
+                    result = result == null ? readOnlyReply(handled, (Step.Reply<State>) step) : result;
                 } else {
                     run(step, handled.stateAfter);
                 }
@@ -66,7 +68,7 @@ final class EffectSteps<Event, State> {
             }
         }
         Origin origin = handled.origin;
-        return answer == null ? new Done(origin.number(), origin.sending().attempt()) : answer;
+        return result == null ? new Done(origin.number(), origin.sending().attempt()) : result;
     }
 
     private void run(Step<State> step, State state) {
@@ -79,8 +81,8 @@ final class EffectSteps<Event, State> {
         }
     }
 
-    /** The reply of a command that has changed nothing. */
-    private Answer read(HandledCommand<Event, State> handled, Step.Reply<State> reply) {
+    /** Computes the reply of a command without events. */
+    private Answer readOnlyReply(HandledCommand<Event, State> handled, Step.Reply<State> reply) {
         Origin origin = handled.origin;
         long attempt = origin.sending().attempt();
         Object message;
@@ -104,12 +106,13 @@ final class EffectSteps<Event, State> {
                     attempt,
                     limits.reply(message, origin.sending().takesPieces(), codec));
         } catch (CodecException | RoundTripCheck.Refusal e) {
-            log.error("A reply can't be sent", e);
-            return new Failed(origin.number(), attempt, Failure.REJECTED, "Its reply can't be sent: " + e.getMessage());
+            log.error("Cannot serialize a reply", e);
+            return new Failed(
+                    origin.number(), attempt, Failure.REJECTED, "Its reply cannot be sent: " + e.getMessage());
         }
     }
 
-    /** Whether an effect asked for this replica to stop. */
+    /** Returns whether an effect has requested that this replica stop. */
     boolean stopRequested() {
         return stopRequested;
     }

@@ -58,9 +58,9 @@ class UnreachedTest {
     void otherwiseItIsSaidHowFarOneGot() throws Exception {
         String nobody = cluster.contact("nobody");
 
-        assertTold(nobody + ": nobody listens there", "counter", "uitto.contact-points = [\"" + nobody + "\"]");
+        assertTold(nobody + ": connection refused", "counter", "uitto.contact-points = [\"" + nobody + "\"]");
         assertTold(
-                "it runs no replica of basket, but of [counter]",
+                "it runs no replica of basket, only of [counter]",
                 "basket",
                 "uitto.contact-points = [\"" + cluster.contact("a") + "\"]");
     }

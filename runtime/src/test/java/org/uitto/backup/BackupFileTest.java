@@ -124,22 +124,22 @@ class BackupFileTest {
         Path cut = folder.resolve("cut");
         for (int length = BackupFormat.HEADER_BYTES; length < bytes.length; length++) {
             Files.write(cut, Arrays.copyOf(bytes, length));
-            assertTrue(refusal(cut).contains("is cut"), "at " + length);
+            assertTrue(refusal(cut).contains("is truncated"), "at " + length);
         }
         Files.write(cut, Arrays.copyOf(bytes, bytes.length + 1));
-        assertTrue(refusal(cut).contains("something follows"), "more than all");
+        assertTrue(refusal(cut).contains("unexpected data after the end"), "more than all");
     }
 
     @Test
     void foreignAndNewerFilesAreRefusedInWords() throws IOException {
         Path file = folder.resolve("file");
         Files.writeString(file, "a letter to somebody");
-        assertTrue(refusal(file).contains("is no backup of Uitto"));
+        assertTrue(refusal(file).contains("is not a Uitto backup"));
 
         byte[] newer = Files.readAllBytes(whole("whole"));
         newer[BackupFormat.HEADER_BYTES - 1] = 2;
         Files.write(file, newer);
-        assertTrue(refusal(file).contains("has version 2 of the format"));
+        assertTrue(refusal(file).contains("has format version 2"));
 
         assertTrue(refusal(folder.resolve("nothing")).contains("no such file"));
     }
@@ -173,9 +173,9 @@ class BackupFileTest {
         assertEquals(List.of(first, later), BackupChain.endingWith(later).files());
         assertEquals(0, BackupChain.endingWith(later).fullBackupIndexes().get("one"));
         Files.delete(first);
-        assertTrue(refusal(later).contains("is not there: " + first));
+        assertTrue(refusal(later).contains("is missing: " + first));
         Files.move(write("other", LogPosition.ZERO, true, Optional.empty()), first);
-        assertTrue(refusal(later).contains("another backup than the one"));
+        assertTrue(refusal(later).contains("is not the base backup of"));
     }
 
     @Test

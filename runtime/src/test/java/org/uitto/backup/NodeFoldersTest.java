@@ -83,7 +83,7 @@ class NodeFoldersTest {
             String refusal = String.valueOf(assertThrows(UnusableBackupException.class, folders()::prepare)
                     .getMessage());
 
-            assertTrue(refusal.contains("(uitto.journal.directory) can't be replaced"), refusal);
+            assertTrue(refusal.contains("(uitto.journal.directory) cannot be replaced"), refusal);
         } finally {
             Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
         }

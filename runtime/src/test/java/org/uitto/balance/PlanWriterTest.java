@@ -132,16 +132,17 @@ class PlanWriterTest {
                 "d and e can't both be at d:1",
                 goal -> goal.with(node("d"), "d:1").with(node("e"), "d:1"));
         assertRefused("The node at d:1 is d, not e", goal -> goal.with(node("e"), "d:1"));
-        assertRefused("Node e does not answer at e:1", goal -> goal.with(node("e"), "e:1"));
+        assertRefused("Node e does not respond at e:1", goal -> goal.with(node("e"), "e:1"));
         assertRefused(
-                "a can't come and leave", goal -> goal.with(node("a"), "a:1").without(node("a")));
+                "a cannot be both added and removed",
+                goal -> goal.with(node("a"), "a:1").without(node("a")));
         assertRefused("No group has a replica on x", goal -> goal.without(node("x")));
         assertRefused("The groups are [one, three, two]", goal -> goal.of(Set.of("tow")));
-        assertRefused("the nodes for them would be [a, b]", goal -> goal.without(node("c")));
-        assertRefused("Each group is to have 5 replicas", goal -> goal.onNodes(5));
+        assertRefused("the only remaining nodes would be [a, b]", goal -> goal.without(node("c")));
+        assertRefused("Each group needs 5 replicas", goal -> goal.onNodes(5));
         assertThrows(IllegalArgumentException.class, () -> GOAL.onNodes(2));
         answers.clear();
-        assertRefused("No node with a group answers", goal -> goal);
+        assertRefused("No node that hosts a group replied", goal -> goal);
     }
 
     @Test
@@ -171,9 +172,9 @@ class PlanWriterTest {
 
         assertEquals(
                 List.of(
-                        "three keeps its replicas on [b]: too few other nodes answer and run it. Start it there first.",
-                        "two keeps its replicas on [b]: too few other nodes answer and run it. Start it there first.",
-                        "[c] do not answer: they get nothing, and others may take over what they have. Start them, or have them leave.",
+                        "three keeps its replicas on [b]: too few other responding nodes run it. Start it there first.",
+                        "two keeps its replicas on [b]: too few other responding nodes run it. Start it there first.",
+                        "[c] do not respond: they get no replicas, and other nodes may take over theirs. Start them, or remove them.",
                         "d does not run [three, two], and gets less than its share. If it has only just been started, try"
                                 + " again in a moment."),
                 plan.remarks());
@@ -197,9 +198,8 @@ class PlanWriterTest {
 
         silent.add(new GroupId("four"));
         assertEquals(
-                List.of(
-                        "No replica of four answers, so nobody knows on which nodes it is: it is left as it is. Try again in a"
-                                + " moment."),
+                List.of("No replica of four replied, so its placement is unknown: it is left as it is. Try again in a"
+                        + " moment."),
                 plan(GOAL).remarks());
     }
 
@@ -211,7 +211,7 @@ class PlanWriterTest {
         nodes.forEach(node -> answers.put(contact(node), replicas(node, GROUPS, five)));
 
         plan(GOAL).moves().forEach(move -> assertEquals(Set.of(), move.leaving()));
-        assertRefused("Each group is to have 5 replicas", goal -> goal.without(node("e")));
+        assertRefused("Each group needs 5 replicas", goal -> goal.without(node("e")));
         assertTrue(plan(GOAL.onNodes(3)).moves().stream()
                 .allMatch(move -> move.leaving().size() == 2));
 

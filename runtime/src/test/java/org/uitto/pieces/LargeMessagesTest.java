@@ -201,7 +201,7 @@ class LargeMessagesTest {
             ActorRef<Parcel> actor = ActorRefResolver.get(here.system())
                     .resolveActorRef(ActorRefResolver.get(smaller.system()).toSerializationFormat(probe.getRef()));
 
-            LoggingTestKit.error("uitto.kryo.limits.max-message-bytes = 2097152 allows no such")
+            LoggingTestKit.error("it exceeds uitto.kryo.limits.max-message-bytes = 2097152")
                     .withOccurrences(1)
                     .expect(smaller.system(), () -> {
                         messages.tellInOrder(actor, new Parcel(1, "x".repeat(LARGE)), LARGE, 1);

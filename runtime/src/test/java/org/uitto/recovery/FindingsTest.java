@@ -82,7 +82,7 @@ class FindingsTest {
 
         RecoveryAnalysis findings = findings(nodes("c", "d", "e"), answer("a", Role.CANDIDATE, 7), reading);
         assertTrue(findings.isSettling());
-        assertTrue(findings.problem().orElseThrow().contains("still reading"));
+        assertTrue(findings.problem().orElseThrow().contains("still loading"));
         assertTrue(findings(nodes("b", "c", "d", "e"), reading)
                 .problem()
                 .orElseThrow()

@@ -134,9 +134,9 @@ class RecoveryTest {
             assertObstacle("nothing is lost", client, "c");
             List.of("c", "d", "e").forEach(cluster::stop);
 
-            assertObstacle("[e] do not answer", client, "c", "d");
+            assertObstacle("[e] did not reply", client, "c", "d");
             assertObstacle("not lost", client, "b", "c", "d", "e");
-            assertObstacle("no members", client, "c", "d", "e", "x");
+            assertObstacle("not members", client, "c", "d", "e", "x");
             start("d", "d-anew"); // As an orchestrator does it.
             RecoveryPlan plan = plan(client, String::isEmpty, "c", "d", "e");
             assertEquals(Optional.empty(), plan.obstacle());

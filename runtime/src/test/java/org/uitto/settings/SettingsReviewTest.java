@@ -78,14 +78,14 @@ class SettingsReviewTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    uitto.raft.heartbeat-intervall = 50 ms          | Is uitto.raft.heartbeat-interval meant?
-                    uitto.raft.heartbeatInterval = 50 ms            | Is uitto.raft.heartbeat-interval meant?
-                    uitto.give-up-after = 30 s                      | Is uitto.proxy.give-up-after meant?
-                    uitto.proxy { GIVE_UP_AFTER = 30 s }            | Is uitto.proxy.give-up-after meant?
-                    uitto.contact-point = ["a:1"]                   | Is uitto.contact-points meant?
-                    uitto.billing { colour = red, retries = 3 }     | does not look at it
-                    uitto.raft.max-append-bytes = 192 B             | "192 B" is the default, 192 KiB, in another unit
-                    uitto.raft.resend-interval = 500s               | "500s" is the default, 500 ms, in another unit
+                    uitto.raft.heartbeat-intervall = 50 ms          | Did you mean uitto.raft.heartbeat-interval?
+                    uitto.raft.heartbeatInterval = 50 ms            | Did you mean uitto.raft.heartbeat-interval?
+                    uitto.give-up-after = 30 s                      | Did you mean uitto.proxy.give-up-after?
+                    uitto.proxy { GIVE_UP_AFTER = 30 s }            | Did you mean uitto.proxy.give-up-after?
+                    uitto.contact-point = ["a:1"]                   | Did you mean uitto.contact-points?
+                    uitto.billing { colour = red, retries = 3 }     | no such setting, so it is ignored
+                    uitto.raft.max-append-bytes = 192 B             | "192 B" is the default, 192 KiB, with another unit
+                    uitto.raft.resend-interval = 500s               | "500s" is the default, 500 ms, with another unit
                     """)
     void whatIsHardlyMeantButWorksIsSaidAndHarmsNobody(String settings, String text) {
         List<Finding> findings = findings(settings);
@@ -104,11 +104,11 @@ class SettingsReviewTest {
                     uitto.raft.heartbeat-interval = 1               | Write "1 s", or "1 ms"
                     uitto.sessions.expire-after = 2                 | Write "2 h", or "2 ms"
                     uitto.lease.heartbeat-timeout = 10              | Write "10 s", or "10 ms"
-                    uitto.lease.stop-margin = -5 s                  | less than nothing
-                    uitto.lease.stop-margin = soon                  | is no duration
-                    uitto.journal.reserve = -1 MiB                  | is no size
+                    uitto.lease.stop-margin = -5 s                  | is negative
+                    uitto.lease.stop-margin = soon                  | is not a duration
+                    uitto.journal.reserve = -1 MiB                  | is not a size
                     uitto.snapshot-store.skip-damaged = maybe       | neither on nor off
-                    uitto.kryo.limits.max-depth = deep              | no number
+                    uitto.kryo.limits.max-depth = deep              | not a number
                     uitto.proxy = 5                                 | it is a block of settings
                     uitto.journal.directory = [a]                   | one value is needed
                     """)

@@ -64,7 +64,7 @@ class AllGroupsTest {
 
                 assertTrue(succeeds(a, "members remove kv b --force").contains("b is still a member of counter"));
                 assertEquals(
-                        "The voters of counter are [a].\n[b] can be stopped for good.\n",
+                        "The voters of counter are [a].\n[b] can be stopped permanently.\n",
                         succeeds(a, "members remove all b --force"));
                 assertTrue(run(a, "members remove all b").err().startsWith("No group has any of [b] as a member."));
             } finally {

@@ -98,7 +98,7 @@ class BackupPipeTest {
         assertTrue(made.err().startsWith("-: 1 group"), made::toString);
         assertFalse(Files.exists(Path.of("-")));
         assertEquals(3, cut.exitCode());
-        assertTrue(cut.err().contains("The input is cut"), cut::toString);
+        assertTrue(cut.err().contains("The input is truncated"), cut::toString);
         assertTrue(restored.out().startsWith("Restored 1 group to node x"), restored::toString);
     }
 

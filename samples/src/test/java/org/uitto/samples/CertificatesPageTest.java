@@ -143,13 +143,14 @@ class CertificatesPageTest {
     void certificatesThatEndAreAnnouncedAndRenewedWithoutAStop() throws Exception {
         long processes = cluster.pid("a") + cluster.pid("b") + cluster.pid("c");
         giveAll(Duration.ofHours(1));
-        awaitStatus(
-                said -> said.contains("The certificate of the node at " + cluster.contact("a") + " ends within a day"));
+        awaitStatus(said ->
+                said.contains("The certificate of the node at " + cluster.contact("a") + " expires within a day"));
         giveAll(Duration.ofSeconds(45));
-        awaitStatus(said -> said.contains("No connection to " + cluster.contact("a") + ": its certificate has ended"));
-        awaitInLog("a", "The certificate of this process has ended");
+        awaitStatus(
+                said -> said.contains("No connection to " + cluster.contact("a") + ": its certificate has expired"));
+        awaitInLog("a", "The certificate of this process expired on");
 
-        assertRefused(cluster.contact("a") + ": its certificate has ended", "client", "counter", "get");
+        assertRefused(cluster.contact("a") + ": its certificate has expired", "client", "counter", "get");
 
         run("config/make-certificates --renew");
         assertCounts("10", "client", "add", "5");
@@ -176,8 +177,8 @@ class CertificatesPageTest {
         run("cp tls-new/trust.p12");
         assertCounts("20", "client", "add", "5");
 
-        assertRefused("of another authority", "lost", "counter", "add", "100");
-        awaitInLog("a", "Someone could not connect to this node: its certificate is of another authority");
+        assertRefused("not signed by a CA", "lost", "counter", "add", "100");
+        awaitInLog("a", "An inbound TLS connection to this node failed: its certificate is not signed by a CA");
         assertCounts("20", "client", "get");
 
         run("rm -r tls-new");

@@ -49,7 +49,7 @@ class JournalCommandTest {
             LocalCluster.NODES.forEach(cluster::kill);
             CommandRun sound = CommandRun.of("journal", "verify", journal.toString());
             assertEquals(0, sound.exitCode(), sound.out());
-            assertTrue(sound.lastLine().startsWith("Sound: 1 segments, "), sound.out());
+            assertTrue(sound.lastLine().startsWith("Intact: 1 segments, "), sound.out());
 
             JsonNode event = firstEvent(journal);
             damage(journal, event);
@@ -140,7 +140,7 @@ class JournalCommandTest {
         CommandRun damaged = CommandRun.of("journal", "verify", journal.toString());
         assertEquals(1, damaged.exitCode());
         assertTrue(damaged.out().startsWith("DAMAGE: 0000000000000001.segment at offset "), damaged.out());
-        assertTrue(damaged.lastLine().startsWith("DAMAGED: "), damaged.out());
+        assertTrue(damaged.lastLine().startsWith("CORRUPT: "), damaged.out());
 
         CommandRun json = CommandRun.of("journal", "verify", journal.toString(), "--json");
         assertEquals(1, json.exitCode());
@@ -173,7 +173,8 @@ class JournalCommandTest {
 
         CommandRun discarded = CommandRun.of("journal", "repair", journal.toString(), "--discard", persistenceId);
         assertTrue(
-                discarded.out().contains("Given up: all events of persistence id \"" + persistenceId), discarded.out());
+                discarded.out().contains("Discarded: all events of persistence id \"" + persistenceId),
+                discarded.out());
     }
 
     @Test

@@ -238,7 +238,7 @@ class JsonAnswersTest {
         JsonNode refused = read("balance", run("balance", "--json")).get(0);
 
         assertEquals("refused", result(refused));
-        assertTrue(refused.get("reason").asText().contains("Each group is to have 3 replicas"), refused::toString);
+        assertTrue(refused.get("reason").asText().contains("Each group needs 3 replicas"), refused::toString);
     }
 
     @Test

@@ -139,7 +139,7 @@ class MainTest {
 
         assertEquals(3, run.exitCode());
         assertEquals(
-                "no/such.conf: there is no such file. Name a file such as config/node-a.conf.",
+                "no/such.conf: no such file. Specify a file such as config/node-a.conf.",
                 run.err().strip());
     }
 
@@ -160,8 +160,7 @@ class MainTest {
         CommandRun run = CommandRun.of("node", "--config", file.toString());
 
         assertEquals(3, run.exitCode());
-        assertTrue(
-                run.err().startsWith(file + ": it, or a file that it includes, can't be read: shared.conf"), run.err());
+        assertTrue(run.err().startsWith(file + ": cannot read it, or a file that it includes: shared.conf"), run.err());
     }
 
     @Test
@@ -217,8 +216,8 @@ class MainTest {
         assertEquals(3, run.exitCode(), run.err());
         assertTrue(
                 run.err()
-                        .startsWith(
-                                "pekko.remote.artery.transport (" + plain + ": 1): this is not TLS, though there are"),
+                        .startsWith("pekko.remote.artery.transport (" + plain
+                                + ": 1): the transport is not TLS, although TLS is configured"),
                 run.err());
     }
 
@@ -250,7 +249,7 @@ class MainTest {
 
             assertEquals(1, run.exitCode());
             assertTrue(
-                    run.err().contains("The node at 127.0.0.1:" + silent.getLocalPort() + " does not answer."),
+                    run.err().contains("The node at 127.0.0.1:" + silent.getLocalPort() + " does not respond."),
                     run.err());
         }
     }

@@ -98,7 +98,7 @@ class MembersProcessesTest {
                 CommandRun status = awaitDone(cluster, "status"); // Those that have left are not missed.
                 assertTrue(
                         status.out()
-                                .contains("Nobody answers at " + cluster.contact(leader) + ", and no group has a"
+                                .contains("No node responds at " + cluster.contact(leader) + ", and no group has a"
                                         + " member there"),
                         status.out());
                 CommandRun list = awaitDone(cluster, "members", "list", "counter");

@@ -163,7 +163,7 @@ class OperationsTest {
         List<String> lines = run.out().lines().toList();
         assertEquals(4, lines.size(), run.out());
         assertTrue(lines.get(0).startsWith("GROUP    NODE  ROLE"), run.out());
-        assertTrue(lines.get(0).endsWith("(plain TCP: whoever reaches the port is believed)"), run.out());
+        assertTrue(lines.get(0).endsWith("(plain TCP: connections are unauthenticated)"), run.out());
         assertTrue(lines.get(1).startsWith("counter  a     "), run.out());
         assertTrue(lines.get(2).startsWith("counter  b     "), run.out());
         assertTrue(lines.get(3).startsWith("counter  c     "), run.out());
@@ -193,11 +193,11 @@ class OperationsTest {
     void aGroupThatNobodyHasIsAskedForInVain() {
         CommandRun status = run("status", "none-such");
         assertEquals(1, status.exitCode());
-        assertEquals("No replica of none-such answers. The groups are [counter].", status.lastLine());
+        assertEquals("No replica of none-such responds. The groups are [counter].", status.lastLine());
         CommandRun misspelt = run("status", "--json", "countr");
         assertEquals(1, misspelt.exitCode());
         assertEquals(
-                "No replica of countr answers. Did you mean counter?",
+                "No replica of countr responds. Did you mean counter?",
                 misspelt.err().strip());
         for (String command : List.of("transfer countr", "members list countr", "members remove countr a")) {
             CommandRun other = run(command.split(" "));
@@ -207,7 +207,7 @@ class OperationsTest {
         assertEquals(0, run("status", "counter").exitCode());
         CommandRun run = run("snapshot", "none-such");
         assertEquals(1, run.exitCode());
-        assertTrue(run.err().startsWith("No replica of none-such answers."), run.err());
+        assertTrue(run.err().startsWith("No replica of none-such responds."), run.err());
     }
 
     @Test
@@ -252,7 +252,7 @@ class OperationsTest {
 
         CommandRun noGroup = run("members", "remove", "none-such", "a", "--wait", "1");
         assertEquals(4, noGroup.exitCode());
-        assertTrue(noGroup.err().startsWith("Nobody that answers leads none-such."), noGroup.err());
+        assertTrue(noGroup.err().startsWith("No responding node leads none-such."), noGroup.err());
     }
 
     @Tag("thorough")
@@ -271,7 +271,8 @@ class OperationsTest {
                 runUntil(OperationsTest::isDone, "members", "replace", "counter", "b=b=" + cluster.contact("b"));
         assertEquals(0, moved.exitCode(), moved.err());
         assertEquals(
-                "The voters of counter are [a, b, c]. b is reached at " + cluster.contact("b") + ".", moved.lastLine());
+                "The voters of counter are [a, b, c]. The address of b is " + cluster.contact("b") + ".",
+                moved.lastLine());
         assertEquals(
                 4,
                 runUntil(OperationsTest::isDone, "members", "list", "counter")
@@ -291,7 +292,7 @@ class OperationsTest {
 
         CommandRun promoted = runUntil(isAnswered, "members", "promote", "counter", "d", "--wait", "2");
         assertEquals(1, promoted.exitCode());
-        assertTrue(promoted.err().startsWith("Begun, and not done yet;"), promoted.err());
+        assertTrue(promoted.err().startsWith("Still in progress;"), promoted.err());
         assertTrue(runUntil(OperationsTest::isDone, "members", "list").out().contains("learner, to vote"));
 
         CommandRun back = runUntil(isAnswered, "members", "remove", "counter", "d");
@@ -308,16 +309,16 @@ class OperationsTest {
 
         CommandRun snapshot = run("snapshot", "counter", "--timeout", "10");
         assertEquals(1, snapshot.exitCode(), snapshot.out());
-        assertTrue(snapshot.err().contains("node c: does not answer"), snapshot.err());
+        assertTrue(snapshot.err().contains("node c: does not respond"), snapshot.err());
         runUntil(
-                list -> list.out().lines().anyMatch(line -> line.matches("counter +c .*does not answer")),
+                list -> list.out().lines().anyMatch(line -> line.matches("counter +c .*does not respond")),
                 "members",
                 "list",
                 "counter");
         CommandRun run = run("status", "--timeout", "2");
 
         assertEquals(1, run.exitCode());
-        assertTrue(run.out().contains("The node at " + cluster.contact("c") + " does not answer."), run.out());
+        assertTrue(run.out().contains("The node at " + cluster.contact("c") + " does not respond."), run.out());
     }
 
     @Test
@@ -334,7 +335,9 @@ class OperationsTest {
         assertEquals(target + " leads counter.", again.lastLine());
         CommandRun toNobody = run("transfer", "counter", "nobody");
         assertEquals(1, toNobody.exitCode());
-        assertTrue(toNobody.err().startsWith(target + " leads counter on: nobody is no other member"), toNobody.err());
+        assertTrue(
+                toNobody.err().startsWith(target + " still leads counter: nobody is not another member"),
+                toNobody.err());
     }
 
     @Test

@@ -43,7 +43,7 @@ class RealProcessesTest {
                         cluster,
                         node,
                         "node " + node + ": ready at " + cluster.contact(node) + ", data in " + cluster.journalOf(node)
-                                + ", plain TCP: whoever reaches the port is believed");
+                                + ", plain TCP: connections are unauthenticated");
                 awaitOutput(cluster, node, "(?s).*node " + node + ": (leader|follower of [abc]), term \\d+");
             }
             assertEquals("5", counter(cluster, "add", "5"));

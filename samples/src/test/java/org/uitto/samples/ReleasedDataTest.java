@@ -136,7 +136,7 @@ class ReleasedDataTest {
             CommandRun verified =
                     CommandRun.of("journal", "verify", cluster.journalOf(node).toString());
             assertEquals(0, verified.exitCode(), verified.err());
-            assertTrue(verified.lastLine().startsWith("Sound: "), verified.out());
+            assertTrue(verified.lastLine().startsWith("Intact: "), verified.out());
         }
     }
 

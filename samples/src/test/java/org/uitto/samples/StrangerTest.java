@@ -111,7 +111,7 @@ class StrangerTest {
         end("a", path);
 
         String said = Files.readString(cluster.outputOf("a"));
-        assertTrue(said.strip().endsWith("Start the node again: its data are as they were."), said);
+        assertTrue(said.strip().endsWith("Start the node again: its data is unchanged."), said);
         Files.writeString(cluster.outputOf("a"), "");
     }
 

@@ -107,7 +107,8 @@ class TlsTest {
     }
 
     private static boolean isSaid(LocalCluster cluster, String reason) throws IOException {
-        return Files.readString(cluster.outputOf("a")).contains("Someone could not connect to this node: " + reason);
+        return Files.readString(cluster.outputOf("a"))
+                .contains("An inbound TLS connection to this node failed: " + reason);
     }
 
     /** Of a program that speaks as nodes do among each other, and would end them. */
@@ -131,8 +132,8 @@ class TlsTest {
             Path client = client(cluster, "client", ours);
             assertCounts("5", cluster, client, "add", "5");
 
-            assertRefused(cluster, cluster.clientConfig(), "it speaks TLS, and this process plain TCP");
-            assertRefused(cluster, client(cluster, "stranger", theirs), "its certificate is of another authority");
+            assertRefused(cluster, cluster.clientConfig(), "it uses TLS, and this process plain TCP");
+            assertRefused(cluster, client(cluster, "stranger", theirs), "its certificate is not signed by a CA");
             Path believer = Files.writeString(
                     folder.resolve("believer.conf"),
                     Files.readString(client(cluster, "client", ours))
@@ -140,16 +141,16 @@ class TlsTest {
                                     ours.resolve("client.p12").toString(),
                                     theirs.resolve("client.p12").toString()));
             assertRefused(cluster, believer, "it does not accept the certificate of this process");
-            for (int i = 0; i < 10 && !isSaid(cluster, "it showed no certificate"); i++) {
+            for (int i = 0; i < 10 && !isSaid(cluster, "it presented no certificate"); i++) {
                 greetWithoutCertificate(cluster.contact("a"));
             }
             assertNotHeard(cluster, "");
             assertNotHeard(cluster, settings("\"" + theirs.resolve("client.p12") + "\"", theirs));
 
-            awaitSaid(cluster, "it speaks plain TCP, not TLS");
+            awaitSaid(cluster, "it uses plain TCP, not TLS");
             awaitSaid(cluster, "it does not accept the certificate of this process");
-            awaitSaid(cluster, "its certificate is of another authority than those in " + ours.resolve("trust.p12"));
-            awaitSaid(cluster, "it showed no certificate");
+            awaitSaid(cluster, "its certificate is not signed by a CA in " + ours.resolve("trust.p12"));
+            awaitSaid(cluster, "it presented no certificate");
             assertCounts("5", cluster, client, "get");
         }
     }

@@ -35,7 +35,7 @@ class TopTest {
             ProcessBuilder builder = PretendedTerminal.running(command, folder);
             builder.environment().put("CLIENT", node.client().toString());
             Process process = builder.start();
-            String shown = readUntil(process.getInputStream(), "all is well");
+            String shown = readUntil(process.getInputStream(), "writes/s, healthy");
             try (OutputStream keys = process.getOutputStream()) {
                 keys.write('q');
                 keys.flush();
@@ -43,11 +43,11 @@ class TopTest {
             }
 
             assertEquals(0, process.waitFor(), shown);
-            assertTrue(shown.indexOf(ANOTHER_PAGE) < shown.indexOf("1 of 1 nodes answer"), shown);
+            assertTrue(shown.indexOf(ANOTHER_PAGE) < shown.indexOf("1 of 1 nodes respond"), shown);
             assertTrue(shown.indexOf(PAGE_BEFORE) < shown.indexOf("code 0"), shown);
             assertEquals(Files.readString(folder.resolve("before")), Files.readString(folder.resolve("after")));
             String printed = Files.readString(folder.resolve("printed"));
-            assertTrue(printed.contains("1 of 1 nodes answer, 1 group, "), printed);
+            assertTrue(printed.contains("1 of 1 nodes respond, 1 group, "), printed);
             assertTrue(printed.lines().anyMatch(line -> line.matches("counter +a +\\d+ +\\d+ +- +-")), printed);
             assertTrue(printed.indexOf('\u001b') < 0, printed);
         }

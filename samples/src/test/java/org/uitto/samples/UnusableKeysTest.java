@@ -50,14 +50,14 @@ class UnusableKeysTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     key-store            | there-is-none.p12 | there is no file
-                    key-store            | tls/.p12          | a client has no node's name
-                    key-store            | ${trust-store}    | has no private key
-                    key-store-password   | another           | does not open with this password
-                    key-password         | another           | does not open with this password
+                    key-store            | tls/.p12          | a client has no node name
+                    key-store            | ${trust-store}    | contains no private key
+                    key-store-password   | another           | cannot be opened with this password
+                    key-password         | another           | cannot be opened with this password
                     trust-store          | there-is-none.p12 | there is no file
                     trust-store          | ../config         | can't be read
-                    trust-store          | ../config/tls.conf | is no key store
-                    trust-store-password | another           | does not open with this password
+                    trust-store          | ../config/tls.conf | is not a key store
+                    trust-store-password | another           | cannot be opened with this password
                     protocol             | TLSv9             | TLSv9
                     enabled-algorithms   | [NONE]            | NONE
                     """)

@@ -95,7 +95,7 @@ class UpgradeProcessesTest {
             CommandRun refused = run(cluster, "upgrade", "--yes");
             assertEquals(1, refused.exitCode());
             assertEquals(
-                    "Refused, and nothing has changed: Nodes [a] do not speak version 3 yet. Update them first.",
+                    "Refused, and nothing has changed: Nodes [a] do not support version 3 yet. Update them first.",
                     refused.err().strip());
             runFrom(cluster, "a", LocalCluster.OWN_CLASS_PATH);
             awaitAllWell(cluster);

@@ -59,7 +59,7 @@ class UsersTextTest {
 
         CommandRun wrongFile = CommandRun.of("status", "--config", KEY);
         assertEquals(
-                SHOWN_KEY + ": there is no such file. Name a file such as config/node-a.conf.",
+                SHOWN_KEY + ": no such file. Specify a file such as config/node-a.conf.",
                 wrongFile.err().strip());
     }
 

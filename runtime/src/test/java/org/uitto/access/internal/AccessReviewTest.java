@@ -48,7 +48,10 @@ class AccessReviewTest {
 
         assertEquals("pekko.remote.artery.canonical.hostname", finding.path());
         assertFalse(finding.isRefused());
-        assertTrue(finding.text().contains("open to the network at " + named + ", plain TCP: whoever"), finding.text());
+        assertTrue(
+                finding.text()
+                        .contains("open to the network at " + named + ", plain TCP: connections are unauthenticated"),
+                finding.text());
         assertTrue(finding.text().contains("include required(\"tls.conf\")"), finding.text());
     }
 

@@ -162,7 +162,7 @@ class ClusterPageTest {
         WebSocket socket = watch("?group=counter", address.url(), listener);
         JsonNode greeting = listener.next();
         assertEquals(
-                "plain TCP: whoever reaches the port is believed",
+                "plain TCP: connections are unauthenticated",
                 greeting.path("connections").asText());
         boolean leads = greeting.path("status").path("role").asText().equals("leader");
         boolean knowsBoth = greeting.path("groups").findValuesAsText("name").equals(List.of("counter", "kv"));

@@ -113,7 +113,7 @@ class PageBlocksTest {
                     assertTrue(checkout.saidBy("b").contains(" b/counter "), "the node and the group are in each line");
                 }),
                 new Step(UPGRADE, "upgrade --yes", after(PageBlocksTest::awaitAllWell)),
-                new Step(RUNBOOK, "journal verify data/a/journal\nSound", after(PageBlocksTest::stopAll)),
+                new Step(RUNBOOK, "journal verify data/a/journal\nIntact", after(PageBlocksTest::stopAll)),
                 new Step(RUNBOOK, "journal dump", runs()),
                 new Step(RUNBOOK, "journal verify data/a/journal\nDAMAGE", after(PageBlocksTest::damageA, 1)),
                 new Step(RUNBOOK, "journal repair", runs(1, 0)),
@@ -218,7 +218,7 @@ class PageBlocksTest {
     private static void loseB() {
         await(() -> uitto("members remove counter e").exitCode() == 0);
         checkout.kill("b");
-        await(() -> uitto("status --timeout 2").text().contains("127.0.0.1:7352 does not answer"));
+        await(() -> uitto("status --timeout 2").text().contains("127.0.0.1:7352 does not respond"));
     }
 
     private static void logLikeThis(Block pattern) {

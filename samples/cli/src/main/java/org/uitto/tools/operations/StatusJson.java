@@ -28,7 +28,7 @@ final class StatusJson {
                 .put("group", group.group())
                 .put("node", group.node())
                 .put("contact", replica.contact())
-                .put("connections", connections)
+                .put("connections", jsonValue(connections))
                 .put("role", StatusTable.kebabCase(group.role()))
                 .put("incarnation", group.incarnation())
                 .put("term", group.term())
@@ -63,6 +63,17 @@ final class StatusJson {
                 .put("version", group.version())
                 .put("agreed_version", group.configuration().version())
                 .put("peers", group.peers().stream().map(StatusJson::peer).toList());
+    }
+
+    /** Returns the wording of release 0.2, which scripts may compare. */
+    private static String jsonValue(Connections connections) {
+        if (connections.authenticated()) {
+            return connections.text();
+        }
+        String transport = connections.encrypted()
+                ? "TLS without certificates of clients"
+                : connections.text().split(":", 2)[0];
+        return transport + ": whoever reaches the port is believed";
     }
 
     private static JsonLine failure(FailedEntities.Failure failure) {

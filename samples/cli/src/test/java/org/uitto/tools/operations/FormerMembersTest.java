@@ -40,12 +40,12 @@ class FormerMembersTest {
 
     @Test
     void aNodeThatOtherGroupsNeedIsNotToBeStopped() {
-        assertEquals(" [b] can be stopped for good.", saidWithBothIn("kv"));
+        assertEquals(" [b] can be stopped permanently.", saidWithBothIn("kv"));
         assertEquals(
-                " b is still a member of chat: replace it there before you stop it for good.",
+                " b is still a member of chat: replace it there before you stop it permanently.",
                 saidWithBothIn("chat", "kv"));
         assertEquals(
-                " b is still a member of a and 2 others: replace it there before you stop it for good.",
+                " b is still a member of a and 2 others: replace it there before you stop it permanently.",
                 saidWithBothIn("a", "chat", "kv", "queue"));
     }
 

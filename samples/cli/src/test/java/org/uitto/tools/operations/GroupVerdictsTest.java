@@ -75,7 +75,7 @@ class GroupVerdictsTest {
     void leadersWithoutACommonStorageAreTwoGroups() {
         assertEquals(
                 List.of("Two groups are named kv, and both accept writes: a at host:1 leads one, b at host:2 the other."
-                        + " See \"Two groups of one name\" in docs/operate/runbook.md."),
+                        + " See docs/operate/runbook.md."),
                 view(leader("a", 2), leader("bac", 1)).problems());
     }
 

@@ -116,7 +116,7 @@ class TopPictureTest {
                 List.of(follows("idle", 5, Optional.empty()), follows("busy", 47, Optional.empty())));
 
         assertEquals("""
-                12:00  2 of 2 nodes answer, 2 groups, 20 writes/s, all is well
+                12:00  2 of 2 nodes respond, 2 groups, 20 writes/s, healthy
 
                 NODE  CONTACT  REPLICAS  LEADS  WRITES/S  NOTES
                 a     one:1    2         2      20
@@ -152,7 +152,7 @@ class TopPictureTest {
         assertEquals(new ScreenLine("Node b in group ill: its state differs", Style.PROBLEM), lines.get(1));
         assertTrue(lines.get(8).text().startsWith("ill "), lines::toString);
         assertEquals(Style.PROBLEM, lines.get(8).style());
-        assertTrue(lines.get(8).text().endsWith("trouble on b"), lines::toString);
+        assertTrue(lines.get(8).text().endsWith("error on b"), lines::toString);
     }
 
     @Test
@@ -161,10 +161,10 @@ class TopPictureTest {
 
         List<String> lines = texts(picture(now, now).allLines());
 
-        assertEquals("12:00  1 of 2 nodes answer, 1 group, 0 writes/s, NOT all is well", lines.get(0));
-        assertEquals("The node at two:2 does not answer.", lines.get(1));
-        assertTrue(lines.get(5).matches("- +two:2 .*does not answer"), lines::toString);
-        assertEquals("counter  a       7     0         8    b        b does not answer", lines.get(lines.size() - 1));
+        assertEquals("12:00  1 of 2 nodes respond, 1 group, 0 writes/s, UNHEALTHY", lines.get(0));
+        assertEquals("The node at two:2 does not respond.", lines.get(1));
+        assertTrue(lines.get(5).matches("- +two:2 .*does not respond"), lines::toString);
+        assertEquals("counter  a       7     0         8    b        b does not respond", lines.get(lines.size() - 1));
     }
 
     private static ClusterView leaderAnd(Role roleOfB, long heardMillisAgo) {
@@ -177,14 +177,14 @@ class TopPictureTest {
     void aNodeThatHearsOfNoLeaderIsNamedOnceItsLeaderMissesIt() {
         assertEquals(
                 List.of(
-                        "Node b takes no part in group counter: it is pre-candidate and knows no leader. Do the nodes reach"
+                        "Node b is not participating in group counter: it is pre-candidate and knows no leader. Can the nodes reach"
                                 + " each other?"),
                 leaderAnd(Role.PRE_CANDIDATE, 5_000).problems());
         assertEquals(
-                List.of("Node b takes no part in group counter: it still reads its data."),
+                List.of("Node b is not participating in group counter: it is still loading its data."),
                 leaderAnd(Role.RECOVERING, 5_000).problems());
         ClusterView cutOff = leaderAnd(Role.PRE_CANDIDATE, 5_000);
-        assertTrue(lastLine(picture(cutOff, cutOff)).endsWith("  trouble on b"));
+        assertTrue(lastLine(picture(cutOff, cutOff)).endsWith("  error on b"));
 
         assertEquals(List.of(), leaderAnd(Role.PRE_CANDIDATE, 10).problems(), "the leader was elected just now");
         assertEquals(List.of(), leaderAnd(Role.FOLLOWER, 5_000).problems());
@@ -198,7 +198,7 @@ class TopPictureTest {
 
         List<String> lines = texts(picture(now, now).allLines());
 
-        assertTrue(lines.get(lines.size() - 2).endsWith("  no replica on b answers"), lines::toString);
+        assertTrue(lines.get(lines.size() - 2).endsWith("  no replica on b responds"), lines::toString);
     }
 
     @Test
@@ -214,7 +214,7 @@ class TopPictureTest {
     void howFarANodeIsBehindThatItsLeaderNeverHeardIsNotKnown() {
         ClusterView now = view(List.of(leads("counter", 50, 50)), List.of());
 
-        assertEquals("counter  a       7     0         -    -        b does not answer", lastLine(picture(now, now)));
+        assertEquals("counter  a       7     0         -    -        b does not respond", lastLine(picture(now, now)));
     }
 
     @Test
@@ -224,10 +224,10 @@ class TopPictureTest {
 
         List<ScreenLine> lines = picture(now, now).allLines();
 
-        assertTrue(lines.get(0).text().endsWith("2 of 2 nodes answer, 1 group, 0 writes/s, all is well"));
+        assertTrue(lines.get(0).text().endsWith("2 of 2 nodes respond, 1 group, 0 writes/s, healthy"));
         assertEquals(
-                ScreenLine.plain("Nobody answers at three:3, and no group has a member there: take it out of the"
-                        + " contact points."),
+                ScreenLine.plain(
+                        "No node responds at three:3, and no group has a member there: remove it from the contact points."),
                 lines.get(1));
     }
 

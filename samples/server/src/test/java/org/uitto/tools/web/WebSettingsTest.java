@@ -22,7 +22,7 @@ class WebSettingsTest {
     @CsvSource(delimiter = '|', textBlock = """
                     addresses { a = "10.1.2.3:7361" }                                  | uitto-web.addresses     | at 10.1.2.3,
                     addresses { a = "127.0.0.1:7361" }, bind-hostname = "0.0.0.0"      | uitto-web.bind-hostname | at every address of this machine,
-                    addresses { a = "10.1.2.3:7361" }, actions = on                    | uitto-web.addresses     | where they move leadership
+                    addresses { a = "10.1.2.3:7361" }, actions = on                    | uitto-web.addresses     | including its leadership transfer
                     """)
     void pagesThatAreOpenToTheNetworkAreSaid(String settings, String setting, String what) {
         String said = opening(settings).orElse("nothing");

@@ -44,7 +44,7 @@ import org.uitto.kryo.internal.builtin.CollectionSerializer;
 import org.uitto.kryo.internal.builtin.EnumCollectionSerializers;
 import org.uitto.kryo.internal.builtin.InlineSerializer;
 import org.uitto.kryo.internal.builtin.LibrarySerializer;
-import org.uitto.kryo.internal.builtin.MapLayout;
+import org.uitto.kryo.internal.builtin.MapSerializer;
 
 /**
  * Registers the built-in types of the JDK and Pekko, with ids 1 to 99. Each format is released and pinned by a test: it
@@ -234,7 +234,7 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
         table.builtIn(51, set, new CollectionSerializer<Set<Object>>(limits.counts(), Set::copyOf));
         table.writtenAs(Set.of(1).getClass(), set);
         Class<?> map = Map.of(1, 1, 2, 2).getClass();
-        table.builtIn(52, map, new MapLayout(limits.counts(), HashMap::new, Map::copyOf));
+        table.builtIn(52, map, new MapSerializer(limits.counts(), HashMap::new, Map::copyOf));
         table.writtenAs(Map.of(1, 1).getClass(), map);
 
         Class<?> setView = Collections.unmodifiableSet(new HashSet<>()).getClass();
@@ -246,7 +246,8 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
         table.writtenAs(Collections.emptySet().getClass(), setView);
         table.writtenAs(Collections.singleton(1).getClass(), setView);
         Class<?> mapView = Collections.unmodifiableMap(new HashMap<>()).getClass();
-        table.builtIn(54, mapView, new MapLayout(limits.counts(), LinkedHashMap::new, Collections::unmodifiableMap));
+        table.builtIn(
+                54, mapView, new MapSerializer(limits.counts(), LinkedHashMap::new, Collections::unmodifiableMap));
         table.writtenAs(Collections.emptyMap().getClass(), mapView);
         table.writtenAs(Collections.singletonMap(1, 1).getClass(), mapView);
     }
@@ -265,9 +266,9 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
                 LinkedHashSet.class,
                 new CollectionSerializer<LinkedHashSet<Object>>(limits.counts(), LinkedHashSet::new));
         table.builtIn(65, TreeSet.class, new CollectionSerializer.Sorted(limits.counts()));
-        table.builtIn(66, HashMap.class, new MapLayout(limits.counts(), HashMap::new, map -> map));
-        table.builtIn(67, LinkedHashMap.class, new MapLayout(limits.counts(), LinkedHashMap::new, map -> map));
-        table.builtIn(68, TreeMap.class, new MapLayout.Sorted(limits.counts()));
+        table.builtIn(66, HashMap.class, new MapSerializer(limits.counts(), HashMap::new, map -> map));
+        table.builtIn(67, LinkedHashMap.class, new MapSerializer(limits.counts(), LinkedHashMap::new, map -> map));
+        table.builtIn(68, TreeMap.class, new MapSerializer.Sorted(limits.counts()));
         table.builtIn(69, EnumSet.class, new EnumCollectionSerializers.OfSet(limits.counts()));
         table.builtIn(70, EnumMap.class, new EnumCollectionSerializers.OfMap(limits.counts()));
         table.builtIn(

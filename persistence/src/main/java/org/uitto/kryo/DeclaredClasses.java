@@ -18,11 +18,11 @@ import org.uitto.kryo.internal.schema.RegisteredType;
  * interface cannot be found this way.
  */
 final class DeclaredClasses {
-    private final KnownShapes schemas;
+    private final SchemaRegistry schemas;
     private final Set<Type> seen = new HashSet<>();
     private final Set<Class<?>> unregistered = new LinkedHashSet<>();
 
-    DeclaredClasses(KnownShapes schemas) {
+    DeclaredClasses(SchemaRegistry schemas) {
         this.schemas = schemas;
     }
 
@@ -61,7 +61,7 @@ final class DeclaredClasses {
         }
         RegisteredType registered = schemas.table().of(type);
         if (registered != null) {
-            if (registered.type() == type && schemas.hasParts(registered.id())) {
+            if (registered.type() == type && schemas.hasFields(registered.id())) {
                 visitFields(type);
             }
         } else if (type.isSealed() && !type.isEnum()) {

@@ -135,7 +135,7 @@ final class FixedClassResolver implements ClassResolver {
 
     private Registration instantiate(RegisteredType registered) {
         Registration registration = new Registration(
-                registered.type(), registered.layout().apply(Objects.requireNonNull(kryo)), registered.id());
+                registered.type(), registered.serializerFactory().apply(Objects.requireNonNull(kryo)), registered.id());
         byId.put(registered.id(), registration);
         if (registered.id() < LOW_IDS) {
             byLowId[registered.id()] = registration;

@@ -3,12 +3,13 @@ package org.uitto.kryo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a context for a thread that writes or reads many values in a row, which costs as much as a small value to borrow and give back.
- * Between two runs, and for a value within another, each value borrows its own. Only runs are for one thread at a time.
+ * Keeps one context for a thread that serializes many values in a row, because borrowing a context costs as much as
+ * serializing a small value. Outside a batch, and for a nested value, each value borrows its own. Thread-safe only
+ * outside a batch.
  */
 final class KryoBatch {
     private final KryoCodec codec;
-    private @Nullable KryoContext kept;
+    private @Nullable KryoContext retained;
     private boolean isInUse;
 
     KryoBatch(KryoCodec codec) {
@@ -16,20 +17,20 @@ final class KryoBatch {
     }
 
     void begin() {
-        if (kept == null) {
-            kept = codec.borrow();
+        if (retained == null) {
+            retained = codec.borrow();
         }
     }
 
     void end() {
-        if (kept != null) {
-            codec.giveBack(kept);
-            kept = null;
+        if (retained != null) {
+            codec.release(retained);
+            retained = null;
         }
     }
 
-    KryoContext take() {
-        KryoContext context = kept;
+    KryoContext acquire() {
+        KryoContext context = retained;
         if (context == null || isInUse) {
             return codec.borrow();
         }
@@ -37,12 +38,12 @@ final class KryoBatch {
         return context;
     }
 
-    void putBack(KryoContext context) {
-        if (context == kept) {
+    void release(KryoContext context) {
+        if (context == retained) {
             context.reset();
             isInUse = false;
         } else {
-            codec.giveBack(context);
+            codec.release(context);
         }
     }
 }

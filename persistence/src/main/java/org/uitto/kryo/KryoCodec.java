@@ -24,10 +24,10 @@ import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 
 /**
- * Turns registered objects into bytes and back: what {@link KryoSerializer} does, for callers that keep the id themselves and
- * gather many objects in one run of bytes. One per actor system. Thread-safe.
+ * Serializes and deserializes registered objects like {@link KryoSerializer}, for callers that store the class id
+ * themselves and combine many objects in one buffer. One per actor system. Thread-safe.
  *
- * <p>The bytes of an object are its layout alone. Its id, which is needed to read them, is the caller's to keep.
+ * <p>The bytes of an object do not include its class id, so the caller must keep the id in order to read them.
  */
 @InternalApi
 public final class KryoCodec implements Extension {
@@ -37,13 +37,13 @@ public final class KryoCodec implements Extension {
     private final ExtendedActorSystem system;
     private final KryoLimits limits;
     private final RegistrationTable table;
-    private final RegistrationHints advice;
+    private final RegistrationHints hints;
     private final KryoFailures failures;
     private final KryoContextPool pool;
     private final int retainedBytes;
-    private final MessageSchemaPolicy descriptions;
-    private final SerializationPurpose remoting;
-    private final KnownShapes shapes;
+    private final MessageSchemaPolicy schemaPolicy;
+    private final SerializationPurpose purpose;
+    private final SchemaRegistry schemas;
 
     private KryoCodec(ExtendedActorSystem system) {
         Config config = system.settings().config().getConfig("uitto.kryo");
@@ -54,34 +54,37 @@ public final class KryoCodec implements Extension {
         RegistrationTableBuilder builder = new RegistrationTableBuilder(system, limits);
         new ConfiguredRegistrations(classLoader, builder).register(config);
         this.table = builder.build();
-        this.descriptions = new MessageSchemaPolicy(config);
-        this.remoting = new SerializationPurpose(system);
-        this.shapes = new KnownShapes(table);
-        this.advice = new RegistrationHints(table, type -> hasLayout(type, classLoader));
-        this.failures = new KryoFailures(limits, advice);
+        this.schemaPolicy = new MessageSchemaPolicy(config);
+        this.purpose = new SerializationPurpose(system);
+        this.schemas = new SchemaRegistry(table);
+        this.hints = new RegistrationHints(table, type -> hasDefaultSerializer(type, classLoader));
+        this.failures = new KryoFailures(limits, hints);
         int contexts = Integer.highestOneBit(Runtime.getRuntime().availableProcessors() * CONTEXTS_PER_CORE) * 2;
         this.pool = new KryoContextPool(
                 contexts,
-                () -> new KryoContext(new UittoKryo(shapes, limits, classLoader).of(this), limits.maxMessageBytes()));
-        makeEveryLayout();
+                () -> new KryoContext(new UittoKryo(schemas, limits, classLoader).of(this), limits.maxMessageBytes()));
+        createAllSerializers();
     }
 
-    /** The codec of an actor system, made with the first call. */
+    /** Returns the codec of an actor system, creating it on the first call. */
     public static KryoCodec get(ClassicActorSystemProvider system) {
         return ID.get(system);
     }
 
-    /** The codec on whose behalf {@code kryo} writes or reads, for a hand-written layout. */
+    /** Returns the codec that owns {@code kryo}, for use in a custom serializer. */
     public static KryoCodec of(Kryo kryo) {
         return Objects.requireNonNull(((UittoKryo) kryo).codec());
     }
 
-    /** All other nodes can read messages that say how their classes look: so they do, unless the settings say otherwise. */
+    /**
+     * Declares that all other nodes can read messages with embedded schemas. From then on, messages include them unless
+     * the settings disable that.
+     */
     public void describeMessages() {
-        descriptions.agreed();
+        schemaPolicy.onUpgraded();
     }
 
-    /** Whether objects of this class have an id and can be written. */
+    /** Returns whether this class has an id, so that its objects can be serialized. */
     public boolean isRegistered(Class<?> type) {
         return table.of(type) != null;
     }
@@ -91,29 +94,29 @@ public final class KryoCodec implements Extension {
         RegisteredType registered = table.of(type);
         return registered != null
                 && registered.id() >= RegisteredType.FIRST_UITTO_ID
-                && !shapes.isDerived(registered.id());
+                && !schemas.isDerived(registered.id());
     }
 
-    /** Whether a class has this id. */
+    /** Returns whether a class is registered with this id. */
     public boolean knows(int id) {
         return table.byId(id) != null;
     }
 
     /**
-     * The id of an object's class, which {@link #fromBytes} needs to read it again.
+     * Returns the id of an object's class, which {@link #fromBytes} needs to read it.
      *
-     * @throws UnregisteredClassException if it has none
+     * @throws UnregisteredClassException if the class has no id
      */
     public int idOf(Object object) throws KryoSerializationException {
         return registered(object).id();
     }
 
-    /** What a message may hold. */
+    /** Returns the limits of a message. */
     public KryoLimits limits() {
         return limits;
     }
 
-    /** The limit that holds for every message. */
+    /** Returns the size limit of every message. */
     SizeLimit sizeLimit() {
         return new SizeLimit(limits.maxMessageBytes(), "uitto.kryo.limits.max-message-bytes");
     }
@@ -122,11 +125,11 @@ public final class KryoCodec implements Extension {
         return failures;
     }
 
-    KnownShapes shapes() {
-        return shapes;
+    SchemaRegistry schemas() {
+        return schemas;
     }
 
-    /** Writes an object to a new array, without the shapes of its classes. */
+    /** Serializes an object to a new array, without schemas. */
     public byte[] toBytes(Object object) throws KryoSerializationException {
         RegisteredType type = registered(object);
         KryoContext context = pool.borrow();
@@ -136,42 +139,42 @@ public final class KryoCodec implements Extension {
         } catch (Throwable e) {
             throw failures.unwritable(type, UserFailures.contain(e));
         } finally {
-            giveBack(context);
+            release(context);
         }
     }
 
     /**
-     * Writes an object to a new array, with the shapes of its classes behind it unless it is part of a message to a node that may
-     * not understand them.
+     * Serializes an object to a new array, followed by the schemas of its classes, unless it is part of a message to a
+     * node that may not support them.
      */
-    byte[] toDescribedBytes(Object object) throws KryoSerializationException {
+    byte[] toBytesWithSchemas(Object object) throws KryoSerializationException {
         RegisteredType type = registered(object);
         KryoContext context = pool.borrow();
         try {
             context.write(type, object);
-            ClassShapes shapes = context.exactShapes();
-            // Whether it is for a message takes long to find out.
-            if (!shapes.isEmpty() && (descriptions.areSent() || !remoting.isWriting())) {
-                ValueWithSchema.describe(context.output, shapes);
+            ClassShapes schemas = context.exactSchemas();
+            // Tested last, because detecting a remote message is slow.
+            if (!schemas.isEmpty() && (schemaPolicy.includesSchemas() || !purpose.isWriting())) {
+                ValueWithSchema.describe(context.output, schemas);
             }
             return context.output.toBytes();
         } catch (Throwable e) {
             throw failures.unwritable(type, UserFailures.contain(e));
         } finally {
-            giveBack(context);
+            release(context);
         }
     }
 
-    private static void describe(KryoContext context) {
-        ClassShapes shapes = context.exactShapes();
-        if (!shapes.isEmpty()) {
-            ValueWithSchema.describe(context.output, shapes);
+    private static void appendSchemas(KryoContext context) {
+        ClassShapes schemas = context.exactSchemas();
+        if (!schemas.isEmpty()) {
+            ValueWithSchema.describe(context.output, schemas);
         }
     }
 
     /**
-     * Writes an object behind what {@code output} holds already. Whatever was written of it when this fails stays there: the
-     * caller sets the position back.
+     * Appends an object to {@code output}. After a failure, the caller must reset the position to discard the partial
+     * bytes.
      */
     public void write(Object object, Output output) throws KryoSerializationException {
         RegisteredType type = registered(object);
@@ -181,12 +184,12 @@ public final class KryoCodec implements Extension {
         } catch (Throwable e) {
             throw failures.unwritable(type, UserFailures.contain(e));
         } finally {
-            giveBack(context);
+            release(context);
         }
     }
 
     /**
-     * Writes an object to a buffer, from its position on, which moves behind it: as a message to another node.
+     * Writes an object as a remote message at the buffer's position, and advances the position.
      *
      * @throws java.nio.BufferOverflowException if it does not fit; the position is then unchanged
      */
@@ -197,8 +200,8 @@ public final class KryoCodec implements Extension {
             try {
                 context.limit(buffer.remaining());
                 context.write(type, object);
-                if (descriptions.areSent()) {
-                    describe(context);
+                if (schemaPolicy.includesSchemas()) {
+                    appendSchemas(context);
                 }
             } catch (Throwable thrown) {
                 Throwable e = UserFailures.contain(thrown);
@@ -209,7 +212,7 @@ public final class KryoCodec implements Extension {
             }
             buffer.put(context.output.getBuffer(), 0, context.output.position());
         } finally {
-            giveBack(context);
+            release(context);
         }
     }
 
@@ -217,17 +220,17 @@ public final class KryoCodec implements Extension {
         return pool.borrow();
     }
 
-    void giveBack(KryoContext context) {
+    void release(KryoContext context) {
         context.release(retainedBytes);
-        pool.giveBack(context);
+        pool.release(context);
     }
 
     /**
-     * Writes the length of an object's bytes (4 bytes) and its bytes, or nothing if it fails.
+     * Writes the length of an object (4 bytes) and its bytes, or nothing on failure.
      *
-     * @param context of the caller, who gives it back
-     * @param limit how large it may be
-     * @return the shapes that whoever reads it needs
+     * @param context borrowed and released by the caller
+     * @param limit the maximum size of the object
+     * @return the schemas that a reader needs
      */
     ClassShapes appendWithLength(
             KryoContext context, RegisteredType type, Object object, Output target, SizeLimit limit)
@@ -240,7 +243,7 @@ public final class KryoCodec implements Extension {
             }
             target.writeInt(context.output.position());
             target.writeBytes(context.output.getBuffer(), 0, context.output.position());
-            return context.shapes();
+            return context.schemas();
         } catch (KryoSerializationException tooLarge) {
             throw tooLarge;
         } catch (Throwable e) {
@@ -249,7 +252,8 @@ public final class KryoCodec implements Extension {
     }
 
     /**
-     * Reads the object of {@code length} bytes of {@code array} from {@code offset}. The array is not copied, and not kept.
+     * Reads an object from {@code length} bytes of {@code array} at {@code offset}. The array is neither copied nor
+     * retained.
      *
      * @throws UnreadableBytesException if no class has the id, or the bytes are not exactly one object of that class
      */
@@ -261,7 +265,7 @@ public final class KryoCodec implements Extension {
         return read(type, array, offset, length);
     }
 
-    /** Reads the object that takes all that is left of {@code buffer}, whose position moves to its limit. */
+    /** Reads an object from all remaining bytes of {@code buffer}, and moves its position to its limit. */
     Object read(RegisteredType type, ByteBuffer buffer) throws KryoSerializationException {
         int length = buffer.remaining();
         failures.requireReadable(type, length);
@@ -272,9 +276,9 @@ public final class KryoCodec implements Extension {
         }
         KryoContext context = pool.borrow();
         try {
-            return readWhole(context, type, context.copyOf(buffer), 0, length);
+            return readWithSchemas(context, type, context.copyOf(buffer), 0, length);
         } finally {
-            giveBack(context);
+            release(context);
         }
     }
 
@@ -283,16 +287,16 @@ public final class KryoCodec implements Extension {
         failures.requireReadable(type, length);
         KryoContext context = pool.borrow();
         try {
-            return readWhole(context, type, array, offset, length);
+            return readWithSchemas(context, type, array, offset, length);
         } finally {
-            giveBack(context);
+            release(context);
         }
     }
 
     /**
-     * Reads an object whose shapes came by another way.
+     * Reads an object whose schemas are supplied separately.
      *
-     * @param context of the caller, who gives it back
+     * @param context borrowed and released by the caller
      */
     Object read(
             KryoContext context,
@@ -308,7 +312,7 @@ public final class KryoCodec implements Extension {
         return readUnchecked(context, type, array, offset, length, writtenAs, omissions);
     }
 
-    /** Turns a value to bytes that can stand for it in a larger object. */
+    /** Serializes a value to a form that can replace it within a larger object. */
     public RestingValue rest(Object value) throws KryoSerializationException {
         RegisteredType type = registered(value);
         KryoContext context = pool.borrow();
@@ -317,24 +321,25 @@ public final class KryoCodec implements Extension {
         } catch (Throwable e) {
             throw failures.unwritable(type, UserFailures.contain(e));
         } finally {
-            giveBack(context);
+            release(context);
         }
     }
 
-    /** The value that {@link #rest} has turned to bytes, or one that is equal to it. */
+    /** Deserializes the result of {@link #rest}. */
     public Object wake(RestingValue resting) throws KryoSerializationException {
         KryoContext context = pool.borrow();
         try {
             return resting.value(context.kryo, context.input);
         } catch (Throwable thrown) {
             Throwable e = UserFailures.contain(thrown);
-            throw new UnreadableBytesException("A value that was turned to bytes here can't be read: " + e, e);
+            throw new UnreadableBytesException(
+                    "A value that was serialized on this node cannot be deserialized: " + e, e);
         } finally {
-            giveBack(context);
+            release(context);
         }
     }
 
-    /** The registration that a manifest names. */
+    /** Returns the registration that a manifest names. */
     RegisteredType registered(String manifest) throws KryoSerializationException {
         RegisteredType type = table.byManifest(manifest);
         if (type == null) {
@@ -348,7 +353,9 @@ public final class KryoCodec implements Extension {
         if (type == null) {
             throw failures.unregistered(object.getClass(), "", null);
         }
-        return type.layout() instanceof RegisteredLibrarySerializer.Factory ? libraryFormat(type, object) : type;
+        return type.serializerFactory() instanceof RegisteredLibrarySerializer.Factory
+                ? libraryFormat(type, object)
+                : type;
     }
 
     /** Chooses the format of an outermost library collection, whose id is not part of its bytes. */
@@ -359,13 +366,13 @@ public final class KryoCodec implements Extension {
                     ? type
                     : Objects.requireNonNull(table.byId(LibrarySerializer.ID));
         } finally {
-            giveBack(context);
+            release(context);
         }
     }
 
-    private boolean hasLayout(Class<?> type, ClassLoader classLoader) {
+    private boolean hasDefaultSerializer(Class<?> type, ClassLoader classLoader) {
         try {
-            new UittoKryo(shapes, limits, classLoader).getDefaultSerializer(type);
+            new UittoKryo(schemas, limits, classLoader).getDefaultSerializer(type);
             return true;
         } catch (RuntimeException | LinkageError e) {
             return false;
@@ -373,16 +380,18 @@ public final class KryoCodec implements Extension {
     }
 
     /**
-     * What to do so that all that values of {@code types} are made of has an id, as far as their declarations tell; empty if it has.
+     * Checks that all classes reachable from the declarations of {@code types} have ids. Returns instructions for
+     * registering the missing ones, or empty if there are none.
      */
     public Optional<String> missingRegistrations(Collection<? extends Type> types) {
-        DeclaredClasses declared = new DeclaredClasses(shapes);
+        DeclaredClasses declared = new DeclaredClasses(schemas);
         types.forEach(declared::visit);
-        return declared.unregistered().isEmpty() ? Optional.empty() : Optional.of(advice.on(declared.unregistered()));
+        return declared.unregistered().isEmpty() ? Optional.empty() : Optional.of(hints.on(declared.unregistered()));
     }
 
     /**
-     * What to add to the configuration so that Pekko gives objects of this class to {@link KryoSerializer}; empty if it does.
+     * Checks that Pekko binds this class to {@link KryoSerializer}. Returns the configuration to add, or empty if it
+     * does.
      */
     public Optional<String> missingBinding(Class<?> type) {
         String choice;
@@ -391,28 +400,28 @@ public final class KryoCodec implements Extension {
             if (serializer instanceof KryoSerializer) {
                 return Optional.empty();
             }
-            choice = "Pekko gives " + type.getName() + " to "
+            choice = "Pekko binds " + type.getName() + " to "
                     + serializer.getClass().getName();
         } catch (Exception e) {
-            choice = "Pekko knows no serializer for " + type.getName();
+            choice = "Pekko has no serializer for " + type.getName();
         }
         return Optional.of(choice + ". Let it, or the sealed interface it belongs to, extend "
                 + KryoSerializable.class.getName() + ", or add to the configuration:"
                 + " pekko.actor.serialization-bindings { \"" + type.getName() + "\" = uitto-kryo }");
     }
 
-    /** Reads an object that may have its shapes behind it. */
-    private Object readWhole(KryoContext context, RegisteredType type, byte[] array, int offset, int length)
+    /** Reads an object that may be followed by its schemas. */
+    private Object readWithSchemas(KryoContext context, RegisteredType type, byte[] array, int offset, int length)
             throws KryoSerializationException {
-        int shapesBytes = ValueWithSchema.shapesLength(array, offset, length);
-        int valueBytes = ValueWithSchema.valueLength(length, shapesBytes);
-        ClassShapes shapes;
+        int schemaBytes = ValueWithSchema.shapesLength(array, offset, length);
+        int valueBytes = ValueWithSchema.valueLength(length, schemaBytes);
+        ClassShapes schemas;
         try {
-            shapes = context.shapesOf(array, offset + valueBytes, shapesBytes);
+            schemas = context.readSchemas(array, offset + valueBytes, schemaBytes);
         } catch (IllegalArgumentException e) {
             throw failures.unreadable(type, length, valueBytes, e);
         }
-        return readUnchecked(context, type, array, offset, valueBytes, shapes, null);
+        return readUnchecked(context, type, array, offset, valueBytes, schemas, null);
     }
 
     private Object readUnchecked(
@@ -437,8 +446,8 @@ public final class KryoCodec implements Extension {
         return object;
     }
 
-    /** Finds out now, and not with the first message, whether all layouts can be made. */
-    private void makeEveryLayout() {
+    /** Creates all serializers at startup, so that an invalid registration does not fail the first message. */
+    private void createAllSerializers() {
         KryoContext context = pool.borrow();
         for (RegisteredType type : table.all()) {
             try {
@@ -450,7 +459,7 @@ public final class KryoCodec implements Extension {
                         e);
             }
         }
-        giveBack(context);
+        release(context);
     }
 
     private static final class ExtensionId extends AbstractExtensionId<KryoCodec> {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.io.GuardedInput;
 import org.uitto.kryo.internal.schema.RegisteredType;
 
-/** What one message needs while it is written or read. Used by one thread at a time, and kept for the next one. */
+/** The Kryo instance and buffers for one message. Used by one thread at a time, and reused. */
 final class KryoContext {
     private static final int INITIAL_BYTES = 1024;
     private static final int SLOTS = 16;
@@ -20,27 +20,28 @@ final class KryoContext {
     private byte[] scratch = new byte[INITIAL_BYTES];
     private final int[] latestIds = new int[SLOTS];
     private final @Nullable Serializer<?>[] latestSerializers = new Serializer<?>[SLOTS];
-    private final ShapeReader shapes;
+    private final ShapeReader schemas;
     private int limitBytes;
 
     KryoContext(UittoKryo kryo, int maxMessageBytes) {
         this.kryo = kryo;
-        this.shapes = new ShapeReader(kryo.shapes());
+        this.schemas = new ShapeReader(kryo.shapes());
         this.maxMessageBytes = maxMessageBytes;
         this.output = new Output(Math.min(INITIAL_BYTES, maxMessageBytes), maxMessageBytes);
         this.limitBytes = maxMessageBytes;
     }
 
     /**
-     * Has {@link #output} take about so many bytes until {@link #release}, so that a larger object fails before there is room for it. A
-     * buffer that is larger already stays: whoever needs to know exactly looks at its position.
+     * Limits {@link #output} to about {@code maxBytes} until {@link #release}, so that a larger object fails before its
+     * buffer is allocated. A buffer that is already larger is kept, so callers that need an exact limit must check the
+     * position.
      */
     void limit(int maxBytes) {
-        int most = Math.min(maxBytes, maxMessageBytes);
-        if (most != limitBytes) {
-            limitBytes = most;
-            output.setBuffer(output.getBuffer(), Math.max(output.getBuffer().length, most));
-            kryo.limitScratches(most);
+        int effective = Math.min(maxBytes, maxMessageBytes);
+        if (effective != limitBytes) {
+            limitBytes = effective;
+            output.setBuffer(output.getBuffer(), Math.max(output.getBuffer().length, effective));
+            kryo.limitScratches(effective);
         }
     }
 
@@ -55,21 +56,22 @@ final class KryoContext {
         kryo.writeObject(target, object, serializerOf(type));
     }
 
-    /** Those that whoever reads what was written last needs. */
-    ClassShapes shapes() {
+    /** Returns schemas that include all that are needed to read the last object written. */
+    ClassShapes schemas() {
         return kryo.notes().shapes();
     }
 
-    /** Those that whoever reads what was written last needs, and no others: equal objects have equal bytes. */
-    ClassShapes exactShapes() {
+    /** Returns exactly the schemas needed to read the last object written, so that equal objects have equal bytes. */
+    ClassShapes exactSchemas() {
         return kryo.notes().exactShapes();
     }
 
     /**
-     * Reads an object from {@link #input}, or another.
+     * Reads an object from {@code source}.
      *
-     * @param writtenAs the shapes that came with it; none if nothing is known of them
-     * @param omissions is told what is left out; null if the object is to be refused rather than read in part
+     * @param writtenAs the writer's schemas; empty if unknown
+     * @param omissions receives the unknown fields that are skipped; null to reject an object with unknown trailing
+     *     components
      */
     Object read(
             RegisteredType type, GuardedInput source, ClassShapes writtenAs, @Nullable Consumer<Omission> omissions) {
@@ -77,12 +79,12 @@ final class KryoContext {
         return kryo.readObject(source, type.type(), serializerOf(type));
     }
 
-    /** The shapes that these bytes hold. */
-    ClassShapes shapesOf(byte[] array, int offset, int length) {
-        return shapes.read(array, offset, length);
+    /** Parses schemas. */
+    ClassShapes readSchemas(byte[] array, int offset, int length) {
+        return schemas.read(array, offset, length);
     }
 
-    /** Most often an object is of one of the classes of those before. */
+    /** Caches the serializers, since most objects have the class of a recent one. */
     private Serializer<?> serializerOf(RegisteredType type) {
         int slot = type.id() & (SLOTS - 1);
         Serializer<?> serializer = latestSerializers[slot];
@@ -94,7 +96,7 @@ final class KryoContext {
         return serializer;
     }
 
-    /** Copies what is left of {@code buffer} to an array, from whose start it is the first bytes. */
+    /** Copies the remaining bytes of {@code buffer} to the start of a reused array. */
     byte[] copyOf(ByteBuffer buffer) {
         int length = buffer.remaining();
         if (scratch.length < length) {
@@ -104,18 +106,18 @@ final class KryoContext {
         return scratch;
     }
 
-    /** The bytes of memory that the buffers take between two messages. */
+    /** Returns the memory that the buffers retain between messages. */
     int heldBytes() {
         return output.getBuffer().length + scratch.length + input.heldBytes();
     }
 
-    /** Makes ready for the next message of the same {@link KryoBatch}, with the same limit. */
+    /** Prepares for the next message of the same {@link KryoBatch}, with the same limit. */
     void reset() {
         kryo.reset();
         output.reset();
     }
 
-    /** Makes ready for the next message. Buffers that grew beyond {@code retainedBytes} are given back to the heap. */
+    /** Prepares for the next message, and drops buffers that have grown beyond {@code retainedBytes}. */
     void release(int retainedBytes) {
         kryo.reset();
         kryo.reading().begin(null, null);

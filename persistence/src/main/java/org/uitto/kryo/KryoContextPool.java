@@ -5,24 +5,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Contexts that are not in use. Lock-free; a thread tends to get the one that it used last.
+ * A lock-free pool of contexts, in which a thread usually gets the one that it used last.
  *
- * <p>Not thread-locals: those would make one Kryo for every thread that ever serializes, be it virtual, outlive the actor
- * system, and break when a serializer serializes something else meanwhile. Here a thread that finds none makes a new one,
- * and one that finds no room for its context drops it.
+ * <p>Thread-locals would create one Kryo for every thread, including virtual ones, would outlive the actor system, and
+ * would break on nested serialization. Here a thread creates a context if none is idle, and drops it if the pool is
+ * full.
  */
 final class KryoContextPool {
     private static final int PROBES = 4;
 
     private final AtomicReferenceArray<@Nullable KryoContext> idle;
     private final int mask;
-    private final Supplier<KryoContext> maker;
+    private final Supplier<KryoContext> factory;
 
-    /** @param size how many contexts are kept at most, a power of two */
-    KryoContextPool(int size, Supplier<KryoContext> maker) {
+    /** @param size the maximum number of idle contexts, a power of two */
+    KryoContextPool(int size, Supplier<KryoContext> factory) {
         this.idle = new AtomicReferenceArray<>(size);
         this.mask = size - 1;
-        this.maker = maker;
+        this.factory = factory;
     }
 
     KryoContext borrow() {
@@ -36,10 +36,10 @@ final class KryoContextPool {
                 }
             }
         }
-        return maker.get();
+        return factory.get();
     }
 
-    void giveBack(KryoContext context) {
+    void release(KryoContext context) {
         int slot = homeSlot();
         for (int probe = 0; probe < PROBES; probe++) {
             int index = (slot + probe) & mask;

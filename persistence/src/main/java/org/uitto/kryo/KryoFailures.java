@@ -5,19 +5,19 @@ import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.schema.RegisteredType;
 
-/** Says what went wrong with a message, where in it, and what to do. */
-record KryoFailures(KryoLimits limits, RegistrationHints advice) {
-    /** The start of the message of the only exception that Kryo throws for it. */
+/** Creates serialization exceptions that state the cause, the location in the message and the remedy. */
+record KryoFailures(KryoLimits limits, RegistrationHints hints) {
+    /** The message prefix by which Kryo's depth limit exception is recognized. */
     private static final String TOO_DEEP = "Max depth exceeded";
 
-    /** A class without an id. */
+    /** Creates the exception for an unregistered class. */
     UnregisteredClassException unregistered(Class<?> type, String path, @Nullable Throwable cause) {
         String where = path.isEmpty() ? "" : " (at " + path + ")";
         return new UnregisteredClassException(
-                type, "Class " + type.getTypeName() + " has no id" + where + ". " + advice.on(type), cause);
+                type, "Class " + type.getTypeName() + " has no id" + where + ". " + hints.on(type), cause);
     }
 
-    /** What Kryo threw while it wrote an object. */
+    /** Converts an exception that Kryo threw while writing. */
     KryoSerializationException unwritable(RegisteredType type, Throwable cause) {
         for (Throwable e = cause; e != null; e = e.getCause()) {
             if (e instanceof UnregisteredClassInGraph unregistered) {
@@ -31,12 +31,12 @@ record KryoFailures(KryoLimits limits, RegistrationHints advice) {
                 type,
                 isTooDeep(cause)
                         ? "it is nested deeper than " + limits.describe("max-depth")
-                                + ". Does it hold itself? Messages are trees"
+                                + ". Does it contain a reference cycle? Messages must be trees"
                         : reason(cause),
                 cause);
     }
 
-    /** What Kryo threw while it wrote an object that may not be larger than {@code limit}. */
+    /** Converts an exception that Kryo threw while writing an object with a size {@code limit}. */
     KryoSerializationException unwritable(RegisteredType type, SizeLimit limit, Throwable cause) {
         return isOverflow(cause) && limit.maxBytes() < limits.maxMessageBytes()
                 ? tooLarge(type, limit, cause)
@@ -47,7 +47,7 @@ record KryoFailures(KryoLimits limits, RegistrationHints advice) {
         return unwritable(type, "it has too many bytes; " + limit.inWords(), cause);
     }
 
-    /** Whether an object was larger than what it was written to. */
+    /** Returns whether the cause is a buffer overflow. */
     static boolean isOverflow(Throwable cause) {
         for (Throwable e = cause; e != null; e = e.getCause()) {
             if (e instanceof KryoBufferOverflowException) {
@@ -62,7 +62,7 @@ record KryoFailures(KryoLimits limits, RegistrationHints advice) {
                 "A " + type.type().getName() + " (id " + type.id() + ") could not be written: " + reason + ".", cause);
     }
 
-    /** What Kryo threw while it read {@code length} bytes, of which it had read {@code position}. */
+    /** Converts an exception that Kryo threw at {@code position} while reading {@code length} bytes. */
     UnreadableBytesException unreadable(RegisteredType type, long length, long position, Throwable cause) {
         return new UnreadableBytesException(
                 "The " + length + " bytes of a " + type.type().getName() + " (id " + type.id()
@@ -81,11 +81,11 @@ record KryoFailures(KryoLimits limits, RegistrationHints advice) {
         return null;
     }
 
-    /** Bytes that go on behind their object. */
+    /** Creates the exception for trailing bytes after an object. */
     UnreadableBytesException trailing(RegisteredType type, long length, long remaining) {
         return new UnreadableBytesException(
-                "The " + length + " bytes of a " + type.type().getName() + " (id " + type.id() + ") go on for "
-                        + remaining + " bytes behind it. They are damaged or were written by a newer version.",
+                "The " + length + " bytes of a " + type.type().getName() + " (id " + type.id() + ") have " + remaining
+                        + " trailing bytes. They are corrupt or were written by a newer version.",
                 null);
     }
 
@@ -96,7 +96,7 @@ record KryoFailures(KryoLimits limits, RegistrationHints advice) {
         return new UnreadableBytesException(
                 number
                         ? FixedClassResolver.unknownId((int) Long.parseLong(manifest))
-                        : "The manifest is no id: \"" + manifest.substring(0, Math.min(manifest.length(), 100))
+                        : "The manifest is not a class id: \"" + manifest.substring(0, Math.min(manifest.length(), 100))
                                 + "\". These bytes were not written by " + KryoSerializer.class.getName() + ".",
                 null,
                 number ? Omission.ofClass((int) Long.parseLong(manifest)) : null);

@@ -11,19 +11,19 @@ import org.uitto.kryo.internal.io.CountLimit;
 import org.uitto.kryo.internal.io.GuardedInput;
 
 /**
- * What a message may hold: {@code uitto.kryo.limits}. Thread-safe.
+ * The limits of a serialized message: {@code uitto.kryo.limits}. Thread-safe.
  *
- * @param maxMessageBytes the largest message that is written or read, in bytes
- * @param maxCollectionSize the most elements of one collection, array or map
- * @param maxDepth how many objects may be nested in each other, the message itself included
+ * @param maxMessageBytes the maximum size of a message that is written or read, in bytes
+ * @param maxCollectionSize the maximum number of elements of one collection, array or map
+ * @param maxDepth the maximum nesting depth of objects, including the message itself
  */
 public record KryoLimits(int maxMessageBytes, int maxCollectionSize, int maxDepth) {
     private static final String PATH = "uitto.kryo.limits";
 
     public KryoLimits {
-        positive("max-message-bytes", maxMessageBytes);
-        positive("max-collection-size", maxCollectionSize);
-        positive("max-depth", maxDepth);
+        requirePositive("max-message-bytes", maxMessageBytes);
+        requirePositive("max-collection-size", maxCollectionSize);
+        requirePositive("max-depth", maxDepth);
     }
 
     /** Reads the block {@code uitto.kryo.limits}. */
@@ -34,20 +34,20 @@ public record KryoLimits(int maxMessageBytes, int maxCollectionSize, int maxDept
                 number(limits, "max-depth", limits::getLong, Integer.MAX_VALUE));
     }
 
-    private static int number(Config limits, String name, ToLongFunction<String> read, int most) {
-        String place = " (" + limits.getValue(name).origin().description() + ")";
+    private static int number(Config limits, String name, ToLongFunction<String> read, int max) {
+        String origin = " (" + limits.getValue(name).origin().description() + ")";
         long value;
         try {
             value = read.applyAsLong(name);
         } catch (ConfigException e) {
             throw new ConfigurationException(
-                    PATH + "." + name + " = " + limits.getValue(name).unwrapped() + place
-                            + " is no number. Write one such as 1000000.",
+                    PATH + "." + name + " = " + limits.getValue(name).unwrapped() + origin
+                            + " is not a number. Use a value such as 1000000.",
                     e);
         }
-        if (value < 1 || value > most) {
-            throw new ConfigurationException(PATH + "." + name + " = " + value + place
-                    + (value < 1 ? " is not positive." : " is more than can be.") + " Set it from 1 to " + most + ".");
+        if (value < 1 || value > max) {
+            throw new ConfigurationException(PATH + "." + name + " = " + value + origin
+                    + (value < 1 ? " is not positive." : " is too large.") + " Set it from 1 to " + max + ".");
         }
         return (int) value;
     }
@@ -62,31 +62,35 @@ public record KryoLimits(int maxMessageBytes, int maxCollectionSize, int maxDept
     }
 
     /**
-     * Reads a count that {@link #writeCount} wrote, before anything is allocated for it.
+     * Reads and validates a count that {@link #writeCount} wrote. Call it before allocating for the elements.
      *
-     * @param bytesEach the fewest bytes that one element takes; at least 1
-     * @throws KryoException if the bytes that are left cannot hold so many, or there are more than {@code
-     *     max-collection-size}
+     * @param bytesEach the minimum size of one element; at least 1
+     * @throws KryoException if the remaining bytes cannot hold that many elements, or the count exceeds
+     *     {@code max-collection-size}
      */
     public int readCount(Input input, int bytesEach) {
         return counts().readCount(input, bytesEach);
     }
 
     /**
-     * Reads how many bytes follow, before anything is allocated for them. They are no collection: the message that holds them is their limit.
+     * Reads and validates a length in bytes. Call it before allocating. The length is limited only by the enclosing
+     * message, not by {@code max-collection-size}.
      *
-     * @throws KryoException if fewer are left
+     * @throws KryoException if fewer bytes remain
      */
     public int readLength(Input input) {
         return CountLimit.readWithin(input, 1);
     }
 
-    /** How many bytes of an object are yet to be read. The limit and the position of {@code input} would have a large state fetched into one array. */
+    /**
+     * Returns the number of unread bytes of an object. Use it instead of the limit and position of {@code input}, which
+     * would load a large state into one array.
+     */
     public static long bytesLeft(Input input) {
         return CountLimit.bytesLeft(input);
     }
 
-    /** The setting with its value, for an error. */
+    /** Returns the setting and its value, for an error message. */
     String describe(String name) {
         int value = switch (name) {
             case "max-message-bytes" -> maxMessageBytes;
@@ -96,7 +100,7 @@ public record KryoLimits(int maxMessageBytes, int maxCollectionSize, int maxDept
         return PATH + "." + name + " = " + value;
     }
 
-    private static void positive(String name, int value) {
+    private static void requirePositive(String name, int value) {
         if (value < 1) {
             throw new ConfigurationException(PATH + "." + name + " = " + value + " is not positive.");
         }

@@ -1,11 +1,11 @@
 package org.uitto.kryo;
 
 /**
- * Gives ids to a library's or an application's classes in code. Named in {@code uitto.kryo.registrars}, made with its public
- * constructor without parameters, and asked once per actor system, while that starts: it must not wait for anything of the
- * system.
+ * Registers the classes of a library or an application in code. An implementation is named in
+ * {@code uitto.kryo.registrars} and needs a public no-argument constructor. It is called once while the actor system
+ * starts, so it must not wait for anything in that system.
  */
 public interface KryoRegistrar {
-    /** Registers the classes, the same ones with the same ids at every start and on every node. */
+    /** Registers the classes, which must have the same ids at every start and on every node. */
     void register(KryoRegistrations registrations);
 }

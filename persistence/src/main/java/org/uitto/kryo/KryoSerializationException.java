@@ -3,7 +3,10 @@ package org.uitto.kryo;
 import java.io.NotSerializableException;
 import org.jspecify.annotations.Nullable;
 
-/** A message that could not be written or read. The message of the exception says which, where in it, and what to do. */
+/**
+ * Thrown when an object cannot be serialized or deserialized. The message names the object, the location in it, and the
+ * remedy.
+ */
 public abstract sealed class KryoSerializationException extends NotSerializableException
         permits UnregisteredClassException, UnwritableObjectException, UnreadableBytesException {
     private static final long serialVersionUID = 1L;

@@ -11,11 +11,11 @@ import org.apache.pekko.util.ByteStringBuilder;
 import org.uitto.kryo.internal.schema.RegisteredType;
 
 /**
- * Pekko's way to {@link KryoCodec}: {@code uitto-kryo} in {@code pekko.actor.serialization-bindings}. The manifest is the id
- * of the class, so that no class name travels or rests. Made by Pekko.
+ * The Pekko serializer for {@link KryoCodec}, named {@code uitto-kryo} in {@code pekko.actor.serialization-bindings}.
+ * The manifest is the id of the class, so no class names are sent or stored. Instantiated by Pekko.
  *
- * <p>All methods throw {@link KryoSerializationException}, a {@link java.io.NotSerializableException}, if something can't be
- * written or read.
+ * <p>All methods throw {@link KryoSerializationException}, a {@link java.io.NotSerializableException}, if serialization
+ * or deserialization fails.
  */
 public final class KryoSerializer extends SerializerWithStringManifest implements ByteBufferSerializer {
     private static final String IDENTIFIER =
@@ -23,13 +23,13 @@ public final class KryoSerializer extends SerializerWithStringManifest implement
 
     private final int identifier;
     private final KryoCodec codec;
-    private final KryoBatch run;
+    private final KryoBatch batch;
 
     /** Reads the identifier from {@code pekko.actor.serialization-identifiers}. */
     public KryoSerializer(ExtendedActorSystem system) {
         this.identifier = system.settings().config().getInt(IDENTIFIER);
         this.codec = KryoCodec.get(system);
-        this.run = new KryoBatch(codec);
+        this.batch = new KryoBatch(codec);
     }
 
     @Override
@@ -38,31 +38,34 @@ public final class KryoSerializer extends SerializerWithStringManifest implement
     }
 
     /**
-     * Many values are appended or read from now on until {@link #endRun}, which then costs less. Not for an instance that several threads
-     * use.
+     * Starts a batch, which makes appending or reading many values cheaper until {@link #endRun}. Must not be called on
+     * an instance that several threads use.
      */
     public void beginRun() {
-        run.begin();
+        batch.begin();
     }
 
-    /** Ends what {@link #beginRun} has begun. */
+    /** Ends the batch that {@link #beginRun} started. */
     public void endRun() {
-        run.end();
+        batch.end();
     }
 
-    /** Whether objects of this class have an id, and so can be written by themselves, whoever Pekko gives them to. */
+    /**
+     * Returns whether this class has an id, so that this serializer can write its objects regardless of Pekko's
+     * bindings.
+     */
     public boolean isRegistered(Class<?> type) {
         return codec.isRegistered(type);
     }
 
-    /** A new reader of shapes. */
+    /** Returns a new reader of schemas. */
     public ShapeReader shapeReader() {
-        return new ShapeReader(codec.shapes());
+        return new ShapeReader(codec.schemas());
     }
 
-    /** Whether this node's classes have a place for what was left out before, here or elsewhere. */
+    /** Returns whether this node's classes know a field or class that was skipped earlier, on this node or another. */
     public boolean hasPlaceFor(Omission omission) {
-        return codec.shapes().hasPlaceFor(omission);
+        return codec.schemas().knows(omission);
     }
 
     @Override
@@ -75,13 +78,13 @@ public final class KryoSerializer extends SerializerWithStringManifest implement
     }
 
     /**
-     * The bytes of {@code object}, and behind them the shapes of its classes: so other versions of these classes read it right.
-     * Messages to other nodes go without, unless {@code uitto.kryo.describe-messages} has it otherwise.
+     * Serializes {@code object}, followed by the schemas of its classes, so that other versions of these classes can
+     * read it. Whether remote messages include the schemas depends on {@code uitto.kryo.describe-messages}.
      */
     @Override
     public byte[] toBinary(Object object) {
         try {
-            return codec.toDescribedBytes(object);
+            return codec.toBytesWithSchemas(object);
         } catch (KryoSerializationException e) {
             throw KryoSerializer.<RuntimeException>unchecked(e);
         }
@@ -97,52 +100,52 @@ public final class KryoSerializer extends SerializerWithStringManifest implement
     }
 
     /**
-     * Writes the manifest of {@code object}, the length of its bytes (4 bytes), and its bytes, without any shapes. Whatever was
-     * written of it when this fails stays there: the caller sets the position back.
+     * Writes the manifest of {@code object}, its length (4 bytes) and its bytes, without schemas. After a failure, the
+     * caller must reset the position to discard the partial bytes.
      */
     public void appendWithManifest(Object object, Output output) throws KryoSerializationException {
         append(object, output);
     }
 
     /**
-     * Does what {@link #appendWithManifest} does.
+     * Like {@link #appendWithManifest}, but also returns the schemas.
      *
-     * @return the shapes of the classes, for whoever reads it with other versions of them: {@link #fromBinary(byte[], int, int,
-     *     String, ClassShapes, Consumer)}
+     * @return the schemas that a reader with other versions of the classes passes to {@link #fromBinary(byte[], int,
+     *     int, String, ClassShapes, Consumer)}
      */
     public ClassShapes append(Object object, Output output) throws KryoSerializationException {
         return append(object, output, codec.sizeLimit());
     }
 
-    /** Does what {@link #append(Object, Output)} does, unless {@code object} is larger than {@code limit}. */
+    /** Like {@link #append(Object, Output)}, but fails if {@code object} exceeds {@code limit}. */
     public ClassShapes append(Object object, Output output, SizeLimit limit) throws KryoSerializationException {
         RegisteredType type = codec.registered(object);
         output.writeString(type.manifest());
-        KryoContext context = run.take();
+        KryoContext context = batch.acquire();
         try {
             return codec.appendWithLength(context, type, object, output, limit);
         } finally {
-            run.putBack(context);
+            batch.release(context);
         }
     }
 
     /**
-     * An object in pieces.
+     * An object serialized in chunks.
      *
-     * @param bytes without any shapes
-     * @param shapes those of its classes
+     * @param bytes the object without schemas
+     * @param shapes the schemas of its classes
      */
     public record Pieces(ByteString bytes, ClassShapes shapes) {}
 
     /**
-     * The bytes of {@code object}, without any shapes, in pieces: for an object that may be too large to be copied. Its layout can't
-     * set the position of the output back.
+     * Serializes {@code object} in chunks and without schemas, for an object that may be too large to copy. Its
+     * serializer cannot move the position of the output back.
      */
     public ByteString toPieces(Object object) throws KryoSerializationException {
         return toPiecesWithShapes(object).bytes();
     }
 
-    /** Does what {@link #toPieces} does, and tells the shapes of the classes. */
+    /** Like {@link #toPieces}, but also returns the schemas. */
     public Pieces toPiecesWithShapes(Object object) throws KryoSerializationException {
         ByteStringBuilder bytes = ByteString.createBuilder();
         ClassShapes shapes = new LargeObjects(codec).writeAsMessage(object, bytes::append);
@@ -150,27 +153,30 @@ public final class KryoSerializer extends SerializerWithStringManifest implement
     }
 
     /**
-     * Reads the object of {@code length} bytes of {@code array} from {@code offset}, whose shapes came by another way. The array is
-     * not copied, and not kept.
+     * Reads an object from {@code length} bytes of {@code array} at {@code offset}, with separately supplied schemas.
+     * The array is neither copied nor retained.
      *
-     * @param writtenAs the shapes of its classes where it was written; none if they are not known
-     * @param omissions is told, in a few words, of each part that this node's classes have no place for
-     * @throws UnreadableBytesException if the bytes can't be read; see {@link UnreadableBytesException#unknown()}
+     * @param writtenAs the writer's schemas; empty if unknown
+     * @param omissions receives each unknown field that is skipped
+     * @throws UnreadableBytesException if the bytes cannot be read; see {@link UnreadableBytesException#unknown()}
      */
     public Object fromBinary(
             byte[] array, int offset, int length, String manifest, ClassShapes writtenAs, Consumer<Omission> omissions)
             throws KryoSerializationException {
         RegisteredType type = codec.registered(manifest);
-        KryoContext context = run.take();
+        KryoContext context = batch.acquire();
         try {
-            context.limit(Integer.MAX_VALUE); // That of what was appended last.
+            context.limit(Integer.MAX_VALUE); // Clears the limit of the last append.
             return codec.read(context, type, array, offset, length, writtenAs, omissions);
         } finally {
-            run.putBack(context);
+            batch.release(context);
         }
     }
 
-    /** Reads the object of {@code length} bytes of {@code array} from {@code offset}. The array is not copied, and not kept. */
+    /**
+     * Reads an object from {@code length} bytes of {@code array} at {@code offset}. The array is neither copied nor
+     * retained.
+     */
     public Object fromBinary(byte[] array, int offset, int length, String manifest) throws KryoSerializationException {
         return codec.read(codec.registered(manifest), array, offset, length);
     }
@@ -185,7 +191,10 @@ public final class KryoSerializer extends SerializerWithStringManifest implement
         return codec.read(codec.registered(manifest), buffer);
     }
 
-    /** Scala, which declares these methods and calls them, knows no checked exceptions: this one goes through as it is. */
+    /**
+     * Throws a checked exception undeclared: the Scala code that declares and calls these methods has no checked
+     * exceptions.
+     */
     @SuppressWarnings("unchecked")
     private static <E extends Throwable> RuntimeException unchecked(Throwable e) throws E {
         throw (E) e;

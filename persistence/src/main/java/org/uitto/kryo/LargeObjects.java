@@ -8,11 +8,11 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.util.ByteString;
 import org.uitto.failure.internal.UserFailures;
-import org.uitto.kryo.internal.io.PiecewiseInput;
-import org.uitto.kryo.internal.io.PiecewiseOutput;
+import org.uitto.kryo.internal.io.ChunkedInput;
+import org.uitto.kryo.internal.io.ChunkedOutput;
 import org.uitto.kryo.internal.schema.RegisteredType;
 
-/** Writes and reads objects of any size piece by piece: their bytes are never all in memory. Thread-safe. */
+/** Streams objects of any size in chunks, without holding all their bytes in memory. Thread-safe. */
 @InternalApi
 public final class LargeObjects {
     private final KryoCodec codec;
@@ -21,67 +21,67 @@ public final class LargeObjects {
         this.codec = codec;
     }
 
-    /** By the classes that {@code system} has registered. */
+    /** Returns an instance for the classes that {@code system} has registered. */
     public static LargeObjects of(ClassicActorSystemProvider system) {
         return new LargeObjects(KryoCodec.get(system));
     }
 
     /**
-     * Writes {@code object}, without any shapes. Its layout can't set the position of the output back.
+     * Writes {@code object} without schemas. Its serializer cannot move the position of the output back.
      *
-     * @param pieces is given the bytes in their order, and may take its time
-     * @return the shapes of its classes
+     * @param chunks receives the bytes in order, and may block
+     * @return the schemas of its classes
      */
-    public ClassShapes write(Object object, Consumer<ByteString> pieces) throws KryoSerializationException {
-        return write(object, Long.MAX_VALUE, pieces);
+    public ClassShapes write(Object object, Consumer<ByteString> chunks) throws KryoSerializationException {
+        return write(object, Long.MAX_VALUE, chunks);
     }
 
-    /** Does what {@link #write(Object, Consumer)} does, unless {@code object} is larger than any message may be. */
-    public ClassShapes writeAsMessage(Object object, Consumer<ByteString> pieces) throws KryoSerializationException {
-        return write(object, codec.limits().maxMessageBytes(), pieces);
+    /** Like {@link #write(Object, Consumer)}, but fails if {@code object} exceeds the maximum message size. */
+    public ClassShapes writeAsMessage(Object object, Consumer<ByteString> chunks) throws KryoSerializationException {
+        return write(object, codec.limits().maxMessageBytes(), chunks);
     }
 
-    private ClassShapes write(Object object, long maxBytes, Consumer<ByteString> pieces)
+    private ClassShapes write(Object object, long maxBytes, Consumer<ByteString> chunks)
             throws KryoSerializationException {
         RegisteredType type = codec.registered(object);
         KryoContext context = codec.borrow();
         try {
-            PiecewiseOutput output = new PiecewiseOutput(maxBytes, pieces);
+            ChunkedOutput output = new ChunkedOutput(maxBytes, chunks);
             context.write(type, object, output);
             output.finish();
-            return context.shapes();
+            return context.schemas();
         } catch (Throwable e) {
             throw codec.failures().unwritable(type, UserFailures.contain(e));
         } finally {
-            codec.giveBack(context);
+            codec.release(context);
         }
     }
 
     /**
-     * Reads the object of the next {@code lengthBytes} of {@code source}.
+     * Reads an object from the next {@code lengthBytes} of {@code source}.
      *
-     * @param writtenAs the shapes of its classes where it was written; none if they are not known
-     * @param omissions is told of each part that this node's classes have no place for
-     * @throws UnreadableBytesException if the bytes are no such object
+     * @param writtenAs the writer's schemas; empty if unknown
+     * @param omissions receives each unknown field that is skipped
+     * @throws UnreadableBytesException if the bytes are not such an object
      * @throws IOException of another class if {@code source} fails
      */
     public Object read(
             String manifest, InputStream source, long lengthBytes, ClassShapes writtenAs, Consumer<Omission> omissions)
             throws IOException {
         RegisteredType type = codec.registered(manifest);
-        PiecewiseInput input = new PiecewiseInput(source, lengthBytes);
+        ChunkedInput input = new ChunkedInput(source, lengthBytes);
         KryoContext context = codec.borrow();
         Object object;
         try {
             object = context.read(type, input, writtenAs, omissions);
         } catch (Throwable e) {
-            Optional<IOException> ofSource = input.failure();
-            throw ofSource.isPresent()
-                    ? ofSource.get()
+            Optional<IOException> sourceFailure = input.failure();
+            throw sourceFailure.isPresent()
+                    ? sourceFailure.get()
                     : codec.failures()
                             .unreadable(type, lengthBytes, lengthBytes - input.remaining(), UserFailures.contain(e));
         } finally {
-            codec.giveBack(context);
+            codec.release(context);
         }
         if (object == null || input.remaining() > 0) {
             throw codec.failures().trailing(type, lengthBytes, input.remaining());

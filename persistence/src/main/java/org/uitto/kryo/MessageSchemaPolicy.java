@@ -5,34 +5,34 @@ import com.typesafe.config.ConfigException;
 import org.apache.pekko.ConfigurationException;
 
 /**
- * Whether messages to other nodes say how their classes look. Version 0.1 can't read them then, so by default they do once an operator has said
- * that it is gone for good. Thread-safe.
+ * Decides whether remote messages include the schemas of their classes. Release 0.1 cannot read such messages, so by
+ * default they are included only after an operator has upgraded the protocol version. Thread-safe.
  */
 final class MessageSchemaPolicy {
     private static final String SETTING = "describe-messages";
     private static final String AGREED = "agreed";
 
     private final boolean awaitAgreement;
-    private volatile boolean areSent;
+    private volatile boolean includesSchemas;
 
-    /** As {@code config}, the settings of {@code uitto.kryo}, say. */
+    /** @param config the settings under {@code uitto.kryo} */
     MessageSchemaPolicy(Config config) {
         String wanted = config.getString(SETTING);
         this.awaitAgreement = wanted.equals(AGREED);
         try {
-            this.areSent = !awaitAgreement && config.getBoolean(SETTING);
+            this.includesSchemas = !awaitAgreement && config.getBoolean(SETTING);
         } catch (ConfigException.WrongType e) {
             throw new ConfigurationException(
-                    "uitto.kryo." + SETTING + " is \"" + wanted + "\". Write agreed, on or off.", e);
+                    "uitto.kryo." + SETTING + " is \"" + wanted + "\". Set it to agreed, on or off.", e);
         }
     }
 
-    boolean areSent() {
-        return areSent;
+    boolean includesSchemas() {
+        return includesSchemas;
     }
 
-    /** From now on everybody reads them. */
-    void agreed() {
-        areSent |= awaitAgreement;
+    /** Records that all nodes can read schemas from now on. */
+    void onUpgraded() {
+        includesSchemas |= awaitAgreement;
     }
 }

@@ -29,7 +29,7 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
 
     private final SchemaCollector collector;
     private final SchemaCollector.Mark mark;
-    private final PlanFinder plans;
+    private final ReadPlanCache plans;
     private final UnknownValueSkipper skipper;
 
     /** The fields whose type may not accept every value that was written under their name. */
@@ -48,13 +48,13 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
                 .map(field -> ShapePart.of(
                         field.getName(), formerNames(field), field.getType(), field.getGenericType(), table))
                 .toList();
-        ClassSchema schema = kryo.shapes().own(type, ClassSchema.Form.FIELDS, parts);
+        ClassSchema schema = kryo.shapes().local(type, ClassSchema.Form.FIELDS, parts);
         this.mark = new SchemaCollector.Mark(schema);
         this.checkedFields = Arrays.stream(getFields())
                 .map(CachedField::getField)
                 .filter(field -> !field.getType().isPrimitive() && !COMMON.contains(field.getType()))
                 .toArray(Field[]::new);
-        this.plans = new PlanFinder(type, schema, kryo.reading(), table);
+        this.plans = new ReadPlanCache(type, schema, kryo.reading(), table);
     }
 
     /**
@@ -109,7 +109,7 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
         boolean[] read = new boolean[fields.length];
         for (int i = 0; i < plan.written().size(); i++) {
             int target = plan.target(i);
-            if (target == ReadPlan.LEFT_OUT) {
+            if (target == ReadPlan.SKIPPED) {
                 skipper.pass(kryo, input, plan.written().get(i));
             } else {
                 fields[target].read(input, object);

@@ -3,19 +3,23 @@ package org.uitto.kryo;
 import org.uitto.kryo.internal.schema.ClassSchema;
 
 /**
- * Something in the bytes that this node's classes have no place for, as those of a newer version of the application may have.
+ * An unknown field, enum constant or class in serialized data, typically written by a newer version of the application.
  *
  * @param classId the id of the class that it belongs to
- * @param part the name of a component or constant, {@code #n} for the nth component of unknown name, or empty for the class itself
- * @param text what it is, for whoever operates the node
+ * @param part the name of the field or constant, {@code #n} for the nth component if its name is unknown, or empty for
+ *     the class itself
+ * @param text a description for the operator
  */
 public record Omission(int classId, String part, String text) {
     private static final String NUMBERED = "#";
-    private static final int ANYTHING = -1;
+    private static final int UNSPECIFIED = -1;
 
-    /** Something that only its text tells: whoever has other classes must take it that they have a place for it. */
+    /**
+     * Returns an omission that is known only by its description. Any other version of the classes is assumed to know
+     * it.
+     */
     public static Omission ofAnything(String text) {
-        return new Omission(ANYTHING, "", text);
+        return new Omission(UNSPECIFIED, "", text);
     }
 
     static Omission ofClass(int id) {
@@ -26,23 +30,23 @@ public record Omission(int classId, String part, String text) {
         return new Omission(id, part, part + " of " + type.getName());
     }
 
-    /** The components behind the first {@code count}. */
-    static Omission ofEnd(int id, Class<?> type, int count) {
+    /** Returns the omission of the components after the first {@code count}. */
+    static Omission ofTrailingComponents(int id, Class<?> type, int count) {
         return new Omission(id, NUMBERED + (count + 1), "component " + (count + 1) + " of " + type.getName());
     }
 
-    boolean isAnything() {
-        return classId == ANYTHING;
+    boolean isUnspecified() {
+        return classId == UNSPECIFIED;
     }
 
-    /** Whether a class of this shape has a place for it. */
-    boolean isIn(ClassSchema shape) {
+    /** Returns whether a class with this schema knows the omitted element. */
+    boolean isIn(ClassSchema schema) {
         if (part.startsWith(NUMBERED)) {
-            return shape.parts().size() >= Integer.parseInt(part.substring(NUMBERED.length()));
+            return schema.parts().size() >= Integer.parseInt(part.substring(NUMBERED.length()));
         }
         return part.isEmpty()
-                || shape.form() == ClassSchema.Form.CONSTANT
-                || shape.parts().stream()
+                || schema.form() == ClassSchema.Form.CONSTANT
+                || schema.parts().stream()
                         .anyMatch(own ->
                                 own.name().equals(part) || own.formerNames().contains(part));
     }

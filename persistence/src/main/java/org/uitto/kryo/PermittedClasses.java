@@ -10,10 +10,13 @@ import java.util.Map;
 final class PermittedClasses {
     private PermittedClasses() {}
 
-    /** The classes by simple name, by full name where two have the same; in the order of the {@code permits} clause. */
+    /**
+     * Returns the classes by simple name, or by full name if that is ambiguous, in the order of the {@code permits}
+     * clause.
+     */
     static Map<String, Class<?>> of(Class<?> sealed) {
         List<Class<?>> concrete = new ArrayList<>();
-        gather(sealed, concrete);
+        collect(sealed, concrete);
         Map<String, Class<?>> byName = new LinkedHashMap<>();
         for (Class<?> type : concrete) {
             boolean ambiguous = concrete.stream()
@@ -23,7 +26,7 @@ final class PermittedClasses {
         return byName;
     }
 
-    /** The HOCON that registers the whole family, from {@code firstId} on. */
+    /** Returns the HOCON that registers the whole family, with ids from {@code firstId} on. */
     static String example(Class<?> sealed, int firstId) {
         List<String> lines = new ArrayList<>();
         for (String name : of(sealed).keySet()) {
@@ -32,7 +35,7 @@ final class PermittedClasses {
         return String.join(", ", lines);
     }
 
-    private static void gather(Class<?> type, List<Class<?>> concrete) {
+    private static void collect(Class<?> type, List<Class<?>> concrete) {
         if (!Modifier.isAbstract(type.getModifiers()) || type.isEnum()) {
             if (!concrete.contains(type)) {
                 concrete.add(type);
@@ -40,7 +43,7 @@ final class PermittedClasses {
         }
         if (type.isSealed() && !type.isEnum()) {
             for (Class<?> permitted : type.getPermittedSubclasses()) {
-                gather(permitted, concrete);
+                collect(permitted, concrete);
             }
         }
     }

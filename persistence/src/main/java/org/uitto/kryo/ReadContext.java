@@ -3,36 +3,37 @@ package org.uitto.kryo;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** How the object that is being read was written, and what of it has no place here. One per Kryo instance. */
+/**
+ * The state of one deserialization: the writer's schemas, and the listener for unknown fields. One per Kryo instance.
+ */
 final class ReadContext {
-    private @Nullable ClassShapes shapes;
+    private @Nullable ClassShapes schemas;
     private @Nullable Consumer<Omission> omissions;
 
     /**
-     * Another object is read from now on.
+     * Starts reading another object.
      *
-     * @param writtenAs the shapes that came with it; null if there were none
-     * @param toldOmissions is told what is left out that a newer version may know; null if nothing is to be left out but what its
-     *     shape shows
+     * @param writtenAs the writer's schemas; null if there are none
+     * @param listener receives the unknown fields that are skipped; null to skip only fields that the schemas describe
      */
-    void begin(@Nullable ClassShapes writtenAs, @Nullable Consumer<Omission> toldOmissions) {
-        shapes = writtenAs;
-        omissions = toldOmissions;
+    void begin(@Nullable ClassShapes writtenAs, @Nullable Consumer<Omission> listener) {
+        schemas = writtenAs;
+        omissions = listener;
     }
 
     @Nullable
-    ClassShapes shapes() {
-        return shapes;
+    ClassShapes schemas() {
+        return schemas;
     }
 
-    /** Whether to go on with what is known here, rather than refuse the object, where only its end is not. */
+    /** Returns whether unknown trailing components are skipped instead of rejecting the object. */
     boolean isTolerant() {
         return omissions != null;
     }
 
-    void omitted(Omission what) {
+    void reportOmission(Omission omission) {
         if (omissions != null) {
-            omissions.accept(what);
+            omissions.accept(omission);
         }
     }
 }

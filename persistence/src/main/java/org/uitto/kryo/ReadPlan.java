@@ -10,14 +10,15 @@ import org.uitto.kryo.internal.schema.RegistrationTable;
 import org.uitto.kryo.internal.schema.ShapePart;
 
 /**
- * How objects of a class are read that another version of it has written: which part goes where.
+ * Maps the fields that another version of a class has written to the fields of the local version.
  *
- * <p>Parts are known by name and kind. One that is only here gets its default, one that is only there is left out. Where both are
- * and are of one kind, it may be one part under two names: that is refused until {@link Formerly} or {@link Removed} says what it is.
+ * <p>Fields are matched by name and type. A field that exists only locally gets its default, and one that exists only
+ * in the data is skipped. If there is one of each with the same type, it may have been renamed, so the data is rejected
+ * until {@link Formerly} or {@link Removed} resolves the ambiguity.
  */
 final class ReadPlan {
-    /** Stands for the index of a part that this node's class does not have. */
-    static final int LEFT_OUT = -1;
+    /** The target of a field that the local class does not have. */
+    static final int SKIPPED = -1;
 
     private final ClassSchema written;
     private final int[] targets;
@@ -34,58 +35,58 @@ final class ReadPlan {
         this.refusal = refusal;
     }
 
-    /** Whether all stands as this node's class has it. */
+    /** Returns whether the data has exactly the fields of the local class, in the same order. */
     boolean isSame() {
         return same;
     }
 
-    /** The parts in the bytes, in order. */
+    /** Returns the written fields, in order. */
     List<ShapePart> written() {
         return written.parts();
     }
 
-    /** Which part of this node's class the {@code i}th in the bytes is, or {@link #LEFT_OUT}. */
+    /** Returns the index of the local field for the {@code i}th written one, or {@link #SKIPPED}. */
     int target(int i) {
         return targets[i];
     }
 
-    /** Refuses what can't be read for certain, and tells what is left out without being {@link Removed}. */
-    void apply(ReadContext reading) {
+    /** Throws if the data is incompatible or ambiguous, and reports the skipped fields that are not {@link Removed}. */
+    void apply(ReadContext context) {
         if (refusal != null) {
             throw new KryoException(refusal);
         }
         for (int i = 0; i < omissions.size(); i++) {
-            reading.omitted(omissions.get(i));
+            context.reportOmission(omissions.get(i));
         }
     }
 
     /**
-     * The plan for objects of {@code type}.
+     * Creates the plan for objects of {@code type}.
      *
-     * @param own the shape that the class has here
-     * @param written the one that it had there; null if objects of this id were of no class with a shape
+     * @param own the local schema of the class
+     * @param written the writer's schema; null if the writer had none for this id
      */
     static ReadPlan of(Class<?> type, ClassSchema own, @Nullable ClassSchema written, RegistrationTable table) {
         if (own.equals(written)) {
             return new ReadPlan(own, new int[0], true, List.of(), null);
         } else if (written == null || written.form() != own.form()) {
-            return refused(own, anotherClass(type, own));
+            return refused(own, wrongClassMessage(type, own));
         }
-        return new Matching(type, own, written, table).plan();
+        return new FieldMatcher(type, own, written, table).plan();
     }
 
     private static ReadPlan refused(ClassSchema written, String reason) {
         return new ReadPlan(written, new int[0], false, List.of(), reason);
     }
 
-    private static String anotherClass(Class<?> type, ClassSchema own) {
-        return "What was written under the id " + own.id() + " was no " + type.getName()
-                + ". Give the class that it was its id back, and " + type.getName()
+    private static String wrongClassMessage(Class<?> type, ClassSchema own) {
+        return "The data written under the id " + own.id() + " is not a " + type.getName()
+                + ". Give that id back to its original class, and " + type.getName()
                 + " another one, in uitto.kryo.registrations.";
     }
 
-    /** Finds out what became of each part. */
-    private static final class Matching {
+    /** Matches the written fields to the local ones. */
+    private static final class FieldMatcher {
         private final Class<?> type;
         private final ClassSchema own;
         private final ClassSchema written;
@@ -93,39 +94,39 @@ final class ReadPlan {
         private final int[] targets;
         private final boolean[] taken;
 
-        Matching(Class<?> type, ClassSchema own, ClassSchema written, RegistrationTable table) {
+        FieldMatcher(Class<?> type, ClassSchema own, ClassSchema written, RegistrationTable table) {
             this.type = type;
             this.own = own;
             this.written = written;
             this.table = table;
             this.targets = new int[written.parts().size()];
             this.taken = new boolean[own.parts().size()];
-            Arrays.fill(targets, LEFT_OUT);
+            Arrays.fill(targets, SKIPPED);
         }
 
         ReadPlan plan() {
             match(true);
             match(false);
             for (int i = 0; i < targets.length; i++) {
-                if (targets[i] != LEFT_OUT) {
-                    ShapePart here = own.parts().get(targets[i]);
-                    if (!here.isOfSameKind(written.parts().get(i), table)) {
-                        return refused(written, retyped(written.parts().get(i), here));
+                if (targets[i] != SKIPPED) {
+                    ShapePart local = own.parts().get(targets[i]);
+                    if (!local.isOfSameKind(written.parts().get(i), table)) {
+                        return refused(written, retypedMessage(written.parts().get(i), local));
                     }
                 }
             }
-            List<ShapePart> gone = goneParts();
-            List<ShapePart> added = addedParts();
+            List<ShapePart> gone = missingFields();
+            List<ShapePart> added = addedFields();
             for (ShapePart lost : gone) {
                 for (ShapePart fresh : added) {
                     if (fresh.isOfSameKind(lost, table)) {
-                        return refused(written, renamed(lost, fresh));
+                        return refused(written, renamedMessage(lost, fresh));
                     }
                 }
             }
-            boolean nothingInCommon = Arrays.stream(targets).allMatch(target -> target == LEFT_OUT);
+            boolean nothingInCommon = Arrays.stream(targets).allMatch(target -> target == SKIPPED);
             if (nothingInCommon && !gone.isEmpty() && !added.isEmpty()) {
-                return refused(written, anotherClass(type, own));
+                return refused(written, wrongClassMessage(type, own));
             }
             List<Omission> omissions = gone.stream()
                     .map(part -> Omission.ofPart(own.id(), type, part.name()))
@@ -142,13 +143,13 @@ final class ReadPlan {
             return targets.length == taken.length;
         }
 
-        /** The names that parts have now go before those that they had once. */
+        /** Current names take precedence over former ones. */
         private void match(boolean byPresentName) {
             for (int i = 0; i < targets.length; i++) {
-                ShapePart there = written.parts().get(i);
-                for (int j = 0; j < taken.length && targets[i] == LEFT_OUT; j++) {
-                    ShapePart here = own.parts().get(j);
-                    if (!taken[j] && (byPresentName ? here.name().equals(there.name()) : here.isSamePart(there))) {
+                ShapePart stored = written.parts().get(i);
+                for (int j = 0; j < taken.length && targets[i] == SKIPPED; j++) {
+                    ShapePart local = own.parts().get(j);
+                    if (!taken[j] && (byPresentName ? local.name().equals(stored.name()) : local.isSamePart(stored))) {
                         targets[i] = j;
                         taken[j] = true;
                     }
@@ -156,20 +157,20 @@ final class ReadPlan {
             }
         }
 
-        /** What is in the bytes, is not here, and was not removed for good. */
-        private List<ShapePart> goneParts() {
+        /** Returns the written fields that the local class neither has nor declares {@link Removed}. */
+        private List<ShapePart> missingFields() {
             List<ShapePart> gone = new ArrayList<>();
             for (int i = 0; i < targets.length; i++) {
                 ShapePart part = written.parts().get(i);
-                if (targets[i] == LEFT_OUT && !own.removed().contains(part.name())) {
+                if (targets[i] == SKIPPED && !own.removed().contains(part.name())) {
                     gone.add(part);
                 }
             }
             return gone;
         }
 
-        /** What is here, is not in the bytes, and was not removed for good by whoever wrote them. */
-        private List<ShapePart> addedParts() {
+        /** Returns the local fields that the writer neither had nor declared {@link Removed}. */
+        private List<ShapePart> addedFields() {
             List<ShapePart> added = new ArrayList<>();
             for (int j = 0; j < taken.length; j++) {
                 ShapePart part = own.parts().get(j);
@@ -180,19 +181,18 @@ final class ReadPlan {
             return added;
         }
 
-        private String retyped(ShapePart there, ShapePart here) {
-            return "The component " + here.name() + " of " + type.getName()
-                    + " is of another type here than where it was"
-                    + " written: " + here.describe(table) + ", not " + there.describe(table)
-                    + ". Give it its type back, and what is new a name of its own.";
+        private String retypedMessage(ShapePart stored, ShapePart local) {
+            return "The component " + local.name() + " of " + type.getName()
+                    + " has another type here than where it was"
+                    + " written: " + local.describe(table) + ", not " + stored.describe(table)
+                    + ". Restore its type, and add a component with a new name instead.";
         }
 
-        private String renamed(ShapePart there, ShapePart here) {
-            return "The component " + there.name() + " (" + there.describe(table) + ") of " + type.getName()
-                    + " is not there any more where this is read, and " + here.name()
-                    + " is new. If it is the same under"
-                    + " another name, annotate " + here.name() + " with @Formerly(\"" + there.name()
-                    + "\"); if not, annotate " + type.getSimpleName() + " with @Removed(\"" + there.name() + "\").";
+        private String renamedMessage(ShapePart stored, ShapePart local) {
+            return "The component " + stored.name() + " (" + stored.describe(table) + ") of " + type.getName()
+                    + " no longer exists on this node, and " + local.name() + " is new. If it was"
+                    + " renamed, annotate " + local.name() + " with @Formerly(\"" + stored.name()
+                    + "\"); if not, annotate " + type.getSimpleName() + " with @Removed(\"" + stored.name() + "\").";
         }
     }
 }

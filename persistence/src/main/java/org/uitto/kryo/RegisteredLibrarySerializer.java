@@ -26,7 +26,7 @@ import scala.collection.mutable.ListBuffer;
  * all replicas write the same bytes.
  */
 final class RegisteredLibrarySerializer extends Serializer<Object> {
-    /** The layout of a registration that this serializer handles. */
+    /** The serializer factory of a registration that this class handles. */
     record Factory(Class<?> type, LibraryType library) implements Function<Kryo, Serializer<?>> {
         @Override
         public Serializer<?> apply(Kryo kryo) {

@@ -16,7 +16,7 @@ import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.uitto.kryo.internal.LibraryType;
 import org.uitto.kryo.internal.builtin.CollectionSerializer;
-import org.uitto.kryo.internal.builtin.MapLayout;
+import org.uitto.kryo.internal.builtin.MapSerializer;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 
@@ -88,7 +88,7 @@ final class RegistrationTableBuilder implements KryoRegistrations {
     @Override
     @SuppressWarnings("unchecked") // What comes in is what went out.
     public <K, V, M extends Map<?, ?>> void registerMap(Class<M> type, int id, Function<Map<K, V>, ? extends M> maker) {
-        MapLayout layout = new MapLayout(limits.counts(), LinkedHashMap::new, entries ->
+        MapSerializer layout = new MapSerializer(limits.counts(), LinkedHashMap::new, entries ->
                 (Map<Object, Object>) maker.apply((Map<K, V>) (Map<?, ?>) entries));
         put(type, id, kryo -> layout);
     }

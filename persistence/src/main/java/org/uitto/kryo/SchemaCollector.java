@@ -14,7 +14,7 @@ import org.uitto.kryo.internal.schema.ClassSchema;
 final class SchemaCollector {
     private static final int SLOTS = 8;
 
-    private final KnownShapes known;
+    private final SchemaRegistry known;
     private final IdentityHashMap<ClassSchema, ClassShapes> byFirst = new IdentityHashMap<>();
     /** What {@link #byFirst} has for some of the first classes, found sooner. */
     private final @Nullable ClassSchema[] latestAlone = new ClassSchema[SLOTS];
@@ -25,7 +25,7 @@ final class SchemaCollector {
     private long object;
     private ClassShapes latestExact = ClassShapes.NONE;
 
-    SchemaCollector(KnownShapes known) {
+    SchemaCollector(SchemaRegistry known) {
         this.known = known;
     }
 
@@ -76,7 +76,7 @@ final class SchemaCollector {
     /** The shapes that the object needs, and no others: equal objects have equal ones. */
     ClassShapes exactShapes() {
         if (latestExact.count() != count || !latestExact.holds(noted, count)) {
-            latestExact = count == 0 ? ClassShapes.NONE : known.unique(noted, count);
+            latestExact = count == 0 ? ClassShapes.NONE : known.intern(noted, count);
         }
         return latestExact;
     }
@@ -92,7 +92,7 @@ final class SchemaCollector {
         }
         ClassShapes latest = byFirst.getOrDefault(noted[0], ClassShapes.NONE);
         if (!latest.holds(noted, count)) {
-            latest = known.unique(latest.and(known.unique(noted, count)));
+            latest = known.intern(latest.and(known.intern(noted, count)));
             byFirst.put(noted[0], latest);
         }
         latestAlone[slot] = noted[0];

@@ -12,15 +12,16 @@ final class SchemaRecordingSerializer<T> extends Serializer<T> {
     private final Serializer<T> layout;
     private final SchemaCollector notes;
     private final SchemaCollector.Mark mark;
-    private final PlanFinder plans;
+    private final ReadPlanCache plans;
 
     SchemaRecordingSerializer(Class<?> type, ClassSchema.Form form, Serializer<T> layout, UittoKryo kryo) {
         super(layout.getAcceptsNull(), layout.isImmutable());
         this.layout = layout;
         this.notes = kryo.notes();
-        ClassSchema shape = kryo.shapes().own(type, form, List.of());
+        ClassSchema shape = kryo.shapes().local(type, form, List.of());
         this.mark = new SchemaCollector.Mark(shape);
-        this.plans = new PlanFinder(type, shape, kryo.reading(), kryo.shapes().table());
+        this.plans =
+                new ReadPlanCache(type, shape, kryo.reading(), kryo.shapes().table());
     }
 
     @Override

@@ -7,11 +7,11 @@ import org.apache.pekko.annotation.InternalApi;
 public final class ShapeReader {
     private static final int SLOTS = 16;
 
-    private final KnownShapes known;
+    private final SchemaRegistry known;
     private final ClassShapes[] latest = new ClassShapes[SLOTS];
     private ClassShapes last = ClassShapes.NONE;
 
-    ShapeReader(KnownShapes known) {
+    ShapeReader(SchemaRegistry known) {
         this.known = known;
     }
 
@@ -33,7 +33,7 @@ public final class ShapeReader {
         int slot = slot(array, offset, length);
         ClassShapes found = latest[slot];
         if (found == null || !found.isWrittenAs(array, offset, length)) {
-            found = known.unique(ClassShapes.ofBytes(array, offset, length));
+            found = known.intern(ClassShapes.ofBytes(array, offset, length));
             latest[slot] = found;
         }
         return found;

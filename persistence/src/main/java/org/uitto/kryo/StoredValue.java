@@ -54,7 +54,7 @@ public final class StoredValue {
      */
     public static Object readOrRetain(Kryo kryo, Input input) {
         UittoKryo own = (UittoKryo) kryo;
-        ClassShapes writtenAs = own.reading().shapes();
+        ClassShapes writtenAs = own.reading().schemas();
         if (writtenAs == null || !own.reading().isTolerant()) {
             return RestingValue.read(kryo, input);
         }
@@ -89,7 +89,7 @@ public final class StoredValue {
             throw new UnreadableBytesException(
                     "it cannot be deserialized: " + UserFailures.describe(e), UserFailures.contain(e));
         } finally {
-            codec.giveBack(context);
+            codec.release(context);
         }
         if (!omissions.isEmpty()) {
             throw new UnreadableBytesException(
@@ -101,7 +101,7 @@ public final class StoredValue {
     /** Returns the name of its class, or the class id if that is not registered in this process. */
     public String className(KryoCodec codec) {
         int id = new Input(bytes).readVarInt(true) - 1;
-        RegisteredType type = codec.shapes().table().byId(id);
+        RegisteredType type = codec.schemas().table().byId(id);
         return type == null ? "class id " + id : type.type().getName();
     }
 

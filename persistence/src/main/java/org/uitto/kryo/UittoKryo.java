@@ -14,7 +14,7 @@ import org.uitto.kryo.internal.builtin.ArraySerializer;
 import org.uitto.kryo.internal.builtin.CanonicalOrder;
 import org.uitto.kryo.internal.builtin.CollectionSerializer;
 import org.uitto.kryo.internal.builtin.JdkSerializers;
-import org.uitto.kryo.internal.builtin.MapLayout;
+import org.uitto.kryo.internal.builtin.MapSerializer;
 import org.uitto.kryo.internal.builtin.NoArgConstructor;
 import org.uitto.kryo.internal.schema.ClassSchema;
 
@@ -26,7 +26,7 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
 
     private final FixedClassResolver resolver;
     private final KryoLimits limits;
-    private final KnownShapes shapes;
+    private final SchemaRegistry shapes;
     private final SchemaCollector notes;
     private final ReadContext reading = new ReadContext();
     private final UnknownValueSkipper leftOut;
@@ -35,11 +35,11 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
     private int maxScratchBytes;
     private @Nullable KryoCodec codec;
 
-    UittoKryo(KnownShapes shapes, KryoLimits limits, ClassLoader classLoader) {
+    UittoKryo(SchemaRegistry shapes, KryoLimits limits, ClassLoader classLoader) {
         this(new FixedClassResolver(shapes.table()), shapes, limits, classLoader);
     }
 
-    private UittoKryo(FixedClassResolver resolver, KnownShapes shapes, KryoLimits limits, ClassLoader classLoader) {
+    private UittoKryo(FixedClassResolver resolver, SchemaRegistry shapes, KryoLimits limits, ClassLoader classLoader) {
         super(resolver, null);
         this.resolver = resolver;
         this.limits = limits;
@@ -55,7 +55,7 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
         resolver.open();
     }
 
-    KnownShapes shapes() {
+    SchemaRegistry shapes() {
         return shapes;
     }
 
@@ -158,7 +158,7 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
             return annotated;
         }
         if (type.isRecord()) {
-            return new RecordLayout(type, this);
+            return new RecordSerializer(type, this);
         }
         if (type.isEnum()) {
             return noted(type, ClassSchema.Form.CONSTANT, new EnumByNameSerializer(type, shapes.idOf(type)));
@@ -170,7 +170,7 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
             return noted(type, ClassSchema.Form.ROW, CollectionSerializer.ofClass(type, limits.counts()));
         }
         if (Map.class.isAssignableFrom(type)) {
-            return noted(type, ClassSchema.Form.PAIRS, MapLayout.ofClass(type, limits.counts()));
+            return noted(type, ClassSchema.Form.PAIRS, MapSerializer.ofClass(type, limits.counts()));
         }
         return super.getDefaultSerializer(type);
     }

@@ -55,7 +55,7 @@ final class UnknownValueSkipper {
             return;
         }
         int id = written - 1;
-        ClassShapes shapes = reading.shapes();
+        ClassShapes shapes = reading.schemas();
         @Nullable ClassSchema shape = shapes == null ? null : shapes.find(id);
         if (shape != null) {
             passShaped(kryo, input, shape, depth - 1);

@@ -55,8 +55,8 @@ final class KillTest {
         }
         assertTrue(
                 warnings.stream()
-                        .allMatch(
-                                warning -> warning.startsWith("Cut a torn tail") || warning.startsWith("The index of")),
+                        .allMatch(warning ->
+                                warning.startsWith("Truncated a torn tail") || warning.startsWith("The index of")),
                 () -> String.join("\n", warnings));
     }
 

@@ -203,7 +203,7 @@ final class ActorRefsTest {
         KryoSerializationException refusal =
                 assertThrows(UnreadableBytesException.class, () -> readAt(AskHome.of(small.replyTo()), again));
 
-        assertTrue(String.valueOf(refusal.getMessage()).contains("written before"));
+        assertTrue(String.valueOf(refusal.getMessage()).contains("refers to an earlier one"));
     }
 
     private byte[] writtenAt(AskHome home, Object message) throws Exception {

@@ -18,7 +18,7 @@ final class KryoContextTest {
     private static UittoKryo kryo() {
         RegistrationTable nothing = new RegistrationTable(Map.of());
         return new UittoKryo(
-                new KnownShapes(nothing),
+                new SchemaRegistry(nothing),
                 new KryoLimits(MAX_MESSAGE_BYTES, 100, 10),
                 KryoContextTest.class.getClassLoader());
     }
@@ -45,7 +45,7 @@ final class KryoContextTest {
         KryoContext second = pool.borrow();
         assertNotSame(first, second);
 
-        pool.giveBack(first);
+        pool.release(first);
         assertSame(first, pool.borrow());
     }
 
@@ -59,7 +59,7 @@ final class KryoContextTest {
         });
 
         List<KryoContext> borrowed = List.of(pool.borrow(), pool.borrow(), pool.borrow());
-        borrowed.forEach(pool::giveBack);
+        borrowed.forEach(pool::release);
         pool.borrow();
         pool.borrow();
         assertEquals(3, made.size());

@@ -15,16 +15,16 @@ class MessageDescriptionsTest {
     }
 
     private static boolean areSentOnceAgreed(MessageSchemaPolicy descriptions) {
-        descriptions.agreed();
-        return descriptions.areSent();
+        descriptions.onUpgraded();
+        return descriptions.includesSchemas();
     }
 
     @Test
     void areSentOnceEverybodyReadsThemUnlessTheSettingsSayOtherwise() {
-        assertFalse(of("agreed").areSent());
+        assertFalse(of("agreed").includesSchemas());
         assertTrue(areSentOnceAgreed(of("agreed")));
         assertFalse(areSentOnceAgreed(of("off")));
-        assertTrue(of("on").areSent());
+        assertTrue(of("on").includesSchemas());
     }
 
     @Test

@@ -69,7 +69,7 @@ final class RegistrationTest {
                         List.of("uitto.kryo.registrars.mine", "\"com.example.Gone\" was not found")),
                 new Contradiction(
                         "uitto.kryo.registrars.mine = \"org.uitto.kryo.RegistrationTest$Private\"",
-                        List.of("uitto.kryo.registrars.mine", "public constructor")),
+                        List.of("uitto.kryo.registrars.mine", "public no-argument constructor")),
                 new Contradiction(
                         "uitto.kryo.registrars.mine = \"org.uitto.kryo.RegistrationTest$ReservedForUitto\"",
                         List.of("uitto.kryo.registrars.mine", "java.util.BitSet = 999", "reserved")),

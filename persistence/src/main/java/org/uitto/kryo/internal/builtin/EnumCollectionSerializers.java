@@ -62,13 +62,13 @@ public final class EnumCollectionSerializers {
                     ? KeyTypeFinder.keyTypeOf(map)
                     : ((Enum<?>) map.keySet().iterator().next()).getDeclaringClass();
             kryo.writeClass(output, keyType);
-            MapLayout.writeEntries(kryo, output, map.entrySet(), limits);
+            MapSerializer.writeEntries(kryo, output, map.entrySet(), limits);
         }
 
         @Override
         public EnumMap read(Kryo kryo, Input input, Class<? extends EnumMap> type) {
             EnumMap map = new EnumMap((Class) readEnumClass(kryo, input));
-            MapLayout.readEntries(kryo, input, map, limits);
+            MapSerializer.readEntries(kryo, input, map, limits);
             return map;
         }
     }

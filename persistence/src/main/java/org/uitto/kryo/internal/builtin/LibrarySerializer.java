@@ -17,7 +17,7 @@ import org.uitto.kryo.internal.io.CountLimit;
 
 /**
  * Serializes every {@link LibraryType} under one built-in id: its tag, whether it is a map, its comparator with its class (null
- * for none), and then its items as {@link CollectionSerializer} or {@link MapLayout} writes them.
+ * for none), and then its items as {@link CollectionSerializer} or {@link MapSerializer} writes them.
  */
 public final class LibrarySerializer extends Serializer<Object> {
     public static final int ID = 84;
@@ -47,7 +47,7 @@ public final class LibrarySerializer extends Serializer<Object> {
                 CanonicalOrder.writeElements(kryo, output, items);
             }
         } else if (contents.isMap()) {
-            MapLayout.writeEntries(kryo, output, items, elements.limits());
+            MapSerializer.writeEntries(kryo, output, items, elements.limits());
         } else {
             elements.write(kryo, output, items.size(), items);
         }
@@ -68,7 +68,7 @@ public final class LibrarySerializer extends Serializer<Object> {
 
     private List<Object> readEntries(Kryo kryo, Input input) {
         Map<Object, Object> map = new LinkedHashMap<>();
-        MapLayout.readEntries(kryo, input, map, elements.limits());
+        MapSerializer.readEntries(kryo, input, map, elements.limits());
         return new ArrayList<>(map.entrySet());
     }
 }

@@ -30,7 +30,7 @@ public final class NoArgConstructor {
             constructor.setAccessible(true);
         } catch (NoSuchMethodException | RuntimeException e) {
             throw new ConfigurationException(
-                    type.getName() + " has no constructor without parameters that Uitto may call, so it cannot be read"
+                    type.getName() + " has no accessible no-argument constructor, so it cannot be read"
                             + " element by element. Register it in a KryoRegistrar with a serializer of its own.",
                     e);
         }

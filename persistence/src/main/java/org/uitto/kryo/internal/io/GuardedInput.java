@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * An input over a slice of an array that checks every length against the remaining bytes before it allocates. Kryo's
  * own {@link Input} allocates first, and returns characters of an earlier string in place of invalid ones.
  */
-public sealed class GuardedInput extends Input permits PiecewiseInput {
+public sealed class GuardedInput extends Input permits ChunkedInput {
     public static final int LARGEST_ARRAY = Integer.MAX_VALUE - 8;
 
     private static final byte[] EMPTY = {};

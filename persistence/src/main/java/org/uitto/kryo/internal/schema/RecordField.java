@@ -17,12 +17,12 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one component of a record is written and read.
+ * Writes and reads one component of a record.
  *
- * @param name its name, for errors
- * @param kind which of the forms below it has
+ * @param name the name of the component, for errors
+ * @param kind its encoding
  * @param getter takes the record as an Object and returns exactly the kind's carrier type
- * @param absent what stands for it if an older version wrote a record without it
+ * @param absent the default value, used if an older version wrote the record without this component
  */
 public record RecordField(
         String name,
@@ -35,7 +35,7 @@ public record RecordField(
             OptionalLong.class, OptionalLong.empty(),
             OptionalDouble.class, OptionalDouble.empty());
 
-    /** A component's form in the bytes. The order is part of the format of {@link ShapePart}. */
+    /** The encoding of a component. The order of the constants is part of the format of {@link ShapePart}. */
     public enum Kind {
         BOOLEAN(boolean.class),
         BYTE(byte.class),

@@ -5,23 +5,28 @@ import com.esotericsoftware.kryo.Serializer;
 import java.util.function.Function;
 
 /**
- * A class and the id it goes by.
+ * The registration of a class.
  *
  * @param type the class
- * @param id what is written instead of its name
- * @param manifest the id in decimal, which is what Pekko carries beside the bytes
- * @param layout makes the Kryo serializer for one Kryo instance
- * @param origin where the registration was written, for errors
+ * @param id the id that is written instead of its name
+ * @param manifest the id in decimal, which Pekko stores and sends with the bytes
+ * @param serializerFactory creates the serializer for one Kryo instance
+ * @param origin the source of the registration, for errors
  */
 public record RegisteredType(
-        Class<?> type, int id, String manifest, Function<Kryo, ? extends Serializer<?>> layout, String origin) {
-    /** The first id that is free for users. */
+        Class<?> type,
+        int id,
+        String manifest,
+        Function<Kryo, ? extends Serializer<?>> serializerFactory,
+        String origin) {
+    /** The first id for applications. */
     public static final int FIRST_USER_ID = 1000;
 
-    /** The first id for Uitto's own messages and events; those below are the built-in types'. */
+    /** The first id for Uitto's own messages and events; lower ids belong to the built-in types. */
     public static final int FIRST_UITTO_ID = 100;
 
-    public RegisteredType(Class<?> type, int id, Function<Kryo, ? extends Serializer<?>> layout, String origin) {
-        this(type, id, Integer.toString(id), layout, origin);
+    public RegisteredType(
+            Class<?> type, int id, Function<Kryo, ? extends Serializer<?>> serializerFactory, String origin) {
+        this(type, id, Integer.toString(id), serializerFactory, origin);
     }
 }

@@ -73,8 +73,7 @@ class PiecewiseInputTest {
             }
             int lengthBytes = output.position();
             output.writeString("what follows in the stream");
-            PiecewiseInput input =
-                    new PiecewiseInput(new ByteArrayInputStream(output.toBytes()), lengthBytes, pieceBytes);
+            ChunkedInput input = new ChunkedInput(new ByteArrayInputStream(output.toBytes()), lengthBytes, pieceBytes);
 
             checks.forEach(check -> check.accept(input));
 
@@ -88,7 +87,7 @@ class PiecewiseInputTest {
     void aLayoutThatLooksIntoTheArrayFindsAllThatIsLeft() {
         byte[] bytes = new byte[1000];
         new Random(1).nextBytes(bytes);
-        PiecewiseInput input = new PiecewiseInput(new ByteArrayInputStream(bytes), bytes.length, 16);
+        ChunkedInput input = new ChunkedInput(new ByteArrayInputStream(bytes), bytes.length, 16);
         input.skip(100);
 
         int start = input.position();
@@ -103,7 +102,7 @@ class PiecewiseInputTest {
 
     @Test
     void suchALayoutIsToldWhatToDoIfNoArrayCanHoldThat() {
-        PiecewiseInput input = new PiecewiseInput(InputStream.nullInputStream(), 3L << 30);
+        ChunkedInput input = new ChunkedInput(InputStream.nullInputStream(), 3L << 30);
 
         KryoException refusal = assertThrows(KryoException.class, input::limit);
 
@@ -113,8 +112,8 @@ class PiecewiseInputTest {
 
     @Test
     void aStreamThatGivesOutIsNoFaultOfTheBytes() {
-        PiecewiseInput cut = new PiecewiseInput(new ByteArrayInputStream(new byte[50]), 100);
-        PiecewiseInput whole = new PiecewiseInput(new ByteArrayInputStream(new byte[50]), 50);
+        ChunkedInput cut = new ChunkedInput(new ByteArrayInputStream(new byte[50]), 100);
+        ChunkedInput whole = new ChunkedInput(new ByteArrayInputStream(new byte[50]), 50);
 
         assertThrows(KryoException.class, () -> cut.readBytes(100));
         assertThrows(KryoException.class, () -> whole.readBytes(100));

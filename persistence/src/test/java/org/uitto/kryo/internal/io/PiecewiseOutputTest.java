@@ -18,11 +18,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PiecewiseOutputTest {
     private final ByteStringBuilder written = ByteString.createBuilder();
 
-    private PiecewiseOutput output(long maxBytes) {
-        return new PiecewiseOutput(maxBytes, written::append);
+    private ChunkedOutput output(long maxBytes) {
+        return new ChunkedOutput(maxBytes, written::append);
     }
 
-    private ByteString all(PiecewiseOutput output) {
+    private ByteString all(ChunkedOutput output) {
         output.finish();
         return written.result();
     }
@@ -62,7 +62,7 @@ class PiecewiseOutputTest {
     void isWhatOneArrayWouldHold(long seed) {
         Output whole = new Output(1024, -1);
         write(whole, seed);
-        PiecewiseOutput pieces = output(Long.MAX_VALUE);
+        ChunkedOutput pieces = output(Long.MAX_VALUE);
         write(pieces, seed);
 
         assertEquals(whole.total(), pieces.total());
@@ -76,7 +76,7 @@ class PiecewiseOutputTest {
 
     @Test
     void takesNoMoreThanItMay() {
-        PiecewiseOutput output = output(1_000_000);
+        ChunkedOutput output = output(1_000_000);
         output.writeBytes(new byte[999_999]);
         output.writeByte(1);
 
@@ -86,14 +86,14 @@ class PiecewiseOutputTest {
 
     @Test
     void takesNoMoreThanItMayThoughThePieceHasRoom() {
-        PiecewiseOutput output = output(10);
+        ChunkedOutput output = output(10);
 
         assertThrows(KryoBufferOverflowException.class, () -> output.writeBytes(new byte[11]));
     }
 
     @Test
     void noLayoutGoesBack() {
-        PiecewiseOutput output = output(10);
+        ChunkedOutput output = output(10);
         output.writeInt(0);
 
         assertThrows(KryoException.class, () -> output.setPosition(0));

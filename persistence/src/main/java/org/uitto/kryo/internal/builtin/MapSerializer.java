@@ -15,31 +15,31 @@ import java.util.function.UnaryOperator;
 import org.uitto.kryo.internal.io.CountLimit;
 
 /**
- * A map: the count of its entries, then key and value of each, both with their class: in the order of its iterator if that means
- * anything, else in {@link CanonicalOrder}.
+ * Serializes a map: the number of entries, then each key and value with its class, in iteration order if the map is
+ * ordered and otherwise in {@link CanonicalOrder}.
  */
-public class MapLayout extends Serializer<Map<Object, Object>> {
-    private final Supplier<? extends Map<Object, Object>> maker;
+public class MapSerializer extends Serializer<Map<Object, Object>> {
+    private final Supplier<? extends Map<Object, Object>> factory;
     private final UnaryOperator<Map<Object, Object>> finisher;
     private final CountLimit limits;
 
     /**
-     * @param maker makes an empty map
-     * @param finisher turns the map that was filled into the one that was asked for
+     * @param factory creates an empty map
+     * @param finisher converts the filled map to the registered type
      */
-    public MapLayout(
+    public MapSerializer(
             CountLimit limits,
-            Supplier<? extends Map<Object, Object>> maker,
+            Supplier<? extends Map<Object, Object>> factory,
             UnaryOperator<Map<Object, Object>> finisher) {
         this.limits = limits;
-        this.maker = maker;
+        this.factory = factory;
         this.finisher = finisher;
     }
 
-    /** The layout of a map class that a user registered. */
-    public static MapLayout ofClass(Class<? extends Map<Object, Object>> type, CountLimit limits) {
+    /** Returns the serializer of a map class that the application has registered. */
+    public static MapSerializer ofClass(Class<? extends Map<Object, Object>> type, CountLimit limits) {
         Supplier<? extends Map<Object, Object>> constructor = NoArgConstructor.of(type);
-        return new MapLayout(limits, constructor, map -> map) {
+        return new MapSerializer(limits, constructor, map -> map) {
             @Override
             public void write(Kryo kryo, Output output, Map<Object, Object> map) {
                 ComparatorCheck.check(map, constructor);
@@ -60,7 +60,7 @@ public class MapLayout extends Serializer<Map<Object, Object>> {
 
     @Override
     public Map<Object, Object> read(Kryo kryo, Input input, Class<? extends Map<Object, Object>> type) {
-        Map<Object, Object> map = maker.get();
+        Map<Object, Object> map = factory.get();
         readEntries(kryo, input, map, limits);
         return finisher.apply(map);
     }
@@ -82,14 +82,14 @@ public class MapLayout extends Serializer<Map<Object, Object>> {
             Object key = ElementSequence.readElement(kryo, input, i);
             map.put(key, ElementSequence.readElement(kryo, input, i));
             if (map.size() <= i) {
-                throw new KryoException("Two entries of a map have the same key here, " + key
-                        + ", and one of them would be lost. Were two constants or parts of it made one, such as by @Formerly?"
+                throw new KryoException("Two entries of a map have the same key after deserialization, " + key
+                        + ", and one of them would be lost. Were two constants or fields merged, for example by @Formerly?"
                         + " Keep both as long as such maps are stored.");
             }
         }
     }
 
-    /** A TreeMap: its comparator with its class, null for the natural order, then its entries. */
+    /** Serializes a TreeMap: its comparator with its class, or null for the natural order, then its entries. */
     public static final class Sorted extends Serializer<SortedMap<Object, Object>> {
         private final CountLimit limits;
 

@@ -20,29 +20,29 @@ import org.uitto.kryo.internal.schema.RegistrationTable;
 import org.uitto.kryo.internal.schema.ShapePart;
 
 /**
- * A record: the count of its components, then each of them in the order of their declaration. A component of a primitive
- * type or of type String is written bare, any other with its class.
+ * Serializes a record: the number of components, then each in declaration order. A primitive or String component is
+ * written without a class id, any other with one.
  *
- * <p>If the shape by which a record was written is known, its components are known by their names, see {@link ReadPlan}. If not, it
- * is taken for an older version of the class that lacks components at the end. What was not written is read as 0, false, an
- * empty {@code Optional}, {@code OptionalInt} and so on, or null.
+ * <p>If the writer's schema is known, components are matched by name, see {@link ReadPlan}. Otherwise the data is
+ * assumed to come from a version of the class that at most lacks trailing components. A missing component is read as 0,
+ * false, an empty {@code Optional}, {@code OptionalInt} and so on, or null.
  */
-final class RecordLayout extends ImmutableSerializer<Record> {
+final class RecordSerializer extends ImmutableSerializer<Record> {
     private final Class<?> type;
     private final int id;
     private final RecordField[] fields;
     private final MethodHandle constructor;
-    private final SchemaCollector notes;
+    private final SchemaCollector collector;
     private final SchemaCollector.Mark mark;
-    private final ReadContext reading;
-    private final PlanFinder plans;
-    private final UnknownValueSkipper leftOut;
+    private final ReadContext context;
+    private final ReadPlanCache plans;
+    private final UnknownValueSkipper skipper;
 
-    RecordLayout(Class<?> type, UittoKryo kryo) {
+    RecordSerializer(Class<?> type, UittoKryo kryo) {
         this.type = type;
-        this.notes = kryo.notes();
-        this.reading = kryo.reading();
-        this.leftOut = kryo.leftOut();
+        this.collector = kryo.notes();
+        this.context = kryo.reading();
+        this.skipper = kryo.leftOut();
         try {
             MethodHandles.Lookup lookup = MethodHandles.lookup();
             this.fields = Stream.of(type.getRecordComponents())
@@ -64,10 +64,10 @@ final class RecordLayout extends ImmutableSerializer<Record> {
                     e);
         }
         RegistrationTable table = kryo.shapes().table();
-        ClassSchema shape = kryo.shapes().own(type, ClassSchema.Form.RECORD, parts(type, table));
+        ClassSchema schema = kryo.shapes().local(type, ClassSchema.Form.RECORD, parts(type, table));
         this.id = kryo.shapes().idOf(type);
-        this.mark = new SchemaCollector.Mark(shape);
-        this.plans = new PlanFinder(type, shape, reading, table);
+        this.mark = new SchemaCollector.Mark(schema);
+        this.plans = new ReadPlanCache(type, schema, context, table);
     }
 
     private static List<ShapePart> parts(Class<?> type, RegistrationTable table) {
@@ -83,7 +83,7 @@ final class RecordLayout extends ImmutableSerializer<Record> {
 
     @Override
     public void write(Kryo kryo, Output output, Record record) {
-        notes.note(mark);
+        collector.note(mark);
         output.writeVarInt(fields.length, true);
         for (RecordField field : fields) {
             try {
@@ -99,21 +99,23 @@ final class RecordLayout extends ImmutableSerializer<Record> {
         int written = input.readVarInt(true);
         ReadPlan plan = plans.next();
         if (plan != null && written != plan.written().size()) {
-            throw new KryoException("A " + type.getName() + " of " + Integer.toUnsignedString(written)
-                    + " components can't be one of the " + plan.written().size() + " that its shape has.");
+            throw new KryoException("A " + type.getName() + " has " + Integer.toUnsignedString(written)
+                    + " components, but its schema has " + plan.written().size() + ".");
         }
-        Object[] values = plan == null || plan.isSame() ? inOrder(kryo, input, written) : byName(kryo, input, plan);
+        Object[] values =
+                plan == null || plan.isSame() ? readInOrder(kryo, input, written) : readByName(kryo, input, plan);
         try {
             return (Record) (Object) constructor.invokeExact(values);
         } catch (Throwable thrown) {
             Throwable e = UserFailures.contain(thrown);
-            throw new KryoException("The constructor of " + type.getName() + " refused what was read: " + e, e);
+            throw new KryoException(
+                    "The constructor of " + type.getName() + " rejected the values that were read: " + e, e);
         }
     }
 
-    private Object[] inOrder(Kryo kryo, Input input, int written) {
-        boolean goesOn = written < 0 || written > fields.length;
-        if (goesOn && !(reading.isTolerant() && kryo.getDepth() == 1 && written > 0)) {
+    private Object[] readInOrder(Kryo kryo, Input input, int written) {
+        boolean hasExtra = written < 0 || written > fields.length;
+        if (hasExtra && !(context.isTolerant() && kryo.getDepth() == 1 && written > 0)) {
             throw new KryoException("A " + type.getName() + " of " + Integer.toUnsignedString(written)
                     + " components was written by a newer version: on this node it has " + fields.length + ".");
         }
@@ -125,14 +127,15 @@ final class RecordLayout extends ImmutableSerializer<Record> {
                 throw traced(e, fields[i].name());
             }
         }
-        if (goesOn) { // Nothing follows the outermost object: what is left is what the newer version has at its end.
+        if (hasExtra) { // Nothing follows the outermost object, so the remaining bytes are the newer version's trailing
+            // components.
             input.setPosition(input.limit());
-            reading.omitted(Omission.ofEnd(id, type, fields.length));
+            context.reportOmission(Omission.ofTrailingComponents(id, type, fields.length));
         }
         return values;
     }
 
-    private Object[] byName(Kryo kryo, Input input, ReadPlan plan) {
+    private Object[] readByName(Kryo kryo, Input input, ReadPlan plan) {
         Object[] values = new Object[fields.length];
         for (int i = 0; i < fields.length; i++) {
             values[i] = fields[i].absent();
@@ -140,8 +143,8 @@ final class RecordLayout extends ImmutableSerializer<Record> {
         for (int i = 0; i < plan.written().size(); i++) {
             ShapePart part = plan.written().get(i);
             try {
-                if (plan.target(i) == ReadPlan.LEFT_OUT) {
-                    leftOut.pass(kryo, input, part);
+                if (plan.target(i) == ReadPlan.SKIPPED) {
+                    skipper.pass(kryo, input, part);
                 } else {
                     values[plan.target(i)] = fields[plan.target(i)].read(kryo, input);
                 }

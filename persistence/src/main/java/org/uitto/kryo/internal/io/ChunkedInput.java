@@ -10,18 +10,18 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads an object of any size from a stream, without an array of its size. Not thread-safe.
+ * Reads an object of any size from a stream, in chunks. Not thread-safe.
  *
- * <p>A hand-written layout may expect what it has everywhere else: all bytes in one array, with positions in it. One that asks for the array,
- * a position or the limit gets that, of all that is left.
+ * <p>A custom serializer may expect all bytes in one array, as with other inputs. If it asks for the buffer, the
+ * position or the limit, all remaining bytes are loaded.
  */
-public final class PiecewiseInput extends GuardedInput {
-    private static final int PIECE_BYTES = 256 << 10;
-    private static final int SMALLEST_BYTES = 16;
+public final class ChunkedInput extends GuardedInput {
+    private static final int CHUNK_BYTES = 256 << 10;
+    private static final int MIN_BUFFER_BYTES = 16;
 
     private final InputStream source;
 
-    /** How many bytes of the object are still in the stream. */
+    /** The number of bytes of the object that are still in the stream. */
     private long unfetched;
 
     private @Nullable IOException failure;
@@ -29,18 +29,18 @@ public final class PiecewiseInput extends GuardedInput {
     /** The captured bytes that precede those in the buffer; null if there are none. */
     private @Nullable ByteArrayOutputStream spilled;
 
-    /** @param lengthBytes how many of the next bytes of {@code source} are the object's */
-    public PiecewiseInput(InputStream source, long lengthBytes) {
-        this(source, lengthBytes, PIECE_BYTES);
+    /** @param lengthBytes the size of the object in {@code source} */
+    public ChunkedInput(InputStream source, long lengthBytes) {
+        this(source, lengthBytes, CHUNK_BYTES);
     }
 
-    PiecewiseInput(InputStream source, long lengthBytes, int pieceBytes) {
+    ChunkedInput(InputStream source, long lengthBytes, int chunkBytes) {
         this.source = source;
         this.unfetched = lengthBytes;
-        setBuffer(new byte[(int) Math.max(SMALLEST_BYTES, Math.min(lengthBytes, pieceBytes))], 0, 0);
+        setBuffer(new byte[(int) Math.max(MIN_BUFFER_BYTES, Math.min(lengthBytes, chunkBytes))], 0, 0);
     }
 
-    /** Why the stream gave out, if it did: then nothing is known to be wrong with the bytes. */
+    /** Returns the failure of the stream, if any. It does not imply that the bytes are invalid. */
     public Optional<IOException> failure() {
         return Optional.ofNullable(failure);
     }
@@ -66,13 +66,16 @@ public final class PiecewiseInput extends GuardedInput {
         return super.optional(optional);
     }
 
-    /** Moves what is not read yet to the front of the array, and fills the rest. Kryo's loops hold on to the array, unless they need a larger one. */
-    private void fetch(int leastBytes) {
+    /**
+     * Moves the unread bytes to the front of the buffer and fills the rest. The array is replaced only if a larger one
+     * is needed, because Kryo's loops keep a reference to it.
+     */
+    private void fetch(int minBytes) {
         if (captureStart >= 0) {
             spill(buffer, captureStart, position - captureStart);
             captureStart = 0;
         }
-        byte[] target = leastBytes > capacity ? new byte[leastBytes] : buffer;
+        byte[] target = minBytes > capacity ? new byte[minBytes] : buffer;
         int kept = limit - position;
         System.arraycopy(buffer, position, target, 0, kept);
         total += position;
@@ -87,7 +90,7 @@ public final class PiecewiseInput extends GuardedInput {
         int wanted = (int) Math.min(count, unfetched);
         try {
             if (source.readNBytes(target, offset, wanted) < wanted) {
-                throw new EOFException("The bytes end before their object does.");
+                throw new EOFException("The stream ends before the end of the object.");
             }
         } catch (IOException e) {
             failure = e;
@@ -186,9 +189,9 @@ public final class PiecewiseInput extends GuardedInput {
         }
         if (remaining() > GuardedInput.LARGEST_ARRAY) {
             throw new KryoException(
-                    "A hand-written layout asks its Input for the buffer, a position or the limit, and no array holds "
+                    "A custom serializer asks its Input for the buffer, the position or the limit, but no array can hold "
                             + remaining()
-                            + " bytes. Have it read counts and lengths by KryoLimits, and bytes by readBytes.");
+                            + " bytes. Make it read counts and lengths with KryoLimits, and bytes with readBytes.");
         }
         fetch((int) remaining());
     }

@@ -1,0 +1,93 @@
+package org.uitto.kryo;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.kryo.internal.schema.RegisteredType;
+import org.uitto.kryo.internal.schema.RegistrationTable;
+import org.uitto.kryo.internal.schema.ShapePart;
+
+/** The schemas of this node's classes, and an intern table for the schemas of other versions. Thread-safe. */
+final class SchemaRegistry {
+    /** Bounds the intern table, so that hostile input cannot exhaust the memory. */
+    private static final int MAX_INTERNED = 4096;
+
+    private final RegistrationTable table;
+    private final Map<Integer, ClassSchema> local = new ConcurrentHashMap<>();
+    private final Map<ClassSchema, ClassSchema> internedClasses = new ConcurrentHashMap<>();
+    private final Map<ClassShapes, ClassShapes> interned = new ConcurrentHashMap<>();
+
+    SchemaRegistry(RegistrationTable table) {
+        this.table = table;
+    }
+
+    RegistrationTable table() {
+        return table;
+    }
+
+    /** Returns the id of a class; 0 if it has none. */
+    int idOf(Class<?> type) {
+        RegisteredType registered = table.of(type);
+        return registered == null ? 0 : registered.id();
+    }
+
+    /** Returns whether Uitto derived the serializer of this id from its class. */
+    boolean isDerived(int id) {
+        return local.containsKey(id);
+    }
+
+    /** Returns whether the class of this id is serialized field by field. */
+    boolean hasFields(int id) {
+        ClassSchema schema = local.get(id);
+        return schema != null && (schema.form() == ClassSchema.Form.RECORD || schema.form() == ClassSchema.Form.FIELDS);
+    }
+
+    /**
+     * Returns whether this node's classes know the field or class that another node, or an earlier version, had to
+     * skip.
+     */
+    boolean knows(Omission omission) {
+        ClassSchema schema = local.get(omission.classId());
+        if (omission.isUnspecified()) {
+            return true;
+        }
+        return schema == null ? table.byId(omission.classId()) != null : omission.isIn(schema);
+    }
+
+    /** Returns the schema of a local class, or null if the class is built in or not registered. */
+    @Nullable
+    ClassSchema local(Class<?> type, ClassSchema.Form form, List<ShapePart> parts) {
+        RegisteredType registered = table.of(type);
+        if (registered == null || registered.id() < RegisteredType.FIRST_UITTO_ID) {
+            return null;
+        }
+        Removed removed = type.getAnnotation(Removed.class);
+        return local.computeIfAbsent(
+                registered.id(),
+                id -> intern(new ClassSchema(id, form, parts, removed == null ? List.of() : List.of(removed.value()))));
+    }
+
+    /** Returns the canonical instance that equals {@code schemas}, unless the intern table is full. */
+    ClassShapes intern(ClassShapes schemas) {
+        ClassShapes earlier = interned.get(schemas);
+        if (earlier != null || interned.size() >= MAX_INTERNED) {
+            return earlier == null ? schemas : earlier;
+        }
+        ClassShapes canonical = schemas.map(this::intern);
+        earlier = interned.putIfAbsent(canonical, canonical);
+        return earlier == null ? canonical : earlier;
+    }
+
+    private ClassSchema intern(ClassSchema schema) {
+        ClassSchema earlier = internedClasses.putIfAbsent(schema, schema);
+        return earlier == null ? schema : earlier;
+    }
+
+    /** Returns the canonical instance for the first {@code count} of {@code collected}. */
+    ClassShapes intern(ClassSchema[] collected, int count) {
+        return intern(ClassShapes.of(List.copyOf(Arrays.asList(collected).subList(0, count))));
+    }
+}

@@ -38,7 +38,7 @@ public final class EmbeddedRedis implements AutoCloseable {
     }
 
     /** Returns the settings of a single-node cluster. */
-    public static Config single(Path data) {
+    static Config single(Path data) {
         return ServingNode.singleNodeConfig(data, "redis");
     }
 

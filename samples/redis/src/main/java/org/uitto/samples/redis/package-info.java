@@ -1,7 +1,5 @@
 /**
- * A Redis-compatible server. {@link org.uitto.samples.redis.replica.ReplicatedRedis} is the replicated actor, and its state is
- * a {@link org.uitto.samples.redis.types.Keyspace}. Each data type has its own command classes; the other classes serve
- * clients on each node.
+ * A Redis-compatible server. {@link org.uitto.samples.redis.EmbeddedRedis} starts it; the subpackages are its implementation.
  */
 @NullMarked
 package org.uitto.samples.redis;

@@ -1,4 +1,4 @@
-/** TODO */
+/** The commands that run on the keyspace. Every replica executes them, so they must be deterministic. */
 @NullMarked
 package org.uitto.samples.redis.commands;
 

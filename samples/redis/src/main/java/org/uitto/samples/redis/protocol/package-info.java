@@ -1,4 +1,4 @@
-/** TODO */
+/** The Redis serialization protocol (RESP): parsing of commands, replies and errors. */
 @NullMarked
 package org.uitto.samples.redis.protocol;
 

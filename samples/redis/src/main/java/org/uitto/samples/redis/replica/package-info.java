@@ -1,4 +1,4 @@
-/** TODO */
+/** The replicated actor that executes commands, with its requests, its events and its blocked clients. */
 @NullMarked
 package org.uitto.samples.redis.replica;
 

@@ -1,4 +1,4 @@
-/** TODO */
+/** The part that runs on each node and is not replicated: connections, routing to the leader, transactions and the cluster view. */
 @NullMarked
 package org.uitto.samples.redis.server;
 

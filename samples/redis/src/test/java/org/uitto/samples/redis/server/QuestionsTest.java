@@ -27,7 +27,6 @@ import org.uitto.Raft;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.redis.Aside;
-import org.uitto.samples.redis.EmbeddedRedis;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.replica.ReplicatedRedis;
 import org.uitto.samples.redis.replica.Request;
@@ -35,6 +34,7 @@ import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.server.LoopbackPorts;
 import org.uitto.tools.server.ReplicaWatch;
 import org.uitto.tools.server.ServiceSettings;
+import org.uitto.tools.server.ServingNode;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 
@@ -51,7 +51,7 @@ class QuestionsTest {
     /** A server that hears nothing of who leads. */
     @BeforeEach
     void start(@TempDir Path data) {
-        Config settings = EmbeddedRedis.single(data);
+        Config settings = ServingNode.singleNodeConfig(data, "redis");
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), LoopbackPorts.one());
         uri = URI.create("redis://" + ServiceSettings.contact(address));
         system = ActorSystems.start(settings, Behaviors.empty());

@@ -15,7 +15,7 @@ import org.uitto.samples.redis.types.Keyspace;
 
 /**
  * Registers the Kryo ids and serializers of the state, the event and the message contents. Named in
- * {@code application.conf}.
+ * {@code redis-kryo.conf}.
  */
 public final class RedisRegistrar implements KryoRegistrar {
     private static final int KEYSPACE = 1200;

@@ -18,7 +18,7 @@ import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.server.ServiceSettings;
 
 /**
- * The {@code uitto-redis} settings, documented in {@code application.conf}.
+ * The {@code uitto-redis} settings, documented in {@code reference.conf}.
  *
  * @param addresses the configured client address of each node
  * @param slots the mapping of hash slots to groups

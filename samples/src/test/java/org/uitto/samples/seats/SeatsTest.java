@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Set;
 import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.Test;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.Timers;
 import org.uitto.samples.seats.Seats.Buy;
 import org.uitto.samples.seats.Seats.Command;
@@ -25,6 +24,7 @@ import org.uitto.samples.seats.Seats.Sold;
 import org.uitto.samples.seats.Seats.State;
 import org.uitto.samples.seats.Seats.Ticket;
 import org.uitto.testkit.Models;
+import org.uitto.testkit.ReplicatedBehaviorTestKit;
 import org.uitto.testkit.ReplicatedTestKit;
 
 /** The seats, by hand and on simulated nodes. */
@@ -33,9 +33,10 @@ class SeatsTest {
 
     @Test
     void holdsASeatForTenMinutes() {
-        Rehearsal<Command, Event, State> seats = Rehearsal.of(new Seats(MIDNIGHT, ticket -> {}));
+        ReplicatedBehaviorTestKit<Command, Event, State> seats =
+                ReplicatedBehaviorTestKit.of(new Seats(MIDNIGHT, ticket -> {}));
 
-        var held = seats.handle(seats.emptyState(), new Hold("12a", "Ann", Rehearsal.asker()));
+        var held = seats.handle(seats.emptyState(), new Hold("12a", "Ann", ReplicatedBehaviorTestKit.replyTo()));
 
         assertEquals(List.of(new Held("12a", "Ann", Instant.parse("1970-01-01T00:10:00Z"))), held.events());
         assertEquals(Set.of("12a"), held.state().held().keySet());
@@ -44,11 +45,12 @@ class SeatsTest {
 
     @Test
     void sellsToNobodyElse() {
-        Rehearsal<Command, Event, State> seats = Rehearsal.of(new Seats(MIDNIGHT, ticket -> {}));
+        ReplicatedBehaviorTestKit<Command, Event, State> seats =
+                ReplicatedBehaviorTestKit.of(new Seats(MIDNIGHT, ticket -> {}));
         State held = seats.apply(seats.emptyState(), new Held("12a", "Ann", Instant.MAX));
 
-        var refused = seats.handle(held, new Buy("12a", "Bob", Rehearsal.asker()));
-        var sold = seats.handle(held, new Buy("12a", "Ann", Rehearsal.asker()));
+        var refused = seats.handle(held, new Buy("12a", "Bob", ReplicatedBehaviorTestKit.replyTo()));
+        var sold = seats.handle(held, new Buy("12a", "Ann", ReplicatedBehaviorTestKit.replyTo()));
 
         assertEquals(List.of(), refused.events());
         assertEquals(List.of(new Sold("12a", "Ann")), sold.events());
@@ -86,7 +88,8 @@ class SeatsTest {
                 .seeds(1, 3)
                 .check(Models.none());
 
-        Rehearsal<Command, Event, State> seats = Rehearsal.of(new Seats(MIDNIGHT, ticket -> {}));
+        ReplicatedBehaviorTestKit<Command, Event, State> seats =
+                ReplicatedBehaviorTestKit.of(new Seats(MIDNIGHT, ticket -> {}));
         State sold = seats.apply(seats.emptyState(), new Sold("12a", "Ann"));
         assertNotEquals(Timers.none(), seats.timers(sold));
         assertEquals(

@@ -17,7 +17,6 @@ import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.ShardingEnvelope;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.samples.accounts.Account.Command;
 import org.uitto.samples.accounts.Account.Deposit;
 import org.uitto.samples.accounts.Account.Event;
@@ -29,6 +28,7 @@ import org.uitto.samples.accounts.Account.State;
 import org.uitto.samples.accounts.Account.Transfer;
 import org.uitto.testkit.Faults;
 import org.uitto.testkit.Models;
+import org.uitto.testkit.ReplicatedBehaviorTestKit;
 import org.uitto.testkit.ReplicatedTestKit;
 import org.uitto.testkit.ScriptedRun;
 
@@ -43,15 +43,17 @@ class AccountsTest {
 
     @Test
     void receivesEachTransferOnce() {
-        Rehearsal<Command, Event, State> bert = Rehearsal.of(new Account("bert"));
+        ReplicatedBehaviorTestKit<Command, Event, State> bert = ReplicatedBehaviorTestKit.of(new Account("bert"));
         Transfer first = new Transfer("anna", "bert", 1, 30);
         Transfer second = new Transfer("anna", "bert", 2, 5);
 
-        State once = bert.handle(bert.emptyState(), new Receive(first, Rehearsal.asker()))
+        State once = bert.handle(bert.emptyState(), new Receive(first, ReplicatedBehaviorTestKit.replyTo()))
                 .state();
-        State twice = bert.handle(once, new Receive(first, Rehearsal.asker())).state();
-        State both = bert.handle(twice, new Receive(second, Rehearsal.asker())).state();
-        var tooEarly = bert.handle(bert.emptyState(), new Receive(second, Rehearsal.asker()));
+        State twice = bert.handle(once, new Receive(first, ReplicatedBehaviorTestKit.replyTo()))
+                .state();
+        State both = bert.handle(twice, new Receive(second, ReplicatedBehaviorTestKit.replyTo()))
+                .state();
+        var tooEarly = bert.handle(bert.emptyState(), new Receive(second, ReplicatedBehaviorTestKit.replyTo()));
 
         assertEquals(30, once.balance());
         assertEquals(once, twice);

@@ -64,7 +64,7 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
         registerArrays();
         registerNumbers();
         BuiltInTimes.register(this);
-        table.writtenAs(ZoneId.of("Europe/Helsinki").getClass(), ZoneId.class);
+        table.alias(ZoneId.of("Europe/Helsinki").getClass(), ZoneId.class);
         registerOptionals();
         registerImmutableCollections();
         registerMutableCollections();
@@ -73,7 +73,7 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
         table.builtIn(
                 81, org.apache.pekko.actor.ActorRef.class, table.actorRefs().classic());
         inline(82, Done.class, (output, done) -> {}, input -> Done.getInstance());
-        table.writtenAs(Done.getInstance().getClass(), Done.class);
+        table.alias(Done.getInstance().getClass(), Done.class);
         table.builtInUnlessRegistered(83, StatusReply.class, new SuccessSerializer());
         table.builtIn(LibrarySerializer.ID, LibraryType.class, new LibrarySerializer(limits.counts()));
     }
@@ -87,14 +87,14 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
         inline(6, Long.class, (output, value) -> output.writeVarLong(value, false), input -> input.readVarLong(false));
         inline(7, Float.class, Output::writeFloat, Input::readFloat);
         inline(8, Double.class, Output::writeDouble, Input::readDouble);
-        table.writtenAs(boolean.class, Boolean.class);
-        table.writtenAs(byte.class, Byte.class);
-        table.writtenAs(char.class, Character.class);
-        table.writtenAs(short.class, Short.class);
-        table.writtenAs(int.class, Integer.class);
-        table.writtenAs(long.class, Long.class);
-        table.writtenAs(float.class, Float.class);
-        table.writtenAs(double.class, Double.class);
+        table.alias(boolean.class, Boolean.class);
+        table.alias(byte.class, Byte.class);
+        table.alias(char.class, Character.class);
+        table.alias(short.class, Short.class);
+        table.alias(int.class, Integer.class);
+        table.alias(long.class, Long.class);
+        table.alias(float.class, Float.class);
+        table.alias(double.class, Double.class);
         // Strings have their own encoding of null, which fields of type String rely on.
         ImmutableSerializer<String> string = new InlineSerializer<>(Output::writeString, Input::readString);
         string.setAcceptsNull(true);
@@ -228,14 +228,14 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
                 Collections.singletonList(1),
                 Collections.unmodifiableList(new ArrayList<>()),
                 Collections.unmodifiableList(new LinkedList<>()))) {
-            table.writtenAs(other.getClass(), list.getClass());
+            table.alias(other.getClass(), list.getClass());
         }
         Class<?> set = Set.of(1, 2, 3).getClass();
         table.builtIn(51, set, new CollectionSerializer<Set<Object>>(limits.counts(), Set::copyOf));
-        table.writtenAs(Set.of(1).getClass(), set);
+        table.alias(Set.of(1).getClass(), set);
         Class<?> map = Map.of(1, 1, 2, 2).getClass();
         table.builtIn(52, map, new MapSerializer(limits.counts(), HashMap::new, Map::copyOf));
-        table.writtenAs(Map.of(1, 1).getClass(), map);
+        table.alias(Map.of(1, 1).getClass(), map);
 
         Class<?> setView = Collections.unmodifiableSet(new HashSet<>()).getClass();
         table.builtIn(
@@ -243,13 +243,13 @@ final class BuiltInTypes implements BuiltInTimes.Sink {
                 setView,
                 new CollectionSerializer<Set<Object>>(
                         limits.counts(), elements -> Collections.unmodifiableSet(new LinkedHashSet<>(elements))));
-        table.writtenAs(Collections.emptySet().getClass(), setView);
-        table.writtenAs(Collections.singleton(1).getClass(), setView);
+        table.alias(Collections.emptySet().getClass(), setView);
+        table.alias(Collections.singleton(1).getClass(), setView);
         Class<?> mapView = Collections.unmodifiableMap(new HashMap<>()).getClass();
         table.builtIn(
                 54, mapView, new MapSerializer(limits.counts(), LinkedHashMap::new, Collections::unmodifiableMap));
-        table.writtenAs(Collections.emptyMap().getClass(), mapView);
-        table.writtenAs(Collections.singletonMap(1, 1).getClass(), mapView);
+        table.alias(Collections.emptyMap().getClass(), mapView);
+        table.alias(Collections.singletonMap(1, 1).getClass(), mapView);
     }
 
     @SuppressWarnings("JdkObsolete") // A LinkedList is deserialized as one.

@@ -47,7 +47,7 @@ final class ConfiguredRegistrations {
         for (Map.Entry<String, ConfigValue> line : lines.entrySet()) {
             String origin = REGISTRATIONS + " (" + line.getValue().origin().description() + ")";
             table.from(origin);
-            table.stillToCome(
+            table.reserveIds(
                     lines.tailMap(line.getKey(), false).values().stream().flatMapToInt(ConfiguredRegistrations::ids));
             if (line.getValue() instanceof ConfigObject family) {
                 registerFamily(origin, line.getKey(), family);

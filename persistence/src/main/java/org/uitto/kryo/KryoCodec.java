@@ -62,7 +62,8 @@ public final class KryoCodec implements Extension {
         int contexts = Integer.highestOneBit(Runtime.getRuntime().availableProcessors() * CONTEXTS_PER_CORE) * 2;
         this.pool = new KryoContextPool(
                 contexts,
-                () -> new KryoContext(new UittoKryo(schemas, limits, classLoader).of(this), limits.maxMessageBytes()));
+                () -> new KryoContext(
+                        new UittoKryo(schemas, limits, classLoader).ownedBy(this), limits.maxMessageBytes()));
         createAllSerializers();
     }
 
@@ -154,8 +155,8 @@ public final class KryoCodec implements Extension {
             context.write(type, object);
             ClassShapes schemas = context.exactSchemas();
             // Tested last, because detecting a remote message is slow.
-            if (!schemas.isEmpty() && (schemaPolicy.includesSchemas() || !purpose.isWriting())) {
-                ValueWithSchema.describe(context.output, schemas);
+            if (!schemas.isEmpty() && (schemaPolicy.includesSchemas() || !purpose.isRemoteMessage())) {
+                ValueWithSchema.appendSchemas(context.output, schemas);
             }
             return context.output.toBytes();
         } catch (Throwable e) {
@@ -168,7 +169,7 @@ public final class KryoCodec implements Extension {
     private static void appendSchemas(KryoContext context) {
         ClassShapes schemas = context.exactSchemas();
         if (!schemas.isEmpty()) {
-            ValueWithSchema.describe(context.output, schemas);
+            ValueWithSchema.appendSchemas(context.output, schemas);
         }
     }
 
@@ -386,7 +387,9 @@ public final class KryoCodec implements Extension {
     public Optional<String> missingRegistrations(Collection<? extends Type> types) {
         DeclaredClasses declared = new DeclaredClasses(schemas);
         types.forEach(declared::visit);
-        return declared.unregistered().isEmpty() ? Optional.empty() : Optional.of(hints.on(declared.unregistered()));
+        return declared.unregistered().isEmpty()
+                ? Optional.empty()
+                : Optional.of(hints.hintFor(declared.unregistered()));
     }
 
     /**
@@ -413,7 +416,7 @@ public final class KryoCodec implements Extension {
     /** Reads an object that may be followed by its schemas. */
     private Object readWithSchemas(KryoContext context, RegisteredType type, byte[] array, int offset, int length)
             throws KryoSerializationException {
-        int schemaBytes = ValueWithSchema.shapesLength(array, offset, length);
+        int schemaBytes = ValueWithSchema.schemasLength(array, offset, length);
         int valueBytes = ValueWithSchema.valueLength(length, schemaBytes);
         ClassShapes schemas;
         try {

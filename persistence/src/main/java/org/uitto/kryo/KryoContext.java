@@ -25,7 +25,7 @@ final class KryoContext {
 
     KryoContext(UittoKryo kryo, int maxMessageBytes) {
         this.kryo = kryo;
-        this.schemas = new ShapeReader(kryo.shapes());
+        this.schemas = new ShapeReader(kryo.schemas());
         this.maxMessageBytes = maxMessageBytes;
         this.output = new Output(Math.min(INITIAL_BYTES, maxMessageBytes), maxMessageBytes);
         this.limitBytes = maxMessageBytes;
@@ -52,18 +52,18 @@ final class KryoContext {
 
     /** Writes {@code object}, which is registered as {@code type}. */
     void write(RegisteredType type, Object object, Output target) {
-        kryo.notes().begin();
+        kryo.collector().begin();
         kryo.writeObject(target, object, serializerOf(type));
     }
 
     /** Returns schemas that include all that are needed to read the last object written. */
     ClassShapes schemas() {
-        return kryo.notes().shapes();
+        return kryo.collector().schemas();
     }
 
     /** Returns exactly the schemas needed to read the last object written, so that equal objects have equal bytes. */
     ClassShapes exactSchemas() {
-        return kryo.notes().exactShapes();
+        return kryo.collector().exactSchemas();
     }
 
     /**
@@ -75,7 +75,7 @@ final class KryoContext {
      */
     Object read(
             RegisteredType type, GuardedInput source, ClassShapes writtenAs, @Nullable Consumer<Omission> omissions) {
-        kryo.reading().begin(writtenAs.isEmpty() ? null : writtenAs, omissions);
+        kryo.readContext().begin(writtenAs.isEmpty() ? null : writtenAs, omissions);
         return kryo.readObject(source, type.type(), serializerOf(type));
     }
 
@@ -120,7 +120,7 @@ final class KryoContext {
     /** Prepares for the next message, and drops buffers that have grown beyond {@code retainedBytes}. */
     void release(int retainedBytes) {
         kryo.reset();
-        kryo.reading().begin(null, null);
+        kryo.readContext().begin(null, null);
         input.release(retainedBytes);
         boolean isLarge = output.getBuffer().length > Math.max(retainedBytes, INITIAL_BYTES);
         output.setBuffer(

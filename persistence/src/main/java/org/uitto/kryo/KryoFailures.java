@@ -14,7 +14,7 @@ record KryoFailures(KryoLimits limits, RegistrationHints hints) {
     UnregisteredClassException unregistered(Class<?> type, String path, @Nullable Throwable cause) {
         String where = path.isEmpty() ? "" : " (at " + path + ")";
         return new UnregisteredClassException(
-                type, "Class " + type.getTypeName() + " has no id" + where + ". " + hints.on(type), cause);
+                type, "Class " + type.getTypeName() + " has no id" + where + ". " + hints.hintFor(type), cause);
     }
 
     /** Converts an exception that Kryo threw while writing. */

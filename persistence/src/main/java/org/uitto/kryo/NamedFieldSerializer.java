@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.kryo.internal.schema.FieldSchema;
 import org.uitto.kryo.internal.schema.RecordField;
 import org.uitto.kryo.internal.schema.RegistrationTable;
-import org.uitto.kryo.internal.schema.ShapePart;
 
 /**
  * Serializes an ordinary class as Kryo does: its fields in the order of their names. If the writer's schema is known,
@@ -28,7 +28,7 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
     private static final Set<Class<?>> COMMON = Set.of(Object.class, String.class, List.class, Set.class, Map.class);
 
     private final SchemaCollector collector;
-    private final SchemaCollector.Mark mark;
+    private final SchemaCollector.Handle handle;
     private final ReadPlanCache plans;
     private final UnknownValueSkipper skipper;
 
@@ -40,21 +40,21 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
 
     NamedFieldSerializer(Class<T> type, UittoKryo kryo) {
         super(kryo, type);
-        this.collector = kryo.notes();
-        this.skipper = kryo.leftOut();
-        RegistrationTable table = kryo.shapes().table();
-        List<ShapePart> parts = Arrays.stream(getFields())
+        this.collector = kryo.collector();
+        this.skipper = kryo.skipper();
+        RegistrationTable table = kryo.schemas().table();
+        List<FieldSchema> parts = Arrays.stream(getFields())
                 .map(CachedField::getField)
-                .map(field -> ShapePart.of(
+                .map(field -> FieldSchema.of(
                         field.getName(), formerNames(field), field.getType(), field.getGenericType(), table))
                 .toList();
-        ClassSchema schema = kryo.shapes().local(type, ClassSchema.Form.FIELDS, parts);
-        this.mark = new SchemaCollector.Mark(schema);
+        ClassSchema schema = kryo.schemas().local(type, ClassSchema.Form.FIELDS, parts);
+        this.handle = new SchemaCollector.Handle(schema);
         this.checkedFields = Arrays.stream(getFields())
                 .map(CachedField::getField)
                 .filter(field -> !field.getType().isPrimitive() && !COMMON.contains(field.getType()))
                 .toArray(Field[]::new);
-        this.plans = new ReadPlanCache(type, schema, kryo.reading(), table);
+        this.plans = new ReadPlanCache(type, schema, kryo.readContext(), table);
     }
 
     /**
@@ -89,7 +89,7 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
 
     @Override
     public void write(Kryo kryo, Output output, T object) {
-        collector.note(mark);
+        collector.collect(handle);
         super.write(kryo, output, object);
     }
 
@@ -110,7 +110,7 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
         for (int i = 0; i < plan.written().size(); i++) {
             int target = plan.target(i);
             if (target == ReadPlan.SKIPPED) {
-                skipper.pass(kryo, input, plan.written().get(i));
+                skipper.skip(kryo, input, plan.written().get(i));
             } else {
                 fields[target].read(input, object);
                 read[target] = true;

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.kryo.internal.schema.FieldSchema;
 import org.uitto.kryo.internal.schema.RegistrationTable;
-import org.uitto.kryo.internal.schema.ShapePart;
 
 /**
  * Maps the fields that another version of a class has written to the fields of the local version.
@@ -41,7 +41,7 @@ final class ReadPlan {
     }
 
     /** Returns the written fields, in order. */
-    List<ShapePart> written() {
+    List<FieldSchema> written() {
         return written.parts();
     }
 
@@ -109,17 +109,17 @@ final class ReadPlan {
             match(false);
             for (int i = 0; i < targets.length; i++) {
                 if (targets[i] != SKIPPED) {
-                    ShapePart local = own.parts().get(targets[i]);
-                    if (!local.isOfSameKind(written.parts().get(i), table)) {
+                    FieldSchema local = own.parts().get(targets[i]);
+                    if (!local.isCompatibleWith(written.parts().get(i), table)) {
                         return refused(written, retypedMessage(written.parts().get(i), local));
                     }
                 }
             }
-            List<ShapePart> gone = missingFields();
-            List<ShapePart> added = addedFields();
-            for (ShapePart lost : gone) {
-                for (ShapePart fresh : added) {
-                    if (fresh.isOfSameKind(lost, table)) {
+            List<FieldSchema> gone = missingFields();
+            List<FieldSchema> added = addedFields();
+            for (FieldSchema lost : gone) {
+                for (FieldSchema fresh : added) {
+                    if (fresh.isCompatibleWith(lost, table)) {
                         return refused(written, renamedMessage(lost, fresh));
                     }
                 }
@@ -146,10 +146,10 @@ final class ReadPlan {
         /** Current names take precedence over former ones. */
         private void match(boolean byPresentName) {
             for (int i = 0; i < targets.length; i++) {
-                ShapePart stored = written.parts().get(i);
+                FieldSchema stored = written.parts().get(i);
                 for (int j = 0; j < taken.length && targets[i] == SKIPPED; j++) {
-                    ShapePart local = own.parts().get(j);
-                    if (!taken[j] && (byPresentName ? local.name().equals(stored.name()) : local.isSamePart(stored))) {
+                    FieldSchema local = own.parts().get(j);
+                    if (!taken[j] && (byPresentName ? local.name().equals(stored.name()) : local.isSameField(stored))) {
                         targets[i] = j;
                         taken[j] = true;
                     }
@@ -158,10 +158,10 @@ final class ReadPlan {
         }
 
         /** Returns the written fields that the local class neither has nor declares {@link Removed}. */
-        private List<ShapePart> missingFields() {
-            List<ShapePart> gone = new ArrayList<>();
+        private List<FieldSchema> missingFields() {
+            List<FieldSchema> gone = new ArrayList<>();
             for (int i = 0; i < targets.length; i++) {
-                ShapePart part = written.parts().get(i);
+                FieldSchema part = written.parts().get(i);
                 if (targets[i] == SKIPPED && !own.removed().contains(part.name())) {
                     gone.add(part);
                 }
@@ -170,10 +170,10 @@ final class ReadPlan {
         }
 
         /** Returns the local fields that the writer neither had nor declared {@link Removed}. */
-        private List<ShapePart> addedFields() {
-            List<ShapePart> added = new ArrayList<>();
+        private List<FieldSchema> addedFields() {
+            List<FieldSchema> added = new ArrayList<>();
             for (int j = 0; j < taken.length; j++) {
-                ShapePart part = own.parts().get(j);
+                FieldSchema part = own.parts().get(j);
                 if (!taken[j] && !written.removed().contains(part.name())) {
                     added.add(part);
                 }
@@ -181,14 +181,14 @@ final class ReadPlan {
             return added;
         }
 
-        private String retypedMessage(ShapePart stored, ShapePart local) {
+        private String retypedMessage(FieldSchema stored, FieldSchema local) {
             return "The component " + local.name() + " of " + type.getName()
                     + " has another type here than where it was"
                     + " written: " + local.describe(table) + ", not " + stored.describe(table)
                     + ". Restore its type, and add a component with a new name instead.";
         }
 
-        private String renamedMessage(ShapePart stored, ShapePart local) {
+        private String renamedMessage(FieldSchema stored, FieldSchema local) {
             return "The component " + stored.name() + " (" + stored.describe(table) + ") of " + type.getName()
                     + " no longer exists on this node, and " + local.name() + " is new. If it was"
                     + " renamed, annotate " + local.name() + " with @Formerly(\"" + stored.name()

@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 import org.apache.pekko.ConfigurationException;
 import org.uitto.failure.internal.UserFailures;
 import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.kryo.internal.schema.FieldSchema;
 import org.uitto.kryo.internal.schema.RecordField;
 import org.uitto.kryo.internal.schema.RegistrationTable;
-import org.uitto.kryo.internal.schema.ShapePart;
 
 /**
  * Serializes a record: the number of components, then each in declaration order. A primitive or String component is
@@ -33,16 +33,16 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
     private final RecordField[] fields;
     private final MethodHandle constructor;
     private final SchemaCollector collector;
-    private final SchemaCollector.Mark mark;
+    private final SchemaCollector.Handle handle;
     private final ReadContext context;
     private final ReadPlanCache plans;
     private final UnknownValueSkipper skipper;
 
     RecordSerializer(Class<?> type, UittoKryo kryo) {
         this.type = type;
-        this.collector = kryo.notes();
-        this.context = kryo.reading();
-        this.skipper = kryo.leftOut();
+        this.collector = kryo.collector();
+        this.context = kryo.readContext();
+        this.skipper = kryo.skipper();
         try {
             MethodHandles.Lookup lookup = MethodHandles.lookup();
             this.fields = Stream.of(type.getRecordComponents())
@@ -63,16 +63,16 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
                             + " serializer of its own.",
                     e);
         }
-        RegistrationTable table = kryo.shapes().table();
-        ClassSchema schema = kryo.shapes().local(type, ClassSchema.Form.RECORD, parts(type, table));
-        this.id = kryo.shapes().idOf(type);
-        this.mark = new SchemaCollector.Mark(schema);
+        RegistrationTable table = kryo.schemas().table();
+        ClassSchema schema = kryo.schemas().local(type, ClassSchema.Form.RECORD, parts(type, table));
+        this.id = kryo.schemas().idOf(type);
+        this.handle = new SchemaCollector.Handle(schema);
         this.plans = new ReadPlanCache(type, schema, context, table);
     }
 
-    private static List<ShapePart> parts(Class<?> type, RegistrationTable table) {
+    private static List<FieldSchema> parts(Class<?> type, RegistrationTable table) {
         return Stream.of(type.getRecordComponents())
-                .map(component -> ShapePart.of(
+                .map(component -> FieldSchema.of(
                         component.getName(),
                         NamedFieldSerializer.formerNames(component),
                         component.getType(),
@@ -83,7 +83,7 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
 
     @Override
     public void write(Kryo kryo, Output output, Record record) {
-        collector.note(mark);
+        collector.collect(handle);
         output.writeVarInt(fields.length, true);
         for (RecordField field : fields) {
             try {
@@ -141,10 +141,10 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
             values[i] = fields[i].absent();
         }
         for (int i = 0; i < plan.written().size(); i++) {
-            ShapePart part = plan.written().get(i);
+            FieldSchema part = plan.written().get(i);
             try {
                 if (plan.target(i) == ReadPlan.SKIPPED) {
-                    skipper.pass(kryo, input, part);
+                    skipper.skip(kryo, input, part);
                 } else {
                     values[plan.target(i)] = fields[plan.target(i)].read(kryo, input);
                 }

@@ -52,7 +52,7 @@ final class RegisteredLibrarySerializer extends Serializer<Object> {
     @SuppressWarnings("unchecked")
     private RegisteredLibrarySerializer(Class<?> type, LibraryType library, UittoKryo kryo) {
         this.library = library;
-        this.id = kryo.shapes().idOf(type);
+        this.id = kryo.schemas().idOf(type);
         this.progress = kryo.libraryProgress();
         Serializer<Object> earlier;
         try {
@@ -96,7 +96,7 @@ final class RegisteredLibrarySerializer extends Serializer<Object> {
                     kryo.getRegistration(LibrarySerializer.ID).getSerializer();
             byElements.write(kryo, output, value);
         }
-        own.giveBack(scratch);
+        own.releaseScratch(scratch);
     }
 
     /** Runs a write whose bytes may be discarded, and returns whether it succeeded. */

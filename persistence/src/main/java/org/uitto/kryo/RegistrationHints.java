@@ -9,48 +9,56 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 
-/** Says what to do about a class without an id. A line for the configuration is proposed only if it is accepted there. */
+/**
+ * Creates the remedy for an unregistered class. It proposes a line of configuration only if that line would be
+ * accepted.
+ */
 final class RegistrationHints {
     private final RegistrationTable table;
-    private final Predicate<Class<?>> hasLayout;
+    private final Predicate<Class<?>> isSerializable;
     private final Map<Class<?>, Boolean> registrable = new ConcurrentHashMap<>();
 
-    /** @param hasLayout whether objects of a class can be written and read once it is registered; may take a while */
-    RegistrationHints(RegistrationTable table, Predicate<Class<?>> hasLayout) {
+    /**
+     * @param isSerializable tests whether the objects of a class can be serialized once it is registered; may be slow
+     */
+    RegistrationHints(RegistrationTable table, Predicate<Class<?>> isSerializable) {
         this.table = table;
-        this.hasLayout = hasLayout;
+        this.isSerializable = isSerializable;
     }
 
-    String on(Class<?> type) {
-        if (!hasNameElsewhere(type)) {
-            return "A class without a name that other nodes know cannot be registered: use a named class, best a record.";
+    String hintFor(Class<?> type) {
+        if (!hasStableName(type)) {
+            return "An anonymous, local or lambda class cannot be registered: use a named class, preferably a record.";
         } else if (Throwable.class.isAssignableFrom(type)) {
-            return "An exception cannot be registered: let the message hold what it says, such as String.valueOf(exception), or a"
+            return "An exception cannot be registered: put its content in the message instead, such as String.valueOf(exception), or a"
                     + " record of your own.";
         }
-        boolean accepted = isAccepted(type);
+        boolean accepted = isRegistrable(type);
         String line = line("\"" + type.getTypeName() + "\" = " + table.freeId());
         if (type.getName().startsWith("java.") && isContainer(type)) {
             return "Copy it to an immutable collection or another built-in type first, such as with "
                     + (Map.class.isAssignableFrom(type) ? "Map" : Set.class.isAssignableFrom(type) ? "Set" : "List")
-                    + ".copyOf." + (accepted ? " If that won't do: " + line : "");
+                    + ".copyOf." + (accepted ? " Otherwise: " + line : "");
         }
         return accepted
                 ? line
-                : "Its fields are not accessible, so a line in the configuration would not do: let the message hold what it says,"
-                        + " such as a text or a record of your own, or register it in a KryoRegistrar with a serializer of its own.";
+                : "Its fields are not accessible, so registering it in the configuration is not enough: put its content in the message instead,"
+                        + " such as a string or a record of your own, or register it in a KryoRegistrar with a serializer of its own.";
     }
 
-    /** What to do about several classes: one line for all that can have one, and a word on each of the others. */
-    String on(Collection<Class<?>> types) {
+    /**
+     * Returns the remedy for several classes: one line of configuration for those that can be registered, and a hint
+     * for each of the others.
+     */
+    String hintFor(Collection<Class<?>> types) {
         List<String> ids = new ArrayList<>();
         List<String> others = new ArrayList<>();
         int id = table.freeId();
         for (Class<?> type : types) {
-            if (isAccepted(type)) {
+            if (isRegistrable(type)) {
                 ids.add("\"" + type.getTypeName() + "\" = " + id++);
             } else {
-                others.add(type.getTypeName() + ": " + on(type));
+                others.add(type.getTypeName() + ": " + hintFor(type));
             }
         }
         if (!ids.isEmpty()) {
@@ -63,17 +71,17 @@ final class RegistrationHints {
         return "Add to the configuration of every node: uitto.kryo.registrations { " + ids + " }";
     }
 
-    private boolean isAccepted(Class<?> type) {
-        return hasNameElsewhere(type)
+    private boolean isRegistrable(Class<?> type) {
+        return hasStableName(type)
                 && !Throwable.class.isAssignableFrom(type)
-                && registrable.computeIfAbsent(type, hasLayout::test);
+                && registrable.computeIfAbsent(type, isSerializable::test);
     }
 
     private static boolean isContainer(Class<?> type) {
         return Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
     }
 
-    static boolean hasNameElsewhere(Class<?> type) {
+    static boolean hasStableName(Class<?> type) {
         Class<?> element = type;
         while (element.isArray()) {
             element = element.getComponentType();

@@ -20,21 +20,21 @@ import org.uitto.kryo.internal.builtin.MapSerializer;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 
-/** Gathers registrations while an actor system starts, and refuses those that contradict each other. */
+/** Collects the registrations while an actor system starts, and rejects conflicting ones. */
 final class RegistrationTableBuilder implements KryoRegistrations {
     private static final String BUILT_IN = "Uitto's built-in types";
-    private static final int LARGEST_ID = Integer.MAX_VALUE - 1;
+    private static final int MAX_ID = Integer.MAX_VALUE - 1;
 
     private final Map<Class<?>, RegisteredType> byClass = new LinkedHashMap<>();
     private final Map<Integer, RegisteredType> byId = new HashMap<>();
 
-    /** The ids of built-in types that an application may give others. */
-    private final Set<Integer> yielding = new HashSet<>();
+    /** The ids of built-in types that an application may register again under its own id. */
+    private final Set<Integer> overridable = new HashSet<>();
 
     private final ActorRefSerializer actorRefs;
     private final KryoLimits limits;
     private String origin = BUILT_IN;
-    private int largestToCome;
+    private int maxUpcomingId;
 
     RegistrationTableBuilder(ExtendedActorSystem system, KryoLimits limits) {
         this.actorRefs = new ActorRefSerializer(system);
@@ -42,15 +42,15 @@ final class RegistrationTableBuilder implements KryoRegistrations {
         new BuiltInTypes(this).register();
     }
 
-    /** Says where the registrations that follow were written. */
+    /** Sets the origin of the following registrations, for error messages. */
     RegistrationTableBuilder from(String newOrigin) {
         this.origin = newOrigin;
         return this;
     }
 
-    /** Says which ids the registrations behind the next one have, so that none of them is proposed. */
-    void stillToCome(IntStream ids) {
-        largestToCome = ids.filter(id -> id < LARGEST_ID).max().orElse(0);
+    /** Declares the ids of the registrations after the next one, so that none of them is proposed as free. */
+    void reserveIds(IntStream ids) {
+        maxUpcomingId = ids.filter(id -> id < MAX_ID).max().orElse(0);
     }
 
     RegistrationTable build() {
@@ -79,14 +79,14 @@ final class RegistrationTableBuilder implements KryoRegistrations {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // What comes in is what went out.
+    @SuppressWarnings("unchecked") // The elements that are read have the type of those that were written.
     public <E, C extends Collection<?>> void registerCollection(
             Class<C> type, int id, Function<List<E>, ? extends C> maker) {
         register(type, id, new CollectionSerializer<C>(limits.counts(), elements -> maker.apply((List<E>) elements)));
     }
 
     @Override
-    @SuppressWarnings("unchecked") // What comes in is what went out.
+    @SuppressWarnings("unchecked") // The entries that are read have the type of those that were written.
     public <K, V, M extends Map<?, ?>> void registerMap(Class<M> type, int id, Function<Map<K, V>, ? extends M> maker) {
         MapSerializer layout = new MapSerializer(limits.counts(), LinkedHashMap::new, entries ->
                 (Map<Object, Object>) maker.apply((Map<K, V>) (Map<?, ?>) entries));
@@ -108,20 +108,23 @@ final class RegistrationTableBuilder implements KryoRegistrations {
         add(new RegisteredType(type, id, kryo -> serializer, BUILT_IN));
     }
 
-    /** Does the same for a type that earlier versions had none for: an application that has registered it keeps its own id for it. */
+    /**
+     * Registers a built-in type that earlier releases lacked. An application that has registered it keeps its own id
+     * for it.
+     */
     void builtInUnlessRegistered(int id, Class<?> type, Serializer<?> serializer) {
         builtIn(id, type, serializer);
-        yielding.add(id);
+        overridable.add(id);
     }
 
-    /** Has objects of class {@code type} written as if they were of class {@code registered}. */
-    void writtenAs(Class<?> type, Class<?> registered) {
+    /** Serializes objects of class {@code type} as objects of class {@code registered}. */
+    void alias(Class<?> type, Class<?> registered) {
         byClass.putIfAbsent(type, byClass.get(registered));
     }
 
-    /** An id that nobody takes. */
+    /** Returns an id that no registration uses. */
     int freeId() {
-        return Math.max(build().freeId(), largestToCome + 1);
+        return Math.max(build().freeId(), maxUpcomingId + 1);
     }
 
     private void put(Class<?> type, int id, Function<Kryo, ? extends Serializer<?>> layout) {
@@ -138,7 +141,7 @@ final class RegistrationTableBuilder implements KryoRegistrations {
                             + "). Give it another id, such as " + freeId() + ".");
         }
         RegisteredType sameClass = byClass.get(added.type());
-        if (sameClass != null && !yielding.contains(sameClass.id())) {
+        if (sameClass != null && !overridable.contains(sameClass.id())) {
             throw refused(
                     added,
                     "the class has the id " + sameClass.id() + " already (" + sameClass.origin()
@@ -149,13 +152,13 @@ final class RegistrationTableBuilder implements KryoRegistrations {
     }
 
     private void requireAllowed(Class<?> type, int id) {
-        boolean ofUitto = type.getName().startsWith("org.uitto.");
-        int first = ofUitto && !origin.startsWith(ConfiguredRegistrations.REGISTRATIONS)
+        boolean isUittoClass = type.getName().startsWith("org.uitto.");
+        int first = isUittoClass && !origin.startsWith(ConfiguredRegistrations.REGISTRATIONS)
                 ? RegisteredType.FIRST_UITTO_ID
                 : RegisteredType.FIRST_USER_ID;
-        if (id < first || id > LARGEST_ID) {
+        if (id < first || id > MAX_ID) {
             throw new ConfigurationException(origin + ": " + type.getName() + " = " + id + " is refused: ids below "
-                    + RegisteredType.FIRST_USER_ID + " are reserved for Uitto, and the largest is " + LARGEST_ID + "."
+                    + RegisteredType.FIRST_USER_ID + " are reserved for Uitto, and the largest is " + MAX_ID + "."
                     + " Give it another id, such as " + freeId() + ".");
         }
     }
@@ -164,7 +167,7 @@ final class RegistrationTableBuilder implements KryoRegistrations {
         boolean abstractClass = Modifier.isAbstract(type.getModifiers()) && !type.isArray() && !type.isEnum();
         if (abstractClass || type.isPrimitive()) {
             throw new ConfigurationException(origin + ": " + type.getName() + " = " + id
-                    + " is refused: no object is of exactly this class. Register the classes that extend it"
+                    + " is refused: the class has no direct instances. Register the classes that extend it"
                     + (type.isSealed()
                             ? ", together as \"" + type.getName() + "\" { " + PermittedClasses.example(type, freeId())
                                     + " }."

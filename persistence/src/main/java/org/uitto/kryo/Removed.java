@@ -6,12 +6,13 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Names of components or fields that a class had before and is never to have again. What was written of them is left out without
- * a word: they are not taken for renamed, nor for something that only a newer version of the application knows.
+ * Declares the names of components or fields that were permanently removed from a class. Their stored values are
+ * skipped silently: they are treated neither as renamed nor as data of a newer version of the application. The names
+ * must not be reused.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface Removed {
-    /** The names that are gone. */
+    /** The removed names. */
     String[] value();
 }

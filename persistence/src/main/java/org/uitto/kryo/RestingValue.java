@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.io.GuardedInput;
 
 /**
- * A value as bytes, for an object that holds very many values of which few are in use at a time. In the bytes of that object it
- * stands as the value itself would, with its class. Made by {@link KryoCodec#rest}; immutable.
+ * A value in serialized form, for an object that holds very many values of which few are in use at a time. Within that
+ * object it is serialized exactly as the value itself would be, with its class. Created by {@link KryoCodec#rest};
+ * immutable.
  *
- * <p>Its bytes are of the classes that this process runs: what other versions of them have written becomes such when it is read.
+ * <p>Its bytes always match the classes of this process: data from other versions is converted when it is read.
  */
 @InternalApi
 public final class RestingValue {
@@ -26,85 +27,88 @@ public final class RestingValue {
         this.shapes = shapes;
     }
 
-    /** @param buffer is empty, and has something in it afterwards */
+    /** @param buffer an empty scratch buffer, which is not cleared afterwards */
     static RestingValue of(UittoKryo kryo, Object value, Output buffer) {
-        kryo.notes().begin();
+        kryo.collector().begin();
         kryo.writeClassAndObject(buffer, value);
-        return new RestingValue(buffer.toBytes(), kryo.notes().exactShapes());
+        return new RestingValue(buffer.toBytes(), kryo.collector().exactSchemas());
     }
 
     Object value(UittoKryo kryo, GuardedInput input) {
         input.setBuffer(bytes);
-        kryo.reading().begin(null, null);
+        kryo.readContext().begin(null, null);
         return kryo.readClassAndObject(input);
     }
 
     /**
-     * One that was {@linkplain #copyTo copied} to {@code array}, in this process.
+     * Recreates a value that this process has {@linkplain #copyTo copied} to {@code array}.
      *
-     * @param shapes those that it had
+     * @param shapes the schemas of that value
      */
     public static RestingValue copyOf(byte[] array, int from, int to, ClassShapes shapes) {
         return new RestingValue(Arrays.copyOfRange(array, from, to), shapes);
     }
 
-    /** Puts its bytes into {@code array}, from {@code offset} on: for whoever keeps very many without an object for each. */
+    /**
+     * Copies the bytes to {@code array} at {@code offset}, for callers that pack many values without an object for
+     * each.
+     */
     public void copyTo(byte[] array, int offset) {
         System.arraycopy(bytes, 0, array, offset, bytes.length);
     }
 
-    /** How many bytes it has. */
+    /** Returns the serialized size. */
     public int lengthBytes() {
         return bytes.length;
     }
 
-    /** The shapes of its classes. */
+    /** Returns the schemas of the value's classes. */
     public ClassShapes shapes() {
         return shapes;
     }
 
-    /** Writes it as a part of what {@code kryo} is writing, in a hand-written layout. */
+    /** Writes this value as a part of the object that {@code kryo} is writing. For custom serializers. */
     public void write(Kryo kryo, Output output) {
-        ((UittoKryo) kryo).notes().note(shapes);
+        ((UittoKryo) kryo).collector().collect(shapes);
         output.writeBytes(bytes);
     }
 
-    /** Writes {@code value}, which is not at rest, as {@link #write(Kryo, Output)} would if it were. */
+    /** Writes an ordinary {@code value} in the format of {@link #write(Kryo, Output)}. */
     public static void write(Kryo kryo, Output output, Object value) {
         UittoKryo own = (UittoKryo) kryo;
-        own.beginAlone();
+        own.beginStandalone();
         try {
             own.writeClassAndObject(output, value);
         } finally {
-            own.endAlone();
+            own.endStandalone();
         }
     }
 
-    /** Reads a value, with its class, as a part of what {@code kryo} is reading, in a hand-written layout. */
+    /** Reads a value with its class as a part of the object that {@code kryo} is reading. For custom serializers. */
     public static RestingValue read(Kryo kryo, Input input) {
         return read(kryo, input, kryo.readClass(input));
     }
 
-    /** Does what {@link #read(Kryo, Input)} does, for a layout that has read the class already: {@code written}. */
+    /** Like {@link #read(Kryo, Input)}, for a serializer that has already read the class, {@code written}. */
     public static RestingValue read(Kryo kryo, Input input, @Nullable Registration written) {
         if (written == null) {
-            throw new KryoException("There is no value where one has to be.");
+            throw new KryoException("Expected a value, but found null.");
         }
         UittoKryo own = (UittoKryo) kryo;
-        own.beginAlone();
+        own.beginStandalone();
         try {
             Class<?> type = written.getType();
             Object value = own.readObject(input, type, written.getSerializer());
             Output scratch = own.takeScratch();
             RestingValue resting = of(own, value, scratch);
-            own.giveBack(scratch);
+            own.releaseScratch(scratch);
             return resting;
         } finally {
-            own.endAlone();
+            own.endStandalone();
         }
     }
 
-    /** Whether {@code other} is of the same bytes. Of equal values some are of others. */
+    /** Returns whether {@code other} has the same bytes. Equal values can have different bytes. */
     public boolean hasBytesOf(RestingValue other) {
         return Arrays.equals(bytes, other.bytes);
     }

@@ -6,97 +6,96 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.schema.ClassSchema;
 
 /**
- * Notes whose shapes are needed to read the object that is being written. Costs a comparison for each object of a class that may
- * change, and allocates nothing once the classes have been met. One per Kryo instance.
+ * Collects the schemas that are needed to read the object being written. Costs one comparison for each object of a
+ * class with a schema, and allocates nothing once the classes have been seen. One per Kryo instance.
  */
-@SuppressWarnings(
-        "ReferenceEquality") // Most often they are the same, which is found out sooner than that they are equal.
+@SuppressWarnings("ReferenceEquality") // The instances are usually identical, which is faster to test than equality.
 final class SchemaCollector {
     private static final int SLOTS = 8;
 
-    private final SchemaRegistry known;
+    private final SchemaRegistry registry;
     private final IdentityHashMap<ClassSchema, ClassShapes> byFirst = new IdentityHashMap<>();
-    /** What {@link #byFirst} has for some of the first classes, found sooner. */
-    private final @Nullable ClassSchema[] latestAlone = new ClassSchema[SLOTS];
+    /** A faster cache for some entries of {@link #byFirst}. */
+    private final @Nullable ClassSchema[] cachedFirst = new ClassSchema[SLOTS];
 
-    private final ClassShapes[] latestShapes = new ClassShapes[SLOTS];
-    private ClassSchema[] noted = new ClassSchema[8];
+    private final ClassShapes[] cachedSchemas = new ClassShapes[SLOTS];
+    private ClassSchema[] collected = new ClassSchema[8];
     private int count;
-    private long object;
+    private long objectNumber;
     private ClassShapes latestExact = ClassShapes.NONE;
 
-    SchemaCollector(SchemaRegistry known) {
-        this.known = known;
+    SchemaCollector(SchemaRegistry registry) {
+        this.registry = registry;
     }
 
-    /** The class whose shape a layout notes whenever it writes; remembers that it has. */
-    static final class Mark {
-        private final @Nullable ClassSchema shape;
-        private long notedFor;
+    /** A serializer's handle on its schema, which remembers the object for which it was last collected. */
+    static final class Handle {
+        private final @Nullable ClassSchema schema;
+        private long collectedFor;
 
-        Mark(@Nullable ClassSchema shape) {
-            this.shape = shape;
+        Handle(@Nullable ClassSchema schema) {
+            this.schema = schema;
         }
     }
 
-    /** What is written from now on is another object. */
+    /** Starts collecting for a new object. */
     void begin() {
-        object++;
+        objectNumber++;
         count = 0;
     }
 
-    void note(Mark mark) {
-        if (mark.notedFor != object) {
-            mark.notedFor = object;
-            if (mark.shape != null) {
-                add(mark.shape);
+    void collect(Handle handle) {
+        if (handle.collectedFor != objectNumber) {
+            handle.collectedFor = objectNumber;
+            if (handle.schema != null) {
+                add(handle.schema);
             }
         }
     }
 
-    /** What is written next was turned to bytes before, and needs these. */
-    void note(ClassShapes shapes) {
-        for (int i = 0; i < shapes.count(); i++) {
-            add(shapes.at(i));
+    /** Collects the schemas of an embedded value that was serialized earlier. */
+    void collect(ClassShapes schemas) {
+        for (int i = 0; i < schemas.count(); i++) {
+            add(schemas.at(i));
         }
     }
 
-    private void add(ClassSchema shape) {
+    private void add(ClassSchema schema) {
         for (int i = 0; i < count; i++) {
-            if (noted[i].id() == shape.id()) {
-                return; // By a mark, and with a value that was turned to bytes before.
+            if (collected[i].id() == schema.id()) {
+                return; // Already collected, through a handle or an embedded value.
             }
         }
-        if (count == noted.length) {
-            noted = Arrays.copyOf(noted, 2 * count);
+        if (count == collected.length) {
+            collected = Arrays.copyOf(collected, 2 * count);
         }
-        noted[count++] = shape;
+        collected[count++] = schema;
     }
 
-    /** The shapes that the object needs, and no others: equal objects have equal ones. */
-    ClassShapes exactShapes() {
-        if (latestExact.count() != count || !latestExact.holds(noted, count)) {
-            latestExact = count == 0 ? ClassShapes.NONE : known.intern(noted, count);
+    /** Returns exactly the schemas that the object needs, so that equal objects have equal schemas. */
+    ClassShapes exactSchemas() {
+        if (latestExact.count() != count || !latestExact.holds(collected, count)) {
+            latestExact = count == 0 ? ClassShapes.NONE : registry.intern(collected, count);
         }
         return latestExact;
     }
 
-    /** The shapes that the object needs, and perhaps some that others like it have needed. */
-    ClassShapes shapes() {
+    /** Returns the schemas that the object needs, and possibly some that similar objects have needed. */
+    ClassShapes schemas() {
         if (count == 0) {
             return ClassShapes.NONE;
         }
-        int slot = noted[0].id() & (SLOTS - 1);
-        if (count == 1 && latestAlone[slot] == noted[0]) {
-            return latestShapes[slot];
+        int slot = collected[0].id() & (SLOTS - 1);
+        if (count == 1 && cachedFirst[slot] == collected[0]) {
+            return cachedSchemas[slot];
         }
-        ClassShapes latest = byFirst.getOrDefault(noted[0], ClassShapes.NONE);
-        if (!latest.holds(noted, count)) {
-            latest = known.intern(latest.and(known.intern(noted, count)));
-            byFirst.put(noted[0], latest);
+        ClassShapes latest = byFirst.getOrDefault(collected[0], ClassShapes.NONE);
+        if (!latest.holds(collected, count)) {
+            latest = registry.intern(latest.and(registry.intern(collected, count)));
+            byFirst.put(collected[0], latest);
         }
-        latestAlone[slot] = noted[0];
-        latestShapes[slot] = latest;
+        cachedFirst[slot] = collected[0];
+        cachedSchemas[slot] = latest;
         return latest;
     }
 }

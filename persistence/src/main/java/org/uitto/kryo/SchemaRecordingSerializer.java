@@ -7,32 +7,34 @@ import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
 import org.uitto.kryo.internal.schema.ClassSchema;
 
-/** A layout without parts of its own, such as an enum's or a collection's, that notes its shape whenever it writes. */
+/**
+ * Wraps a serializer of a class without fields, such as an enum or a collection, and records its schema on every write.
+ */
 final class SchemaRecordingSerializer<T> extends Serializer<T> {
-    private final Serializer<T> layout;
-    private final SchemaCollector notes;
-    private final SchemaCollector.Mark mark;
+    private final Serializer<T> delegate;
+    private final SchemaCollector collector;
+    private final SchemaCollector.Handle handle;
     private final ReadPlanCache plans;
 
-    SchemaRecordingSerializer(Class<?> type, ClassSchema.Form form, Serializer<T> layout, UittoKryo kryo) {
-        super(layout.getAcceptsNull(), layout.isImmutable());
-        this.layout = layout;
-        this.notes = kryo.notes();
-        ClassSchema shape = kryo.shapes().local(type, form, List.of());
-        this.mark = new SchemaCollector.Mark(shape);
-        this.plans =
-                new ReadPlanCache(type, shape, kryo.reading(), kryo.shapes().table());
+    SchemaRecordingSerializer(Class<?> type, ClassSchema.Form form, Serializer<T> delegate, UittoKryo kryo) {
+        super(delegate.getAcceptsNull(), delegate.isImmutable());
+        this.delegate = delegate;
+        this.collector = kryo.collector();
+        ClassSchema schema = kryo.schemas().local(type, form, List.of());
+        this.handle = new SchemaCollector.Handle(schema);
+        this.plans = new ReadPlanCache(
+                type, schema, kryo.readContext(), kryo.schemas().table());
     }
 
     @Override
     public void write(Kryo kryo, Output output, T value) {
-        notes.note(mark);
-        layout.write(kryo, output, value);
+        collector.collect(handle);
+        delegate.write(kryo, output, value);
     }
 
     @Override
     public T read(Kryo kryo, Input input, Class<? extends T> type) {
-        plans.next(); // Refuses what was written under this id by a class of another form.
-        return layout.read(kryo, input, type);
+        plans.next(); // Rejects data that a class of another form has written under this id.
+        return delegate.read(kryo, input, type);
     }
 }

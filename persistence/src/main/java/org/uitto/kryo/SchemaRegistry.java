@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.kryo.internal.schema.FieldSchema;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
-import org.uitto.kryo.internal.schema.ShapePart;
 
 /** The schemas of this node's classes, and an intern table for the schemas of other versions. Thread-safe. */
 final class SchemaRegistry {
@@ -59,7 +59,7 @@ final class SchemaRegistry {
 
     /** Returns the schema of a local class, or null if the class is built in or not registered. */
     @Nullable
-    ClassSchema local(Class<?> type, ClassSchema.Form form, List<ShapePart> parts) {
+    ClassSchema local(Class<?> type, ClassSchema.Form form, List<FieldSchema> parts) {
         RegisteredType registered = table.of(type);
         if (registered == null || registered.id() < RegisteredType.FIRST_UITTO_ID) {
             return null;

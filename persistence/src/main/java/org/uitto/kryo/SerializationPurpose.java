@@ -3,26 +3,28 @@ package org.uitto.kryo;
 import org.apache.pekko.actor.ExtendedActorSystem;
 
 /**
- * Tells messages from what is stored. Pekko has its own serializers ask for the bytes of what they wrap, such as the value of a
- * {@code StatusReply}, in the same words in which a journal asks for those of an event.
+ * Detects whether serialization is for a remote message or for storage. Pekko's own serializers serialize wrapped
+ * values, such as that of a {@code StatusReply}, with the same call that a journal uses for an event, so this inspects
+ * the stack.
  */
 final class SerializationPurpose {
     private static final String ENCODER = "org.apache.pekko.remote.artery.";
 
-    /** How far the encoder of a message is from the serializer of what is wrapped in it, at most. */
-    private static final int DEPTH = 40;
+    /** The maximum number of stack frames between the remoting encoder and the serializer of a wrapped value. */
+    private static final int MAX_FRAMES = 40;
 
-    private final boolean isPresent;
+    private final boolean hasRemoting;
 
     SerializationPurpose(ExtendedActorSystem system) {
-        this.isPresent = !system.provider().getClass().getName().equals("org.apache.pekko.actor.LocalActorRefProvider");
+        this.hasRemoting =
+                !system.provider().getClass().getName().equals("org.apache.pekko.actor.LocalActorRefProvider");
     }
 
-    /** Whether this thread is writing a message to another node. */
-    boolean isWriting() {
-        return isPresent
+    /** Returns whether the current thread is serializing a remote message. */
+    boolean isRemoteMessage() {
+        return hasRemoting
                 && StackWalker.getInstance()
-                        .walk(frames -> frames.limit(DEPTH)
+                        .walk(frames -> frames.limit(MAX_FRAMES)
                                 .anyMatch(frame -> frame.getClassName().startsWith(ENCODER)));
     }
 }

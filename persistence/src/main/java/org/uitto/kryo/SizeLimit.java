@@ -3,14 +3,15 @@ package org.uitto.kryo;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * How large an object may be as bytes. One that is larger is refused while it is written, before there is memory for the rest of it.
+ * A limit on the serialized size of an object. A larger object is rejected while it is being written, before memory is
+ * allocated for the rest.
  *
- * @param maxBytes the most bytes
- * @param setting who says so, such as {@code uitto.proxy.max-command-bytes}
+ * @param maxBytes the maximum size
+ * @param setting the setting that defines the limit, such as {@code uitto.proxy.max-command-bytes}
  */
 @InternalApi
 public record SizeLimit(int maxBytes, String setting) {
-    /** The limit in words, for whoever has something larger. */
+    /** Describes the limit, for an error message. */
     public String inWords() {
         return maxBytes + " are allowed (" + setting + ")";
     }

@@ -38,7 +38,10 @@ public final class StoredValue {
         return new StoredValue(bytes, value.shapes());
     }
 
-    /** Returns the class id of the next value of a layout's {@code input} without consuming it; -1 if the value is null. */
+    /**
+     * Returns the class id of the next value in a serializer's {@code input} without consuming it; -1 if the value is
+     * null.
+     */
     public static int peekClassId(Input input) {
         GuardedInput guarded = (GuardedInput) input;
         guarded.startCapture();
@@ -54,8 +57,8 @@ public final class StoredValue {
      */
     public static Object readOrRetain(Kryo kryo, Input input) {
         UittoKryo own = (UittoKryo) kryo;
-        ClassShapes writtenAs = own.reading().schemas();
-        if (writtenAs == null || !own.reading().isTolerant()) {
+        ClassShapes writtenAs = own.readContext().schemas();
+        if (writtenAs == null || !own.readContext().isTolerant()) {
             return RestingValue.read(kryo, input);
         }
         GuardedInput guarded = (GuardedInput) input;
@@ -65,7 +68,7 @@ public final class StoredValue {
         } catch (Throwable e) {
             UserFailures.contain(e);
             guarded.rewindCapture();
-            own.leftOut().passObject(kryo, input);
+            own.skipper().skipObject(kryo, input);
             return new StoredValue(guarded.captured(), writtenAs);
         } finally {
             guarded.stopCapture();
@@ -83,7 +86,7 @@ public final class StoredValue {
         Object value;
         try {
             context.input.setBuffer(bytes);
-            context.kryo.reading().begin(shapes.isEmpty() ? null : shapes, omissions::add);
+            context.kryo.readContext().begin(shapes.isEmpty() ? null : shapes, omissions::add);
             value = context.kryo.readClassAndObject(context.input);
         } catch (Throwable e) {
             throw new UnreadableBytesException(
@@ -135,7 +138,7 @@ public final class StoredValue {
         int number = input.readVarInt(true);
         if (number == read.size()) {
             byte[] schemas = input.readBytes(input.readVarInt(true));
-            read.add(new ShapeReader(((UittoKryo) kryo).shapes()).read(schemas, 0, schemas.length));
+            read.add(new ShapeReader(((UittoKryo) kryo).schemas()).read(schemas, 0, schemas.length));
         } else if (number < 0 || number > read.size()) {
             throw new KryoException("A stored value refers to schemas " + number + " of " + read.size() + ".");
         }

@@ -18,7 +18,10 @@ import org.uitto.kryo.internal.builtin.MapSerializer;
 import org.uitto.kryo.internal.builtin.NoArgConstructor;
 import org.uitto.kryo.internal.schema.ClassSchema;
 
-/** Kryo with fixed ids, our own layouts in place of Kryo's for all that holds a count, and no references. */
+/**
+ * Kryo with fixed class ids, without reference tracking, and with Uitto's own serializers for everything that contains
+ * a count.
+ */
 @SuppressWarnings({"rawtypes", "unchecked"})
 final class UittoKryo extends Kryo implements CanonicalOrder.Context {
     private static final int SCRATCH_BYTES = 512;
@@ -26,27 +29,27 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
 
     private final FixedClassResolver resolver;
     private final KryoLimits limits;
-    private final SchemaRegistry shapes;
-    private final SchemaCollector notes;
-    private final ReadContext reading = new ReadContext();
-    private final UnknownValueSkipper leftOut;
+    private final SchemaRegistry schemas;
+    private final SchemaCollector collector;
+    private final ReadContext readContext = new ReadContext();
+    private final UnknownValueSkipper skipper;
     private final Deque<Output> scratches = new ArrayDeque<>();
     private final RegisteredLibrarySerializer.Progress libraryProgress = new RegisteredLibrarySerializer.Progress();
     private int maxScratchBytes;
     private @Nullable KryoCodec codec;
 
-    UittoKryo(SchemaRegistry shapes, KryoLimits limits, ClassLoader classLoader) {
-        this(new FixedClassResolver(shapes.table()), shapes, limits, classLoader);
+    UittoKryo(SchemaRegistry schemas, KryoLimits limits, ClassLoader classLoader) {
+        this(new FixedClassResolver(schemas.table()), schemas, limits, classLoader);
     }
 
-    private UittoKryo(FixedClassResolver resolver, SchemaRegistry shapes, KryoLimits limits, ClassLoader classLoader) {
+    private UittoKryo(FixedClassResolver resolver, SchemaRegistry schemas, KryoLimits limits, ClassLoader classLoader) {
         super(resolver, null);
         this.resolver = resolver;
         this.limits = limits;
         this.maxScratchBytes = limits.maxMessageBytes();
-        this.shapes = shapes;
-        this.notes = new SchemaCollector(shapes);
-        this.leftOut = new UnknownValueSkipper(limits, reading);
+        this.schemas = schemas;
+        this.collector = new SchemaCollector(schemas);
+        this.skipper = new UnknownValueSkipper(limits, readContext);
         setClassLoader(classLoader);
         setRegistrationRequired(true);
         setMaxDepth(limits.maxDepth());
@@ -55,41 +58,39 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
         resolver.open();
     }
 
-    SchemaRegistry shapes() {
-        return shapes;
+    SchemaRegistry schemas() {
+        return schemas;
     }
 
-    /** The codec that has made it; null if it was made for a moment. */
+    /** The codec that owns this instance; null for a temporary one. */
     @Nullable
     KryoCodec codec() {
         return codec;
     }
 
-    UittoKryo of(KryoCodec owner) {
+    UittoKryo ownedBy(KryoCodec owner) {
         codec = owner;
         return this;
     }
 
     /**
-     * Has the next values count as if each stood alone, however deep in an object they are: so they may be nested as deep within it as
-     * by themselves. Until {@link #endAlone}.
+     * Restarts the depth limit until {@link #endStandalone}, so that an embedded value may be nested as deeply as a
+     * standalone one.
      */
-    void beginAlone() {
+    void beginStandalone() {
         setMaxDepth(limits.maxDepth() + getDepth());
     }
 
-    void endAlone() {
+    void endStandalone() {
         setMaxDepth(limits.maxDepth());
     }
 
-    /** The shapes that the object being written has used. */
-    SchemaCollector notes() {
-        return notes;
+    SchemaCollector collector() {
+        return collector;
     }
 
-    /** How the object that is being read was written. */
-    ReadContext reading() {
-        return reading;
+    ReadContext readContext() {
+        return readContext;
     }
 
     RegisteredLibrarySerializer.Progress libraryProgress() {
@@ -102,31 +103,34 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
         libraryProgress.isIdPending = false;
     }
 
-    UnknownValueSkipper leftOut() {
-        return leftOut;
+    UnknownValueSkipper skipper() {
+        return skipper;
     }
 
-    /** An empty output that nobody else uses until it is {@link #giveBack given back}, or dropped after a failure. */
+    /**
+     * Returns an empty output for exclusive use until it is {@linkplain #releaseScratch released}, or dropped after a
+     * failure.
+     */
     @Override
     public Output takeScratch() {
         Output scratch = scratches.poll();
         byte[] buffer =
                 scratch == null ? new byte[Math.min(SCRATCH_BYTES, limits.maxMessageBytes())] : scratch.getBuffer();
-        int most = Math.max(buffer.length, maxScratchBytes);
+        int maxBytes = Math.max(buffer.length, maxScratchBytes);
         if (scratch == null) {
-            return new Output(buffer, most);
+            return new Output(buffer, maxBytes);
         }
-        scratch.setBuffer(buffer, most);
+        scratch.setBuffer(buffer, maxBytes);
         return scratch;
     }
 
-    /** What is written aside is part of an object that may have so many bytes. */
+    /** Limits the scratch outputs to the maximum size of the enclosing object. */
     void limitScratches(int maxBytes) {
         maxScratchBytes = maxBytes;
     }
 
     @Override
-    public void giveBack(Output scratch) {
+    public void releaseScratch(Output scratch) {
         if (scratch.getBuffer().length <= MAX_SCRATCH_BYTES) {
             scratch.reset();
             scratches.push(scratch);
@@ -143,8 +147,8 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
     }
 
     /**
-     * Only String counts as final. Every other field is written with its class, so that the layout of a class does not
-     * change when the class of one of its fields becomes final or ceases to be.
+     * Treats only String as final. Every other field is written with its class, so that the format does not change when
+     * a field's class becomes final or non-final.
      */
     @Override
     public boolean isFinal(Class type) {
@@ -161,22 +165,22 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
             return new RecordSerializer(type, this);
         }
         if (type.isEnum()) {
-            return noted(type, ClassSchema.Form.CONSTANT, new EnumByNameSerializer(type, shapes.idOf(type)));
+            return withSchema(type, ClassSchema.Form.CONSTANT, new EnumByNameSerializer(type, schemas.idOf(type)));
         }
         if (type.isArray()) {
-            return noted(type, ClassSchema.Form.ROW, new ArraySerializer(type, limits.counts()));
+            return withSchema(type, ClassSchema.Form.ROW, new ArraySerializer(type, limits.counts()));
         }
         if (Collection.class.isAssignableFrom(type)) {
-            return noted(type, ClassSchema.Form.ROW, CollectionSerializer.ofClass(type, limits.counts()));
+            return withSchema(type, ClassSchema.Form.ROW, CollectionSerializer.ofClass(type, limits.counts()));
         }
         if (Map.class.isAssignableFrom(type)) {
-            return noted(type, ClassSchema.Form.PAIRS, MapSerializer.ofClass(type, limits.counts()));
+            return withSchema(type, ClassSchema.Form.PAIRS, MapSerializer.ofClass(type, limits.counts()));
         }
         return super.getDefaultSerializer(type);
     }
 
-    private Serializer noted(Class type, ClassSchema.Form form, Serializer layout) {
-        return new SchemaRecordingSerializer(type, form, layout, this);
+    private Serializer withSchema(Class type, ClassSchema.Form form, Serializer serializer) {
+        return new SchemaRecordingSerializer(type, form, serializer, this);
     }
 
     @Override
@@ -184,11 +188,11 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
         try {
             return new NamedFieldSerializer(type, this);
         } catch (InaccessibleObjectException e) {
-            Serializer layout = JdkSerializers.of(type);
-            if (layout == null) {
+            Serializer serializer = JdkSerializers.of(type);
+            if (serializer == null) {
                 throw e;
             }
-            return layout;
+            return serializer;
         }
     }
 

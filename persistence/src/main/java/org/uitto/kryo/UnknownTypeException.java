@@ -2,7 +2,10 @@ package org.uitto.kryo;
 
 import com.esotericsoftware.kryo.KryoException;
 
-/** Thrown inside Kryo on meeting a class or a constant that this node doesn't know, and a newer version of the application may. */
+/**
+ * Thrown inside Kryo for a class or enum constant that this node does not know, but a newer version of the application
+ * may.
+ */
 final class UnknownTypeException extends KryoException {
     private static final long serialVersionUID = 1L;
 

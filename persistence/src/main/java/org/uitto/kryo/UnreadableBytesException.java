@@ -3,7 +3,10 @@ package org.uitto.kryo;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Bytes that are no message this node knows: damaged, hostile, or written by a newer version or with other registrations. */
+/**
+ * Thrown when bytes cannot be deserialized: they are corrupt or malicious, or were written by a newer version or with
+ * other registrations.
+ */
 public final class UnreadableBytesException extends KryoSerializationException {
     private static final long serialVersionUID = 1L;
 
@@ -18,7 +21,10 @@ public final class UnreadableBytesException extends KryoSerializationException {
         this.unknown = unknown;
     }
 
-    /** The class or the constant that this node doesn't know, if that is why: a newer version of the application may. */
+    /**
+     * Returns the unknown class or enum constant that caused the failure, if any. A newer version of the application
+     * may know it.
+     */
     public Optional<Omission> unknown() {
         return Optional.ofNullable(unknown);
     }

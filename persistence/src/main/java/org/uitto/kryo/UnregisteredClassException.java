@@ -2,7 +2,10 @@ package org.uitto.kryo;
 
 import org.jspecify.annotations.Nullable;
 
-/** Something to be written has a class without an id. The message names the line of HOCON that gives it one. */
+/**
+ * Thrown when an object to be serialized has a class without an id. The message contains the HOCON line that registers
+ * it.
+ */
 public final class UnregisteredClassException extends KryoSerializationException {
     private static final long serialVersionUID = 1L;
 

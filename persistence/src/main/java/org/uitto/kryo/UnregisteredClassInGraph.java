@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Thrown inside Kryo on meeting a class without an id; gathers the way to it while it passes the enclosing objects. */
+/**
+ * Thrown inside Kryo for an unregistered class. Collects the path to the value as it propagates through the enclosing
+ * objects.
+ */
 final class UnregisteredClassInGraph extends KryoException {
     private static final long serialVersionUID = 1L;
 
@@ -21,7 +24,10 @@ final class UnregisteredClassInGraph extends KryoException {
         return type;
     }
 
-    /** From the message to the value, such as {@code lines of Order -> note of Line}; empty for the message itself. */
+    /**
+     * Returns the path from the message to the value, such as {@code lines of Order -> note of Line}; empty for the
+     * message itself.
+     */
     String path() {
         List<String> outermostFirst = new ArrayList<>(innermostFirst);
         Collections.reverse(outermostFirst);

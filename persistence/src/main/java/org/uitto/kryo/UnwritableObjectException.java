@@ -2,7 +2,10 @@ package org.uitto.kryo;
 
 import org.jspecify.annotations.Nullable;
 
-/** A registered object that could not be written: too large, nested too deep, holding itself, or failing when asked. */
+/**
+ * Thrown when a registered object cannot be serialized: it is too large, too deeply nested or cyclic, or one of its
+ * methods throws.
+ */
 public final class UnwritableObjectException extends KryoSerializationException {
     private static final long serialVersionUID = 1L;
 

@@ -4,39 +4,39 @@ import com.esotericsoftware.kryo.io.Output;
 import java.util.zip.CRC32C;
 
 /**
- * A whole value with the shapes of its classes behind it: the value, the shapes, the length of the shapes (4 bytes), a CRC32C of all
- * that (4 bytes, big endian like the length). The value stands as it does alone, so bytes without shapes are read likewise: what
- * ends in a right checksum of all before it is no coincidence.
+ * The format of a value with embedded schemas: the value, the schemas, the length of the schemas (4 bytes), and a
+ * CRC32C of all that (4 bytes), both big endian. The value has the same bytes as without schemas, and the two formats
+ * are told apart by whether the data ends in a valid checksum.
  */
 final class ValueWithSchema {
-    private static final int TAIL_BYTES = 2 * Integer.BYTES;
+    private static final int TRAILER_BYTES = 2 * Integer.BYTES;
 
     private ValueWithSchema() {}
 
-    /** Appends {@code shapes} to the value that is all that {@code output} holds. */
-    static void describe(Output output, ClassShapes shapes) {
-        shapes.write(output);
-        writeBigEndian(output, shapes.lengthBytes());
+    /** Appends {@code schemas} to {@code output}, which must contain exactly one value. */
+    static void appendSchemas(Output output, ClassShapes schemas) {
+        schemas.write(output);
+        writeBigEndian(output, schemas.lengthBytes());
         writeBigEndian(output, checksum(output.getBuffer(), 0, output.position()));
     }
 
-    /** How many of the {@code length} bytes are shapes; 0 if there are none. */
-    static int shapesLength(byte[] array, int offset, int length) {
+    /** Returns the length of the schemas within {@code length} bytes; 0 if there are none. */
+    static int schemasLength(byte[] array, int offset, int length) {
         int end = offset + length;
-        if (length <= TAIL_BYTES) {
+        if (length <= TRAILER_BYTES) {
             return 0;
         }
-        int shapesBytes = readBigEndian(array, end - TAIL_BYTES);
-        boolean isPlausible = shapesBytes > 0 && shapesBytes <= length - TAIL_BYTES;
+        int schemaBytes = readBigEndian(array, end - TRAILER_BYTES);
+        boolean isPlausible = schemaBytes > 0 && schemaBytes <= length - TRAILER_BYTES;
         return isPlausible
                         && readBigEndian(array, end - Integer.BYTES) == checksum(array, offset, length - Integer.BYTES)
-                ? shapesBytes
+                ? schemaBytes
                 : 0;
     }
 
-    /** How many of the {@code length} bytes are the value, if so many are shapes. */
-    static int valueLength(int length, int shapesBytes) {
-        return shapesBytes == 0 ? length : length - TAIL_BYTES - shapesBytes;
+    /** Returns the length of the value within {@code length} bytes, given the length of the schemas. */
+    static int valueLength(int length, int schemaBytes) {
+        return schemaBytes == 0 ? length : length - TRAILER_BYTES - schemaBytes;
     }
 
     private static int checksum(byte[] array, int offset, int length) {
@@ -46,7 +46,7 @@ final class ValueWithSchema {
     }
 
     private static void writeBigEndian(Output output, int value) {
-        output.writeInt(Integer.reverseBytes(value)); // Kryo's own order is the other.
+        output.writeInt(Integer.reverseBytes(value)); // Kryo writes little endian.
     }
 
     private static int readBigEndian(byte[] array, int at) {

@@ -205,7 +205,7 @@ final class ChangedClassTest {
                 with(Counts.class, Level.class),
                 new Counts(Map.of(Level.LOW, 3, Level.HIGH, 5)),
                 with(Counts.class, LevelMerged.class),
-                "Two entries of a map have the same key here, HIGH");
+                "Two entries of a map have the same key after deserialization, HIGH");
     }
 
     @Test

@@ -72,7 +72,7 @@ final class FailureTest extends CodecTest {
         assertSays(
                 assertThrows(UnwritableObjectException.class, () -> codec.toBytes(cycle)),
                 "uitto.kryo.limits.max-depth = 256",
-                "Does it hold itself?");
+                "Does it contain a reference cycle?");
     }
 
     @Test
@@ -127,7 +127,7 @@ final class FailureTest extends CodecTest {
 
     @Test
     void refusesBytesBehindTheObject() {
-        assertSays(unreadable(5, "0200"), "go on for 1 bytes");
+        assertSays(unreadable(5, "0200"), "have 1 trailing bytes");
     }
 
     @Test

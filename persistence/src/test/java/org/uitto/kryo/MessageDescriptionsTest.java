@@ -31,6 +31,6 @@ class MessageDescriptionsTest {
     void refusesAnythingElse() {
         ConfigurationException refusal = assertThrows(ConfigurationException.class, () -> of("yess"));
 
-        assertEquals("uitto.kryo.describe-messages is \"yess\". Write agreed, on or off.", refusal.getMessage());
+        assertEquals("uitto.kryo.describe-messages is \"yess\". Set it to agreed, on or off.", refusal.getMessage());
     }
 }

@@ -60,7 +60,7 @@ final class RegistrationTest {
                 refused("\"org.uitto.kryo.Messages$Small\" { A = 1000 }", "not sealed"),
                 refused(
                         "\"org.uitto.kryo.RegistrationTest$NoConstructor\" = 1000",
-                        "no constructor without parameters"),
+                        "no accessible no-argument constructor"),
                 new Contradiction(
                         "uitto.kryo.registrars.mine = \"org.uitto.kryo.Messages$Small\"",
                         List.of("uitto.kryo.registrars.mine", "does not implement org.uitto.kryo.KryoRegistrar")),
@@ -76,7 +76,7 @@ final class RegistrationTest {
                 new Contradiction("uitto.kryo.limits.max-depth = 0", List.of("uitto.kryo.limits.max-depth = 0")),
                 new Contradiction(
                         "uitto.kryo.limits.max-message-bytes = 1 s",
-                        List.of("uitto.kryo.limits.max-message-bytes = 1 s (String: 1) is no number")),
+                        List.of("uitto.kryo.limits.max-message-bytes = 1 s (String: 1) is not a number")),
                 new Contradiction(
                         "uitto.kryo.limits.max-message-bytes = 2 GiB", List.of("max-message-bytes = 2147483648")));
     }

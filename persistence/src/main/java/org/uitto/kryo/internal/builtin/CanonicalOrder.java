@@ -51,7 +51,7 @@ public final class CanonicalOrder {
         Output takeScratch();
 
         /** Returns an output from {@link #takeScratch} for reuse. */
-        void giveBack(Output scratch);
+        void releaseScratch(Output scratch);
 
         /** Returns whether the bytes of a value are independent of the values that were written before it. */
         boolean writesPositionIndependently();
@@ -138,7 +138,7 @@ public final class CanonicalOrder {
             output.writeBytes(bytes, written[i].from, written[i].to - written[i].from);
             suffix.write(written[i].item, i);
         }
-        ((Context) kryo).giveBack(scratch);
+        ((Context) kryo).releaseScratch(scratch);
     }
 
     private static long prefix(byte[] bytes, int from, int to) {

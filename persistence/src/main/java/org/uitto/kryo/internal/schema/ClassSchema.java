@@ -14,7 +14,7 @@ import java.util.List;
  *     {@link Form#FIELDS}
  * @param removed the names of former fields, see {@link Removed}
  */
-public record ClassSchema(int id, Form form, List<ShapePart> parts, List<String> removed) {
+public record ClassSchema(int id, Form form, List<FieldSchema> parts, List<String> removed) {
     private static final Form[] FORMS = Form.values();
     private static final int HAS_REMOVED = 0x10;
 
@@ -46,7 +46,7 @@ public record ClassSchema(int id, Form form, List<ShapePart> parts, List<String>
             parts.forEach(part -> part.write(output));
         }
         if (!removed.isEmpty()) {
-            ShapePart.writeNames(output, removed);
+            FieldSchema.writeNames(output, removed);
         }
     }
 
@@ -58,18 +58,18 @@ public record ClassSchema(int id, Form form, List<ShapePart> parts, List<String>
             throw new KryoException("Class " + id + " has the unknown schema form " + first + ".");
         }
         Form form = FORMS[ordinal];
-        List<ShapePart> parts = form == Form.RECORD || form == Form.FIELDS ? readParts(input) : List.of();
-        return new ClassSchema(id, form, parts, (first & HAS_REMOVED) == 0 ? List.of() : ShapePart.readNames(input));
+        List<FieldSchema> parts = form == Form.RECORD || form == Form.FIELDS ? readParts(input) : List.of();
+        return new ClassSchema(id, form, parts, (first & HAS_REMOVED) == 0 ? List.of() : FieldSchema.readNames(input));
     }
 
-    private static List<ShapePart> readParts(Input input) {
+    private static List<FieldSchema> readParts(Input input) {
         int count = input.readVarInt(true);
         if (count < 0 || count > input.limit() - input.position()) {
             throw new KryoException("Invalid schema: a class cannot have " + count + " components here.");
         }
-        List<ShapePart> parts = new ArrayList<>();
+        List<FieldSchema> parts = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            parts.add(ShapePart.read(input));
+            parts.add(FieldSchema.read(input));
         }
         return List.copyOf(parts);
     }

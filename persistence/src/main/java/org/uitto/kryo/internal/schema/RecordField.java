@@ -35,7 +35,7 @@ public record RecordField(
             OptionalLong.class, OptionalLong.empty(),
             OptionalDouble.class, OptionalDouble.empty());
 
-    /** The encoding of a component. The order of the constants is part of the format of {@link ShapePart}. */
+    /** The encoding of a component. The order of the constants is part of the format of {@link FieldSchema}. */
     public enum Kind {
         BOOLEAN(boolean.class),
         BYTE(byte.class),

@@ -9,13 +9,13 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.LibraryType;
 
-/** Which class has which id. Complete when it is made, and immutable from then on, so any thread may read it. */
+/** Maps classes to their ids and back. Immutable. */
 public final class RegistrationTable {
     private final Map<Class<?>, RegisteredType> byClass;
     private final Map<Integer, RegisteredType> byId = new HashMap<>();
     private final Map<String, RegisteredType> byManifest = new HashMap<>();
 
-    /** @param byClass the registered classes, and further classes that are written as if they were one of them */
+    /** @param byClass the registered classes, and further classes that are serialized as one of them */
     public RegistrationTable(Map<Class<?>, RegisteredType> byClass) {
         this.byClass = new HashMap<>(byClass);
         for (RegisteredType registered : byClass.values()) {
@@ -36,13 +36,13 @@ public final class RegistrationTable {
         return byManifest.get(manifest);
     }
 
-    /** The registration under which objects of this very class are written, or null if there is none. */
+    /** Returns the registration for objects of exactly this class, or null if there is none. */
     public @Nullable RegisteredType of(Class<?> type) {
         RegisteredType registered = byClass.get(type);
-        return registered != null ? registered : byClass.get(family(type));
+        return registered != null ? registered : byClass.get(representative(type));
     }
 
-    /** An id for a further class: one more than the largest. */
+    /** Returns an unused id: one more than the largest. */
     public int freeId() {
         int largest = RegisteredType.FIRST_USER_ID - 1;
         for (RegisteredType registered : byId.values()) {
@@ -51,8 +51,11 @@ public final class RegistrationTable {
         return largest + 1;
     }
 
-    /** The class that stands for all classes that an application cannot name: implementations of actor references, enum constants, library collections. */
-    private static Class<?> family(Class<?> type) {
+    /**
+     * Maps classes that an application cannot name to their registered representative: implementations of actor
+     * references, enum constants with a body, and library collections.
+     */
+    private static Class<?> representative(Class<?> type) {
         if (ActorRef.class.isAssignableFrom(type)) {
             return ActorRef.class;
         }

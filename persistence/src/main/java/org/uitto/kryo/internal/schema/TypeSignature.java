@@ -13,11 +13,11 @@ import java.util.stream.Collectors;
 import org.uitto.kryo.internal.builtin.LibrarySerializer;
 
 /**
- * What a declaration says of the class of its values, in ids: enough to tell a list of ints from one of longs, which no element
- * tells when there are none, and nothing that a renamed class would change.
+ * A declared type, expressed in class ids so that renaming a class does not change it. It distinguishes, for example, a
+ * list of ints from a list of longs even if the list is empty.
  *
- * @param id of the class; {@link #ANY} if it is an interface, abstract or has none
- * @param arguments of a generic type, in order
+ * @param id the id of the class; {@link #ANY} if it is an interface, abstract or unregistered
+ * @param arguments the type arguments, in order
  */
 record TypeSignature(int id, List<TypeSignature> arguments) {
     static final int ANY = 0;
@@ -39,7 +39,7 @@ record TypeSignature(int id, List<TypeSignature> arguments) {
         } else if (type instanceof ParameterizedType generic && depth > 0) {
             int id = of(generic.getRawType(), table, 0).id;
             List<TypeSignature> arguments = new ArrayList<>();
-            if (id != ACTOR_REF) { // Nothing of what an actor takes is in a reference.
+            if (id != ACTOR_REF) { // A reference does not contain the actor's messages.
                 for (Type argument : generic.getActualTypeArguments()) {
                     arguments.add(of(argument, table, depth - 1));
                 }
@@ -49,7 +49,7 @@ record TypeSignature(int id, List<TypeSignature> arguments) {
         return UNKNOWN;
     }
 
-    /** All lists are one here, and so are all sets and all maps: which one it is each value says by itself. */
+    /** All lists share one id here, as do all sets and all maps, because each value carries its own class. */
     private static int idOf(Class<?> type, RegistrationTable table) {
         if (type.getName().startsWith("java.util.")) {
             if (List.class.isAssignableFrom(type)) {
@@ -64,7 +64,7 @@ record TypeSignature(int id, List<TypeSignature> arguments) {
         return registered == null || registered.id() == LibrarySerializer.ID ? ANY : registered.id();
     }
 
-    /** Whether a declaration like this may hold what one like {@code written} did. Only what is certain counts against it. */
+    /** Returns whether this type may hold the values of {@code written}. Only certain mismatches are rejected. */
     boolean accepts(TypeSignature written, RegistrationTable table) {
         if (id != ANY && written.id != ANY && id != written.id) {
             RegisteredType own = table.byId(id);
@@ -83,7 +83,7 @@ record TypeSignature(int id, List<TypeSignature> arguments) {
         return true;
     }
 
-    /** As in a declaration, as far as it is known here; for errors. */
+    /** Returns the type in Java syntax, as far as its classes are known; for errors. */
     String describe(RegistrationTable table) {
         RegisteredType registered = table.byId(id);
         String name = switch (id) {
@@ -116,7 +116,7 @@ record TypeSignature(int id, List<TypeSignature> arguments) {
         int id = input.readVarInt(true);
         int count = input.readVarInt(true);
         if (id < 0 || count < 0 || count > input.limit() - input.position() || (count > 0 && depth == 0)) {
-            throw new KryoException("A type of " + count + " arguments can't be true.");
+            throw new KryoException("Invalid schema: a type cannot have " + count + " arguments here.");
         }
         List<TypeSignature> arguments = new ArrayList<>();
         for (int i = 0; i < count; i++) {

@@ -106,7 +106,7 @@ class PiecewiseInputTest {
 
         KryoException refusal = assertThrows(KryoException.class, input::limit);
 
-        assertTrue(String.valueOf(refusal.getMessage()).contains("by KryoLimits"), refusal::getMessage);
+        assertTrue(String.valueOf(refusal.getMessage()).contains("with KryoLimits"), refusal::getMessage);
         assertEquals(3L << 30, KryoLimits.bytesLeft(input));
     }
 

@@ -9,31 +9,31 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A component of a record or a field of a class, as whoever reads it must know it.
+ * The schema of a record component or a field.
  *
- * @param formerNames those that it had before, see {@code Formerly}
- * @param type of the values, for a part of kind {@code OBJECT}
+ * @param formerNames its former names, see {@link Formerly}
+ * @param type the declared type, if the kind is {@code OBJECT}
  */
-public record ShapePart(String name, List<String> formerNames, RecordField.Kind kind, TypeSignature type) {
+public record FieldSchema(String name, List<String> formerNames, RecordField.Kind kind, TypeSignature type) {
     private static final RecordField.Kind[] KINDS = RecordField.Kind.values();
     private static final int HAS_FORMER_NAMES = 0x10;
 
-    public static ShapePart of(
+    public static FieldSchema of(
             String name, List<String> formerNames, Class<?> type, Type generic, RegistrationTable table) {
         RecordField.Kind kind = RecordField.Kind.of(type);
-        return new ShapePart(
+        return new FieldSchema(
                 name,
                 formerNames,
                 kind,
                 TypeSignature.of(kind == RecordField.Kind.OBJECT ? generic : Object.class, table));
     }
 
-    public boolean isOfSameKind(ShapePart written, RegistrationTable table) {
+    public boolean isCompatibleWith(FieldSchema written, RegistrationTable table) {
         return kind == written.kind && type.accepts(written.type, table);
     }
 
-    /** Whether both are the same part, by the name that either has or once had. */
-    public boolean isSamePart(ShapePart other) {
+    /** Returns whether both are the same field, by a current or former name of either. */
+    public boolean isSameField(FieldSchema other) {
         return name.equals(other.name) || formerNames.contains(other.name) || other.formerNames.contains(name);
     }
 
@@ -49,16 +49,16 @@ public record ShapePart(String name, List<String> formerNames, RecordField.Kind 
         }
     }
 
-    static ShapePart read(Input input) {
+    static FieldSchema read(Input input) {
         int first = input.readByte();
         int kind = first & (HAS_FORMER_NAMES - 1);
         if ((first & ~(2 * HAS_FORMER_NAMES - 1)) != 0 || kind >= KINDS.length) {
-            throw new KryoException("A component of kind " + first + " is not known.");
+            throw new KryoException("Invalid schema: unknown component kind " + first + ".");
         }
         String name = text(input);
         TypeSignature type = KINDS[kind] == RecordField.Kind.OBJECT ? TypeSignature.read(input) : TypeSignature.UNKNOWN;
         List<String> formerNames = (first & HAS_FORMER_NAMES) == 0 ? List.of() : readNames(input);
-        return new ShapePart(name, formerNames, KINDS[kind], type);
+        return new FieldSchema(name, formerNames, KINDS[kind], type);
     }
 
     static void writeNames(Output output, List<String> names) {
@@ -69,7 +69,7 @@ public record ShapePart(String name, List<String> formerNames, RecordField.Kind 
     static List<String> readNames(Input input) {
         int count = input.readVarInt(true);
         if (count < 0 || count > input.limit() - input.position()) {
-            throw new KryoException("A list of " + count + " names can't be true.");
+            throw new KryoException("Invalid schema: a list cannot have " + count + " names here.");
         }
         List<String> names = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -86,7 +86,7 @@ public record ShapePart(String name, List<String> formerNames, RecordField.Kind 
         return text;
     }
 
-    /** Its type as in a declaration, for errors. */
+    /** Returns the type in Java syntax, for errors. */
     public String describe(RegistrationTable table) {
         return switch (kind) {
             case STRING -> "String";

@@ -34,7 +34,7 @@ import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.TransferOutcome;
-import org.uitto.replicated.internal.protocol.Overloads;
+import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ReplicaInput.TakeSnapshot;
 import org.uitto.replicated.internal.tracing.CommandTracer;
 import org.uitto.replicated.internal.tracing.CommandTracing;
@@ -167,7 +167,7 @@ public final class Operations {
      * started. Counts rejections by both its leaders and its proxies.
      */
     public Map<String, Long> overloads() {
-        return Overloads.in(system);
+        return OverloadCounters.in(system);
     }
 
     /**

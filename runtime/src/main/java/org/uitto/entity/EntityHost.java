@@ -92,7 +92,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     }
 
     @Override
-    public void goBy(LongSupplier replicaClock) {
+    public void useClock(LongSupplier replicaClock) {
         clock = replicaClock;
     }
 
@@ -107,7 +107,7 @@ final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command
     }
 
     @Override
-    public void expect(Object state, List<?> upcoming) {
+    public void prefetch(Object state, List<?> upcoming) {
         List<String> ids = new ArrayList<>(upcoming.size());
         for (Object each : upcoming) {
             if (each instanceof ShardingEnvelope<?> envelope) {

@@ -81,7 +81,7 @@ final class EntityInstance<Command> {
 
     private void sendSignal(Object state, ReplicaSignal signal) {
         try {
-            behavior.tell(state, signal);
+            behavior.signal(state, signal);
         } catch (Throwable e) {
             LOG.error("The handler of signal {} failed for entity {}", signal, id, UserFailures.contain(e));
         }

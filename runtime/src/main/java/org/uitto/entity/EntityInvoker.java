@@ -59,7 +59,7 @@ final class EntityInvoker<Command> {
     }
 
     /** The handling of one command by one entity. */
-    final class Invocation implements HostedBehavior.Whole<Object, Object, EntityEvent> {
+    final class Invocation implements HostedBehavior.Host<Object, Object, EntityEvent> {
         private final String id;
         private final ActiveEntity<Command> entity;
         private final EntityInstance<Command> instance;
@@ -100,7 +100,7 @@ final class EntityInvoker<Command> {
         }
 
         @Override
-        public boolean isOver(Object after) {
+        public boolean isFinal(Object after) {
             boolean isDeleted = instance.isDeleted(after);
             if (isDeleted) { // An entity that is created again starts without timers.
                 timesBefore = HostedTimers.NONE;
@@ -110,7 +110,7 @@ final class EntityInvoker<Command> {
         }
 
         @Override
-        public EntityEvent inWhole(Object event, Object before, Object after) {
+        public EntityEvent wrap(Object event, Object before, Object after) {
             if (awaitsGroupCount) {
                 throw new IllegalStateException("The entities of " + key.name() + " are about to be spread over "
                         + groupCount.configured() + " groups. Retry the command through ClusterSharding.entityRefFor.");
@@ -123,7 +123,7 @@ final class EntityInvoker<Command> {
         }
 
         @Override
-        public Optional<EntityEvent> inAddition(@Nullable Object after) {
+        public Optional<EntityEvent> additionalEvent(@Nullable Object after) {
             HostedTimers<Command, Object> timers = instance.timers();
             boolean isUnchanged = !isChanged && times == timesBefore;
             if (timers == null || isUnchanged || after == null || instance.isDeleted(after)) {

@@ -113,8 +113,8 @@ final class EntityTimers<Command> {
             if (due.isEmpty()) { // As above.
                 return set(id, timers.after(state, record.times(), state, now));
             }
-            times = postponed(record, timer, due.get().againAtMillis());
-            inFlight.put(timer, due.get().againAtMillis() - now);
+            times = postponed(record, timer, due.get().nextAtMillis());
+            inFlight.put(timer, due.get().nextAtMillis() - now);
             invocation.reschedule(times);
             return invocation.handle(due.get().command());
         } catch (Throwable e) {

@@ -76,7 +76,7 @@ final class ImportHandler {
     static <Command> ImportAnswer apply(
             Import<Command> command,
             ActiveEntity<Command> entity,
-            HostedBehavior.Whole<Object, Object, EntityEvent> whole,
+            HostedBehavior.Host<Object, Object, EntityEvent> whole,
             List<EntityEvent> events,
             boolean allowsSnapshots) {
         List<EntityEvent> all = new ArrayList<>();
@@ -88,9 +88,9 @@ final class ImportHandler {
                     if (event instanceof ImportedState snapshot) {
                         check(instance, snapshot.state(), allowsSnapshots);
                     }
-                    Object before = whole.isOver(state) ? instance.behavior().emptyState() : state;
+                    Object before = whole.isFinal(state) ? instance.behavior().emptyState() : state;
                     state = applyEvent(instance, before, old.number(), event);
-                    all.add(whole.inWhole(event, before, state));
+                    all.add(whole.wrap(event, before, state));
                 }
             }
         } catch (RefusedException e) {
@@ -98,7 +98,7 @@ final class ImportHandler {
         }
         boolean exists = entity.record() != null || !all.isEmpty();
         if (exists && (command.isLast() || entity.record() instanceof TimedEntityRecord)) {
-            whole.inAddition(state).ifPresent(all::add);
+            whole.additionalEvent(state).ifPresent(all::add);
         }
         if (!command.events().isEmpty()) {
             all.add(new Imported(command.entityId(), command.source(), command.upTo()));

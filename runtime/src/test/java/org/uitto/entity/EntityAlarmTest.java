@@ -92,7 +92,7 @@ class EntityAlarmTest {
         long now = NOON + lateMillis;
         return timers.due(held, timers.after(held, HostedTimers.NONE, held, 1), 0, now, now - leadsMillis)
                         .orElseThrow()
-                        .againAtMillis()
+                        .nextAtMillis()
                 - now;
     }
 

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.internal.proxy.KnownContacts;
+import org.uitto.replicated.internal.proxy.KnownAddresses;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 
@@ -28,10 +28,10 @@ public final class LeaderSearch {
     record Leader(String contact, GroupStatus status) {}
 
     private final AdminClient adminClient;
-    private final Function<GroupId, KnownContacts> contacts;
+    private final Function<GroupId, KnownAddresses> contacts;
 
     /** @param contacts the candidate addresses of a group's replicas; updated with the addresses that are discovered */
-    public LeaderSearch(AdminClient adminClient, Function<GroupId, KnownContacts> contacts) {
+    public LeaderSearch(AdminClient adminClient, Function<GroupId, KnownAddresses> contacts) {
         this.adminClient = adminClient;
         this.contacts = contacts;
     }
@@ -47,7 +47,7 @@ public final class LeaderSearch {
     }
 
     private CompletionStage<Optional<Leader>> find(
-            GroupId group, KnownContacts known, Collection<String> next, Set<String> asked, Duration timeout) {
+            GroupId group, KnownAddresses known, Collection<String> next, Set<String> asked, Duration timeout) {
         asked.addAll(next);
         return ask(group, next, timeout).thenCompose(replies -> {
             Optional<Leader> leader = replies.stream()

@@ -31,7 +31,7 @@ import org.uitto.recovery.RecoveryMessage.Order;
 import org.uitto.recovery.RecoveryMessage.Outcome;
 import org.uitto.recovery.internal.RecoveryAgent;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.internal.proxy.KnownContacts;
+import org.uitto.replicated.internal.proxy.KnownAddresses;
 import org.uitto.replicated.internal.session.EntryTimes;
 import org.uitto.role.GroupStatus;
 
@@ -41,7 +41,7 @@ public final class BackupAdapter implements BackupCluster, Recovery.Access {
     private final UittoSettings settings;
     private final Hosting hosting;
     private final AdminClient adminClient;
-    private final Function<GroupId, KnownContacts> contacts;
+    private final Function<GroupId, KnownAddresses> contacts;
 
     /** The member addresses of each group, from the latest status replies. */
     private final Map<GroupId, MemberAddresses> members = new ConcurrentHashMap<>();
@@ -55,7 +55,7 @@ public final class BackupAdapter implements BackupCluster, Recovery.Access {
             UittoSettings settings,
             Hosting hosting,
             AdminClient adminClient,
-            Function<GroupId, KnownContacts> contacts) {
+            Function<GroupId, KnownAddresses> contacts) {
         this.system = system;
         this.settings = settings;
         this.hosting = hosting;

@@ -64,7 +64,7 @@ import org.uitto.replicated.internal.events.EventRetention;
 import org.uitto.replicated.internal.events.LocalFirstEventPages;
 import org.uitto.replicated.internal.events.LocalFirstEventPages.PagesSetup;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.proxy.KnownContacts;
+import org.uitto.replicated.internal.proxy.KnownAddresses;
 import org.uitto.replicated.internal.replica.Replica;
 import org.uitto.replicated.internal.replica.ReplicaSetup;
 import org.uitto.role.internal.AgreedVersion;
@@ -99,7 +99,7 @@ public final class Hosting {
     private final ActorSystem<?> system;
     private final UittoSettings settings;
     private final CriticalActorWatcher criticalActors;
-    private final Function<GroupId, KnownContacts> contactsOf;
+    private final Function<GroupId, KnownAddresses> contactsOf;
     private final Listener listener;
     private final Map<GroupId, NodeId> preferredNodes = new ConcurrentHashMap<>();
     private final Map<GroupId, Integer> leaderRotation = new ConcurrentHashMap<>();
@@ -126,7 +126,7 @@ public final class Hosting {
             ActorSystem<?> system,
             UittoSettings settings,
             CriticalActorWatcher criticalActors,
-            Function<GroupId, KnownContacts> contactsOf,
+            Function<GroupId, KnownAddresses> contactsOf,
             Listener listener) {
         this.system = system;
         this.settings = settings;

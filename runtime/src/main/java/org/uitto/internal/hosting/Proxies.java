@@ -18,7 +18,7 @@ import org.uitto.log.GroupId;
 import org.uitto.reach.Lookout;
 import org.uitto.reach.Misaddressed;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
-import org.uitto.replicated.internal.proxy.KnownContacts;
+import org.uitto.replicated.internal.proxy.KnownAddresses;
 import org.uitto.replicated.internal.proxy.Proxy;
 import org.uitto.replicated.internal.proxy.Proxy.ProxySetup;
 import org.uitto.replicated.internal.proxy.ProxyMailbox;
@@ -31,7 +31,7 @@ public final class Proxies {
     private final CriticalActorWatcher criticalActors;
     private final Lookout reachability;
     private final Map<GroupId, ActorRef<Object>> proxies = new ConcurrentHashMap<>();
-    private final Map<GroupId, KnownContacts> contacts = new ConcurrentHashMap<>();
+    private final Map<GroupId, KnownAddresses> contacts = new ConcurrentHashMap<>();
     private final AtomicLong terminatedProxies = new AtomicLong();
 
     public Proxies(
@@ -81,8 +81,8 @@ public final class Proxies {
     }
 
     /** Returns the known candidate addresses of the replicas of {@code group}. */
-    public KnownContacts contactsOf(GroupId group) {
-        return contacts.computeIfAbsent(group, added -> new KnownContacts(settings.contacts()));
+    public KnownAddresses contactsOf(GroupId group) {
+        return contacts.computeIfAbsent(group, added -> new KnownAddresses(settings.contacts()));
     }
 
     private ActorRef<Object> newProxy(GroupId group) {

@@ -17,7 +17,7 @@ import org.uitto.node.Contact;
 import org.uitto.node.ReplicaAddress;
 import org.uitto.reach.Lookout;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.proxy.KnownContacts;
+import org.uitto.replicated.internal.proxy.KnownAddresses;
 import org.uitto.replicated.internal.proxy.ReplicaLocator;
 
 /**
@@ -32,7 +32,7 @@ final class RemoteReplicas implements ReplicaLocator {
     private final ActorRefResolver resolver;
     private final UittoSettings settings;
     private final GroupId group;
-    private final KnownContacts contacts;
+    private final KnownAddresses contacts;
     private final Map<String, ActorRef<ReplicaInput>> remote = new ConcurrentHashMap<>();
     private final Optional<Lookout> reachability;
     /**
@@ -51,7 +51,7 @@ final class RemoteReplicas implements ReplicaLocator {
             ActorSystem<?> system,
             UittoSettings settings,
             GroupId group,
-            KnownContacts contacts,
+            KnownAddresses contacts,
             Optional<Lookout> reachability) {
         this.reachability = reachability;
         this.system = system;

@@ -83,7 +83,7 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
     private final ReplicatedBehavior<Command, Event, State> behavior;
     private final StateGuard guard;
     private final Declarations declared;
-    private final boolean sendsAtOnce;
+    private final boolean sendsImmediately;
     private final EventHandler<State, Event> ownEventHandler;
     private Predicate<State> isLast = state -> false;
     private @Nullable State empty;
@@ -91,11 +91,11 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
     /** An immutable state with long persistent collections, which saves scanning them in its successors. */
     private @Nullable State scanned;
 
-    GuardedBehavior(ReplicatedBehavior<Command, Event, State> behavior, StateGuard guard, boolean sendsAtOnce) {
+    GuardedBehavior(ReplicatedBehavior<Command, Event, State> behavior, StateGuard guard, boolean sendsImmediately) {
         this.behavior = behavior;
         this.guard = guard;
         this.declared = DECLARATIONS.get(behavior.getClass());
-        this.sendsAtOnce = sendsAtOnce;
+        this.sendsImmediately = sendsImmediately;
         this.ownEventHandler = Inside.eventHandler(behavior);
     }
 
@@ -105,7 +105,10 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
         return behavior instanceof HostingBehavior ? behavior : new GuardedBehavior<>(behavior, guard, false);
     }
 
-    /** Does the same for a caller that runs no steps: messages that a command handler tells are also sent. */
+    /**
+     * Like {@link #of}, for a caller that runs no side effects: messages that a command handler sends with {@code tell}
+     * are sent immediately.
+     */
     public static <Command, Event, State> ReplicatedBehavior<Command, Event, State> withoutSteps(
             ReplicatedBehavior<Command, Event, State> behavior, StateGuard guard) {
         return behavior instanceof HostingBehavior ? behavior : new GuardedBehavior<>(behavior, guard, true);
@@ -150,17 +153,17 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
     private Effect<Event, State> handle(CommandHandler<Command, Event, State> handler, State state, Command command) {
         if (isConstant(state)) {
             Optional<Effect<Event, State>> effect = ChangeDetector.unlessChanged(
-                    state, declared.state, () -> HeldReplies.handle(handler, state, command, sendsAtOnce));
+                    state, declared.state, () -> HeldReplies.handle(handler, state, command, sendsImmediately));
             if (effect.isPresent()) {
                 return withGuardedSteps(effect.get(), () -> {});
             }
         }
         State given = forCall(state, command);
         if (given == state) {
-            return withGuardedSteps(HeldReplies.handle(handler, state, command, sendsAtOnce), () -> {});
+            return withGuardedSteps(HeldReplies.handle(handler, state, command, sendsImmediately), () -> {});
         }
         ChangeDetector detector = new ChangeDetector(given, declared.state);
-        Effect<Event, State> effect = HeldReplies.handle(handler, given, command, sendsAtOnce);
+        Effect<Event, State> effect = HeldReplies.handle(handler, given, command, sendsImmediately);
         Optional<Change> change = detector.firstChange();
         if (change.isPresent()) {
             guard.changed(true, command, state, given, change.get());
@@ -228,7 +231,7 @@ public final class GuardedBehavior<Command, Event, State> extends ReplicatedBeha
     }
 
     private Step<State> guarded(Step<State> step, Runnable first) {
-        boolean needsNoCopy = declared.state.isImmutable() || HeldReplies.isTold(step);
+        boolean needsNoCopy = declared.state.isImmutable() || HeldReplies.isHeldMessage(step);
         if (step instanceof Step.Reply<State> reply) {
             return new Step.Reply<>(
                     HeldReplies.unwrap(reply.replyTo()),

@@ -40,7 +40,7 @@ final class HeldReplies {
     /** The nesting of classes up to which a command is searched for references. */
     private static final int MAX_DEPTH = 4;
 
-    /** The messages told by the handler that runs on each thread. */
+    /** The messages sent by the handler that runs on each thread. */
     private static final ThreadLocal<Outbox> OUTBOX = ThreadLocal.withInitial(Outbox::new);
 
     private static final ClassValue<RefFields> REF_FIELDS = new ClassValue<>() {
@@ -50,25 +50,25 @@ final class HeldReplies {
         }
     };
 
-    private record Told(ActorRef<Object> target, Object message) {}
+    private record HeldMessage(ActorRef<Object> target, Object message) {}
 
-    /** The function of the step that sends a message which a handler has told. */
-    private record Delivery<State>(Told told) implements Function<State, Object>, Consumer<State> {
+    /** The function of the step that delivers a message which a handler has sent. */
+    private record Delivery<State>(HeldMessage held) implements Function<State, Object>, Consumer<State> {
         @Override
         public Object apply(State state) {
-            return told.message;
+            return held.message;
         }
 
         @Override
         public void accept(State state) {
-            told.target.tell(told.message);
+            held.target.tell(held.message);
         }
     }
 
     private static final class Outbox {
-        final List<Told> told = new ArrayList<>();
+        final List<HeldMessage> held = new ArrayList<>();
         boolean isOpen;
-        boolean sendsAtOnce;
+        boolean sendsImmediately;
         int heldCount;
     }
 
@@ -83,7 +83,7 @@ final class HeldReplies {
         }
     }
 
-    /** Equal to the original reference, and serialized like it. Outside of a handler it sends at once. */
+    /** Equal to the original reference, and serialized like it. Outside of a handler it sends immediately. */
     private static final class HeldRef extends ActorRefAdapter<Object> {
         private static final long serialVersionUID = 1;
 
@@ -98,9 +98,9 @@ final class HeldReplies {
         public void tell(Object message) {
             Outbox outbox = OUTBOX.get();
             if (outbox.isOpen) {
-                outbox.told.add(new Told(original, Objects.requireNonNull(message, "the message is null")));
+                outbox.held.add(new HeldMessage(original, Objects.requireNonNull(message, "the message is null")));
             }
-            if (!outbox.isOpen || outbox.sendsAtOnce) {
+            if (!outbox.isOpen || outbox.sendsImmediately) {
                 original.tell(message);
             }
         }
@@ -109,24 +109,25 @@ final class HeldReplies {
     private HeldReplies() {}
 
     /**
-     * Calls {@code handler}, and returns its effect with steps for the messages that it told. If it throws, they are dropped.
+     * Calls {@code handler}, and returns its effect with steps for the messages that it sent. If it throws, they are
+     * dropped.
      *
-     * @param sendsAtOnce whether these messages are also sent at once, for a caller that runs no steps
+     * @param sendsImmediately whether these messages are also sent immediately, for a caller that runs no steps
      */
     @SuppressWarnings("unchecked")
     static <Command, Event, State> Effect<Event, State> handle(
-            CommandHandler<Command, Event, State> handler, State state, Command command, boolean sendsAtOnce) {
+            CommandHandler<Command, Event, State> handler, State state, Command command, boolean sendsImmediately) {
         Outbox outbox = OUTBOX.get();
         if (outbox.isOpen) { // A handler calls another behavior, and the outer call holds the messages of both.
             return handler.apply(state, command);
         }
         outbox.isOpen = true;
-        outbox.sendsAtOnce = sendsAtOnce;
+        outbox.sendsImmediately = sendsImmediately;
         outbox.heldCount = 0;
         try {
             Effect<Event, State> effect = handler.apply(state, (Command) withHeldRefs(command, outbox, 0));
-            if (!outbox.told.isEmpty()) {
-                return Inside.effect(Inside.events(effect), stepsFor(outbox.told, Inside.steps(effect)));
+            if (!outbox.held.isEmpty()) {
+                return Inside.effect(Inside.events(effect), stepsFor(outbox.held, Inside.steps(effect)));
             }
             if (Inside.steps(effect).isEmpty()
                     && (outbox.heldCount == 0 || Inside.events(effect).isEmpty())) {
@@ -135,7 +136,7 @@ final class HeldReplies {
             return effect;
         } finally {
             outbox.isOpen = false;
-            outbox.told.clear();
+            outbox.held.clear();
         }
     }
 
@@ -144,23 +145,26 @@ final class HeldReplies {
         return ref instanceof HeldRef held ? held.original : ref;
     }
 
-    /** Returns whether the step sends a message that the handler has told, and so calls no application code. */
-    static boolean isTold(Step<?> step) {
+    /** Returns whether the step delivers a held message, and so calls no application code. */
+    static boolean isHeldMessage(Step<?> step) {
         return (step instanceof Step.Reply<?> reply && reply.message() instanceof Delivery)
                 || (step instanceof Step.Run<?> run && run.callback() instanceof Delivery);
     }
 
-    /** The only message for a target is its reply. Several are all sent directly, because a reply by way of the proxy could be overtaken. */
-    private static <State> List<Step<State>> stepsFor(List<Told> told, List<Step<State>> own) {
+    /**
+     * A single message to a target is treated as its reply. Several are all sent directly, because a reply through the
+     * proxy could be overtaken.
+     */
+    private static <State> List<Step<State>> stepsFor(List<HeldMessage> held, List<Step<State>> own) {
         IdentityHashMap<ActorRef<Object>, Integer> counts = new IdentityHashMap<>();
-        told.forEach(each -> counts.merge(each.target, 1, Integer::sum));
+        held.forEach(each -> counts.merge(each.target, 1, Integer::sum));
         for (Step<State> step : own) {
             if (step instanceof Step.Reply<State> reply) {
                 counts.merge(unwrap(reply.replyTo()), 1, Integer::sum);
             }
         }
         List<Step<State>> steps = new ArrayList<>();
-        for (Told each : told) {
+        for (HeldMessage each : held) {
             steps.add(
                     counts.getOrDefault(each.target, 0) == 1
                             ? new Step.Reply<State>(each.target, new Delivery<>(each))

@@ -16,27 +16,29 @@ import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.internal.effect.Step;
 
 /**
- * A replicated behavior that another one runs as a part of itself: what the part wants is said as an effect of the whole. Not
- * thread-safe.
+ * A behavior that runs inside a hosting behavior, such as an entity. Translates its effects into effects of the host.
+ * Not thread-safe.
  */
 public final class HostedBehavior<Command, Event, State> {
-    /** What a command of the part comes to in the whole. */
-    public interface Whole<Event, State, WholeEvent> {
-        /** Whether a state is the last one: an event behind it begins anew. */
-        boolean isOver(State state);
+    /** Maps the results of the hosted behavior to the host's events. */
+    public interface Host<Event, State, WholeEvent> {
+        /** Returns whether {@code state} is final, so that the next event is applied to the empty state. */
+        boolean isFinal(State state);
 
         /**
-         * What an event of the part is for the whole.
+         * Wraps an event of the hosted behavior in a host event.
          *
-         * @param before the state that it has happened to
-         * @param after the state that has come of it
+         * @param before the state before the event
+         * @param after the state after it
          */
-        WholeEvent inWhole(Event event, State before, State after);
+        WholeEvent wrap(Event event, State before, State after);
 
-        /** What is to be kept in the whole beside these events, which lead to {@code after}. */
-        Optional<WholeEvent> inAddition(State after);
+        /**
+         * Returns an additional host event to persist after the events that lead to {@code after}, if one is needed.
+         */
+        Optional<WholeEvent> additionalEvent(State after);
 
-        /** Is run, instead of the end of the replica, if that is what the effect asks for. */
+        /** Runs instead of stopping the replica when an effect requests a stop. */
         void stop();
     }
 
@@ -46,12 +48,12 @@ public final class HostedBehavior<Command, Event, State> {
     private final @Nullable SignalHandler<State> signalHandler;
     private @Nullable CommandHandler<Command, Event, State> commandHandler;
 
-    /** Runs {@code behavior}, which serves nothing else. */
+    /** Wraps {@code behavior}, which must not be used elsewhere. */
     public HostedBehavior(ReplicatedBehavior<Command, Event, State> behavior) {
         this(behavior, StateGuard.exact(null));
     }
 
-    /** Runs {@code own} with a guard that all parts of the whole share. */
+    /** Wraps {@code own} with the guard that all behaviors of the host share. */
     public HostedBehavior(ReplicatedBehavior<Command, Event, State> own, StateGuard guard) {
         this.behavior = new GuardedBehavior<>(own, guard, false);
         this.emptyState = Inside.emptyState(behavior);
@@ -59,12 +61,12 @@ public final class HostedBehavior<Command, Event, State> {
         this.signalHandler = behavior.hasSignalHandler() ? Inside.signalHandler(behavior) : null;
     }
 
-    /** Declares the states that are the last of this part: an event after one is applied to the empty state. */
+    /** Declares the final states: an event after one is applied to the empty state. */
     public void endAt(Predicate<State> isLast) {
         behavior.endAt(isLast);
     }
 
-    /** The state before the first event. */
+    /** Returns the state before the first event. */
     public State emptyState() {
         return emptyState;
     }
@@ -74,67 +76,70 @@ public final class HostedBehavior<Command, Event, State> {
         return BehaviorClasses.stateClass(behavior.guardedClass());
     }
 
-    /** The state after {@code event}. */
+    /** Returns the state after {@code event}. */
     public State apply(State state, Event event) {
         return eventHandler.apply(state, event);
     }
 
-    /** Its timers; empty if it never has any. */
+    /** Returns its timers; empty if the behavior never has any. */
     public Optional<HostedTimers<Command, State>> timers() {
         return behavior.hasTimers() ? Optional.of(new HostedTimers<>(behavior)) : Optional.empty();
     }
 
-    /** The signals that it does something about. */
+    /** Returns the signal types that it handles. */
     public List<Class<? extends ReplicaSignal>> signals() {
         return signalHandler == null ? List.of() : Inside.signals(signalHandler);
     }
 
-    /** Tells it a signal; {@code state} is committed. */
-    public void tell(State state, ReplicaSignal signal) {
+    /** Delivers a signal with the committed {@code state}. */
+    public void signal(State state, ReplicaSignal signal) {
         if (signalHandler != null) {
             Inside.signal(signalHandler, state, signal);
         }
     }
 
     /**
-     * Handles {@code command}. What follows the events is given the state of this part, whatever the whole has become.
+     * Handles {@code command}. Its side effects get the hosted behavior's state, not the host's.
      *
-     * @param first is run before all that follows, when what the handler saw is committed
+     * @param first runs before the other side effects, once everything that the handler saw is committed
      */
     public <WholeEvent, W> Effect<WholeEvent, W> handle(
-            State state, Command command, Whole<Event, State, WholeEvent> whole, Optional<Runnable> first) {
+            State state, Command command, Host<Event, State, WholeEvent> host, Optional<Runnable> first) {
         if (commandHandler == null) {
-            commandHandler = Inside.commandHandler(behavior); // Most replicas never need it.
+            commandHandler = Inside.commandHandler(behavior); // Created lazily, because followers never need it.
         }
         Effect<Event, State> effect = commandHandler.apply(state, command);
         State after = state;
         List<Event> own = Inside.events(effect);
         List<WholeEvent> events = new ArrayList<>(own.size() + 1);
         for (Event event : own) {
-            State before = whole.isOver(after) ? emptyState : after;
+            State before = host.isFinal(after) ? emptyState : after;
             after = eventHandler.apply(before, event);
-            events.add(whole.inWhole(event, before, after));
+            events.add(host.wrap(event, before, after));
         }
-        whole.inAddition(after).ifPresent(events::add);
+        host.additionalEvent(after).ifPresent(events::add);
         List<Step<State>> ownSteps = Inside.steps(effect);
         List<Step<W>> steps = new ArrayList<>(ownSteps.size() + 1);
-        first.ifPresent(run -> steps.add(new Step.Run<>(all -> run.run())));
+        first.ifPresent(run -> steps.add(new Step.Run<>(hostState -> run.run())));
         for (Step<State> step : ownSteps) {
-            steps.add(inWhole(step, after, whole));
+            steps.add(wrap(step, after, host));
         }
         return Inside.effect(events, steps);
     }
 
-    private static <State, W> Step<W> inWhole(Step<State> step, State after, Whole<?, ?, ?> whole) {
+    private static <State, W> Step<W> wrap(Step<State> step, State after, Host<?, ?, ?> host) {
         if (step instanceof Step.Run<State> run) {
-            return new Step.Run<>(all -> run.callback().accept(after));
+            return new Step.Run<>(hostState -> run.callback().accept(after));
         } else if (step instanceof Step.Reply<State> reply) {
-            return new Step.Reply<>(reply.replyTo(), all -> reply.message().apply(after));
+            return new Step.Reply<>(
+                    reply.replyTo(), hostState -> reply.message().apply(after));
         }
-        return new Step.Run<>(all -> whole.stop());
+        return new Step.Run<>(hostState -> host.stop());
     }
 
-    /** What to do so that {@code behavior} can be a part of another one; empty if no class is known to be missing. */
+    /**
+     * Returns instructions to make {@code behavior} serializable as a hosted behavior; empty if no problem was found.
+     */
     public static Optional<String> missingClasses(ActorSystem<?> system, ReplicatedBehavior<?, ?, ?> behavior) {
         return BehaviorClasses.missingForHosted(system, behavior);
     }

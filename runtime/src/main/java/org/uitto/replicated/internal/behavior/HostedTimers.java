@@ -11,26 +11,27 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.effect.Timer;
 
 /**
- * When the timers of a behavior ring that is a part of another one. Whoever hosts very many can't have all running: it keeps these times
- * with the state, and has the next one ring when it is due.
+ * Computes the timer deadlines of a hosted behavior. A host with very many behaviors cannot schedule all their timers,
+ * so it stores the deadlines with each state and schedules only the earliest.
  *
- * <p>Two numbers stand for each timer: one that its key comes to, on every node, and when it rings, in milliseconds since 1970. A state may
- * name its timers in another order elsewhere, and another version of the behavior may have others.
+ * <p>Each timer is stored as two numbers: a hash of its key, which is the same on every node, and its deadline in
+ * milliseconds since the epoch. The hash is needed because another node may list a state's timers in another order, and
+ * another version of the behavior may have other timers.
  */
 public final class HostedTimers<Command, State> {
-    /** The times of a state that asks for no timer. */
+    /** The deadlines of a state without timers. */
     public static final long[] NONE = {};
 
-    private static final long AGAIN_AFTER_MILLIS = 1_000;
+    private static final long MIN_RETRY_MILLIS = 1_000;
 
-    /** Each ring is an entry in the log, and a deadline may never be done with. */
-    private static final long AGAIN_AT_MOST_MILLIS = 3_600_000;
+    /** The maximum retry delay. Each firing is a log entry, and the state may never remove an expired timer. */
+    private static final long MAX_RETRY_MILLIS = 3_600_000;
 
-    /** Odd and without a pattern, so that texts which differ come to different numbers. */
+    /** An odd multiplier without a bit pattern, so that different keys get different hashes. */
     private static final long FACTOR = 0x9E3779B97F4A7C15L;
 
-    /** What a timer brings that is due, and when it rings again unless a state has done with it. */
-    public record Due<Command>(Command command, long againAtMillis) {}
+    /** The command of a due timer, and its next deadline unless the state removes the timer. */
+    public record Due<Command>(Command command, long nextAtMillis) {}
 
     private final ReplicatedBehavior<Command, ?, State> behavior;
 
@@ -38,40 +39,40 @@ public final class HostedTimers<Command, State> {
         this.behavior = behavior;
     }
 
-    private Map<Object, Timer<Command>> wantedIn(State state) {
+    private Map<Object, Timer<Command>> timersOf(State state) {
         return Inside.byKey(Objects.requireNonNull(Inside.timers(behavior, state), "timers is null"));
     }
 
-    private static long numberOf(Object key) {
+    private static long keyHash(Object key) {
         String text = key.getClass().getName() + ' ' + key;
-        long number = 0;
+        long hash = 0;
         for (int i = 0; i < text.length(); i++) {
-            number = (number + text.charAt(i)) * FACTOR;
-            number ^= number >>> 32;
+            hash = (hash + text.charAt(i)) * FACTOR;
+            hash ^= hash >>> 32;
         }
-        return number;
+        return hash;
     }
 
-    /** The times in a new state: a timer that the state before has asked for as well goes on. */
+    /** Returns the deadlines for a new state. A timer that the previous state also had keeps its deadline. */
     public long[] after(State before, long[] times, State after, long nowMillis) {
-        Map<Object, Timer<Command>> wanted = wantedIn(after);
-        if (wanted.isEmpty()) {
+        Map<Object, Timer<Command>> requested = timersOf(after);
+        if (requested.isEmpty()) {
             return NONE;
         }
-        Map<Object, Timer<Command>> earlier = times.length == 0 ? Map.of() : wantedIn(before);
+        Map<Object, Timer<Command>> earlier = times.length == 0 ? Map.of() : timersOf(before);
         Map<Long, Long> running = new HashMap<>();
         for (int i = 0; i < times.length; i += 2) {
             running.put(times[i], times[i + 1]);
         }
-        long[] next = new long[2 * wanted.size()];
-        int place = 0;
-        for (Map.Entry<Object, Timer<Command>> each : wanted.entrySet()) {
+        long[] next = new long[2 * requested.size()];
+        int index = 0;
+        for (Map.Entry<Object, Timer<Command>> each : requested.entrySet()) {
             Timer<Command> timer = each.getValue();
             Timer<Command> same = earlier.get(each.getKey());
-            long number = numberOf(each.getKey());
-            Long time = same != null && same.isAsOften(timer) ? running.get(number) : null;
-            next[place++] = number;
-            next[place++] = time == null ? first(timer, nowMillis) : next(timer, time, nowMillis);
+            long hash = keyHash(each.getKey());
+            Long time = same != null && same.isAsOften(timer) ? running.get(hash) : null;
+            next[index++] = hash;
+            next[index++] = time == null ? first(timer, nowMillis) : next(timer, time, nowMillis);
         }
         return next;
     }
@@ -80,24 +81,25 @@ public final class HostedTimers<Command, State> {
         return timer.at().map(HostedTimers::millis).orElseGet(() -> nowMillis + millis(timer.interval()));
     }
 
-    /** {@code time}, unless it was set for another deadline or interval, which another version of the behavior has had. */
+    /** Returns {@code time}, unless another version of the behavior set it for a different deadline or interval. */
     private static long next(Timer<?> timer, long time, long nowMillis) {
         long first = first(timer, nowMillis);
         if (timer.at().isEmpty()) {
             return Math.min(time, first);
         }
-        boolean hasRung = time > first && time <= againAt(first, nowMillis);
-        return hasRung ? time : first;
+        boolean hasFired = time > first && time <= retryAt(first, nowMillis);
+        return hasFired ? time : first;
     }
 
     /**
-     * What the timer brings whose two numbers are at {@code place}; empty if the state has no such timer, or it is not due.
+     * Returns the timer whose two numbers are at {@code index}; empty if the state has no such timer or it is not due.
      *
-     * @param leadsSinceMillis a deadline that has passed before, with nobody there, is not late for that
+     * @param leadsSinceMillis the start of this leadership; time without a leader does not count toward the retry
+     *     backoff
      */
-    public Optional<Due<Command>> due(State state, long[] times, int place, long nowMillis, long leadsSinceMillis) {
-        for (Map.Entry<Object, Timer<Command>> each : wantedIn(state).entrySet()) {
-            if (numberOf(each.getKey()) == times[place]) {
+    public Optional<Due<Command>> due(State state, long[] times, int index, long nowMillis, long leadsSinceMillis) {
+        for (Map.Entry<Object, Timer<Command>> each : timersOf(state).entrySet()) {
+            if (keyHash(each.getKey()) == times[index]) {
                 Timer<Command> timer = each.getValue();
                 long first = first(timer, nowMillis);
                 if (timer.at().isEmpty()) {
@@ -106,19 +108,19 @@ public final class HostedTimers<Command, State> {
                 return first > nowMillis
                         ? Optional.empty()
                         : Optional.of(
-                                new Due<>(timer.command(), againAt(Math.max(first, leadsSinceMillis), nowMillis)));
+                                new Due<>(timer.command(), retryAt(Math.max(first, leadsSinceMillis), nowMillis)));
             }
         }
         return Optional.empty();
     }
 
-    /** A deadline comes again after one second, two, and so on. */
-    private static long againAt(long deadlineMillis, long nowMillis) {
+    /** Returns the retry time of an expired timer: the delay doubles, starting at one second. */
+    private static long retryAt(long deadlineMillis, long nowMillis) {
         long lateMillis = nowMillis - deadlineMillis;
-        return nowMillis + Math.max(AGAIN_AFTER_MILLIS, Math.min(AGAIN_AT_MOST_MILLIS, lateMillis));
+        return nowMillis + Math.max(MIN_RETRY_MILLIS, Math.min(MAX_RETRY_MILLIS, lateMillis));
     }
 
-    /** A time that no clock will ever show is the last one that there is. */
+    /** Saturates for times outside the range of epoch milliseconds. */
     private static long millis(Instant time) {
         try {
             return time.toEpochMilli();

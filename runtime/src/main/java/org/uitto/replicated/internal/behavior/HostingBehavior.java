@@ -12,9 +12,9 @@ import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.role.internal.AgreedVersion;
 
-/** A replicated behavior that runs others: their code, too, says what its state is. */
+/** A replicated behavior that hosts other behaviors, such as entities. Their code also determines its state. */
 public interface HostingBehavior {
-    /** The classes of the behaviors that it runs and of their states. */
+    /** Returns the classes of the hosted behaviors and of their states. */
     List<Class<?>> hostedClasses();
 
     /** Returns the guard of the behaviors that it runs; empty if it leaves them unguarded. */
@@ -22,8 +22,8 @@ public interface HostingBehavior {
         return Optional.empty();
     }
 
-    /** Has it go by the clock of its replica: milliseconds since 1970. */
-    default void goBy(LongSupplier replicasClock) {}
+    /** Passes the replica's clock, in milliseconds since the epoch. */
+    default void useClock(LongSupplier clock) {}
 
     /** Returns the commands that correct the stored times of timers in {@code state}, after the clock was found to have been ahead. */
     default Iterator<?> timerCorrections(Object state) {
@@ -66,8 +66,8 @@ public interface HostingBehavior {
     default void useThirdVersion(BooleanSupplier isAgreed) {}
 
     /**
-     * These commands, or events, are about to be handled one after the other, beginning with {@code state}: what they need can be got ready for all
-     * at once. Changes nothing that anybody could see.
+     * Announces commands or events that are about to be handled in order, starting from {@code state}, so that their
+     * data can be prefetched together. Has no observable effect.
      */
-    void expect(Object state, List<?> coming);
+    void prefetch(Object state, List<?> upcoming);
 }

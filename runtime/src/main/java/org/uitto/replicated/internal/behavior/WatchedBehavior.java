@@ -43,9 +43,9 @@ public final class WatchedBehavior<Command, Event, State> extends ReplicatedBeha
     }
 
     @Override
-    public void goBy(LongSupplier replicasClock) {
+    public void useClock(LongSupplier replicasClock) {
         if (behavior instanceof HostingBehavior host) {
-            host.goBy(replicasClock);
+            host.useClock(replicasClock);
         }
     }
 
@@ -74,9 +74,9 @@ public final class WatchedBehavior<Command, Event, State> extends ReplicatedBeha
     }
 
     @Override
-    public void expect(Object state, List<?> coming) {
+    public void prefetch(Object state, List<?> coming) {
         if (behavior instanceof HostingBehavior host) {
-            host.expect(state, coming);
+            host.prefetch(state, coming);
         }
     }
 

@@ -32,42 +32,42 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
 import org.uitto.replicated.internal.protocol.SourcedPage;
 
 /**
- * Reads committed events from this node's own replica, or else from whichever other has them, and stays there as long as that answers and has
- * what others have. For one reader at a time.
+ * Reads committed events from the local replica, or else from any other that has them. Stays with a replica as long as
+ * it replies and is not behind the others. Supports one reader at a time.
  */
 public final class LocalFirstEventPages implements EventPages {
-    /** A replica that has nothing to tell says so after a second. */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    /** A replica without new events replies after one second. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     /**
-     * Whom it asks.
+     * The parameters of a reader.
      *
-     * @param contacts where replicas of the group may be
-     * @param replicas the one that may be at a contact
-     * @param learns is told where the group says that its members are
-     * @param own this node's replica, as long as there is one
-     * @param ownContact where this node is; empty if it hosts no replica
-     * @param giveUpAfter how long nobody may answer
+     * @param contacts the candidate addresses of the group's replicas
+     * @param replicas selects the replica at an address
+     * @param onMembers receives the member addresses that the group reports
+     * @param own the local replica, while there is one
+     * @param ownContact this node's address; empty if it hosts no replica
+     * @param timeout how long to retry when no replica replies
      */
     public record PagesSetup(
             ActorSystem<?> system,
             GroupId group,
             Supplier<List<String>> contacts,
             Function<String, ActorSelection> replicas,
-            Consumer<List<String>> learns,
+            Consumer<List<String>> onMembers,
             Supplier<Optional<ActorRef<ReplicaInput>>> own,
             Optional<String> ownContact,
-            Duration giveUpAfter) {}
+            Duration timeout) {}
 
     private final PagesSetup setup;
     private final Platform platform;
     private final ReaderHistory history = new ReaderHistory();
-    private final AtomicInteger witnesses = new AtomicInteger();
+    private final AtomicInteger crossCheckCount = new AtomicInteger();
     private volatile Optional<String> preferred = Optional.empty();
 
-    /** Whether the last replica that was asked had nothing more. */
+    /** Whether the last queried replica had no further events. */
     private volatile boolean isAtEnd;
 
     /** Creates a reader. */
@@ -77,10 +77,10 @@ public final class LocalFirstEventPages implements EventPages {
     }
 
     private long deadlineNanos() {
-        return platform.nanoTime() + setup.giveUpAfter().toNanos();
+        return platform.nanoTime() + setup.timeout().toNanos();
     }
 
-    private boolean isOver(long deadlineNanos) {
+    private boolean isExpired(long deadlineNanos) {
         return platform.nanoTime() - deadlineNanos >= 0;
     }
 
@@ -104,49 +104,50 @@ public final class LocalFirstEventPages implements EventPages {
         history.require(own);
     }
 
-    /** Asks one replica after the other. */
+    /** Queries the replicas one after the other. */
     private final class Round {
         private final long index;
         private final long deadline;
-        private final Iterator<String> left;
-        private boolean isSilent; // Whether somebody has not answered.
+        private final Iterator<String> remaining;
+        private boolean hasMissingReply; // Whether a replica has failed to reply.
         private Optional<EventPage> oldest = Optional.empty();
 
         Round(long index, long deadline) {
             this.index = index;
             this.deadline = deadline;
-            this.left = candidates().iterator();
+            this.remaining = candidates().iterator();
         }
 
         CompletionStage<EventPage> next() {
-            if (!left.hasNext()) {
-                return over();
+            if (!remaining.hasNext()) {
+                return finish();
             }
-            String contact = left.next();
-            Optional<Witness> witness = isAtEnd ? witness(contact, index) : Optional.empty();
+            String contact = remaining.next();
+            Optional<CrossCheck> crossCheck = isAtEnd ? crossCheck(contact, index) : Optional.empty();
             return ask(contact, index)
                     .<CompletionStage<EventPage>>handle((reply, failure) -> {
                         if (failure != null || !history.accepts(contact, reply.origin())) {
-                            isSilent |= failure != null || !reply.origin().isCurrent();
+                            hasMissingReply |=
+                                    failure != null || !reply.origin().isCurrent();
                             return next();
                         } else if (history.isBeyondRequired(
                                 reply.origin(), reply.page().lastIndex())) {
-                            isSilent = true; // A restored node, or a history that this replica has yet to apply.
+                            hasMissingReply = true; // A restored node, or a history that this replica has yet to apply.
                             return next();
                         }
                         history.took(reply.origin());
                         EventPage page = reply.page();
-                        if (page.lastIndex() < index && !reply.origin().isCurrent() && movesOn(false)) {
+                        if (page.lastIndex() < index && !reply.origin().isCurrent() && switchHistory(false)) {
                             return CompletableFuture.completedFuture(EventPage.empty(index));
                         } else if (page.lastIndex() < index
-                                && witness.isPresent()
-                                && witness.get().hasMore(index)) {
-                            preferred = Optional.of(witness.get().contact());
+                                && crossCheck.isPresent()
+                                && crossCheck.get().hasMore(index)) {
+                            preferred = Optional.of(crossCheck.get().contact());
                             isAtEnd = false;
                             return new Round(index, deadline).next();
                         } else if (page.lastIndex() < index && oldest.isPresent()) {
-                            return next(); // Others have cut their logs behind this index: it is this one that is
-                            // behind.
+                            return next(); // Other replicas have compacted their logs beyond this index,
+                            // so this one is lagging.
                         } else if (page.firstIndex() <= index) {
                             preferred = Optional.of(contact);
                             isAtEnd = page.lastIndex() < index;
@@ -157,25 +158,25 @@ public final class LocalFirstEventPages implements EventPages {
                         }
                         return next();
                     })
-                    .thenCompose(answer -> answer);
+                    .thenCompose(response -> response);
         }
 
-        private CompletionStage<EventPage> over() {
+        private CompletionStage<EventPage> finish() {
             preferred = Optional.empty();
-            if (oldest.isPresent() && !isSilent) {
+            if (oldest.isPresent() && !hasMissingReply) {
                 return CompletableFuture.completedFuture(oldest.get());
-            } else if (oldest.isEmpty() && movesOn(true)) {
+            } else if (oldest.isEmpty() && switchHistory(true)) {
                 return CompletableFuture.completedFuture(EventPage.empty(index));
-            } else if (!isOver(deadline) && !candidates().isEmpty()) {
-                return later().thenCompose(done -> new Round(index, deadline).next());
+            } else if (!isExpired(deadline) && !candidates().isEmpty()) {
+                return delay().thenCompose(done -> new Round(index, deadline).next());
             }
             return oldest.map(CompletableFuture::completedFuture)
-                    .orElseGet(() -> CompletableFuture.failedFuture(silence()));
+                    .orElseGet(() -> CompletableFuture.failedFuture(noReply()));
         }
     }
 
     /** Moves to another history if there is one. The caller returns an empty page, so that the reader checks its position first. */
-    private boolean movesOn(boolean isLastResort) {
+    private boolean switchHistory(boolean isLastResort) {
         Optional<String> contact = history.moveOn(isLastResort);
         if (contact.isPresent()) {
             preferred = contact;
@@ -185,44 +186,45 @@ public final class LocalFirstEventPages implements EventPages {
     }
 
     /**
-     * Another replica that is asked at the same time. One that has halted, or that nobody tells any more what is committed, says that there is
-     * nothing just as one that has it all.
+     * A parallel query to a second replica. A replica that has halted or is cut off from the leader reports no new
+     * events, just like one that is up to date.
      */
-    private record Witness(String contact, CompletableFuture<EventPage> answer) {
-        /** Nobody waits for it: it may be gone. */
+    private record CrossCheck(String contact, CompletableFuture<EventPage> response) {
+        /** Does not wait for the reply, because that replica may be down. */
         boolean hasMore(long index) {
-            EventPage page = answer.getNow(EventPage.empty(index));
+            EventPage page = response.getNow(EventPage.empty(index));
             return page.firstIndex() > index || page.lastIndex() >= index;
         }
     }
 
-    /** Each of the others has its turn. */
-    private Optional<Witness> witness(String asked, long index) {
+    /** Queries the other replicas in rotation. */
+    private Optional<CrossCheck> crossCheck(String primary, long index) {
         List<String> others = candidates();
-        others.remove(asked);
+        others.remove(primary);
         if (others.isEmpty()) {
             return Optional.empty();
         }
-        String contact = others.get(Math.floorMod(witnesses.getAndIncrement(), others.size()));
-        CompletableFuture<EventPage> answer = ask(contact, index)
+        String contact = others.get(Math.floorMod(crossCheckCount.getAndIncrement(), others.size()));
+        CompletableFuture<EventPage> response = ask(contact, index)
                 .thenApply(reply -> history.accepts(contact, reply.origin()) ? reply.page() : EventPage.empty(index))
-                .exceptionally(silence -> EventPage.empty(index))
+                .exceptionally(noReply -> EventPage.empty(index))
                 .toCompletableFuture();
-        return Optional.of(new Witness(contact, answer));
+        return Optional.of(new CrossCheck(contact, response));
     }
 
-    private TimeoutException silence() {
-        return new TimeoutException("No replica of " + setup.group() + " has answered for "
-                + setup.giveUpAfter().toMillis() + " ms, at any of "
+    private TimeoutException noReply() {
+        return new TimeoutException("No replica of " + setup.group() + " has replied within "
+                + setup.timeout().toMillis() + " ms, at any of "
                 + setup.contacts().get());
     }
 
-    private CompletionStage<Void> later() {
-        CompletableFuture<Void> over = new CompletableFuture<>();
+    private CompletionStage<Void> delay() {
+        CompletableFuture<Void> finish = new CompletableFuture<>();
         setup.system()
                 .scheduler()
-                .scheduleOnce(PAUSE, () -> over.complete(null), setup.system().executionContext());
-        return over;
+                .scheduleOnce(
+                        RETRY_DELAY, () -> finish.complete(null), setup.system().executionContext());
+        return finish;
     }
 
     private List<String> candidates() {
@@ -244,17 +246,17 @@ public final class LocalFirstEventPages implements EventPages {
         if (own.isPresent() && setup.ownContact().equals(Optional.of(contact))) {
             return AskPattern.<ReplicaInput, Object>ask(
                             own.get(),
-                            answer -> new GetEvents(index, answer.narrow(), true),
-                            PATIENCE,
+                            response -> new GetEvents(index, response.narrow(), true),
+                            REQUEST_TIMEOUT,
                             setup.system().scheduler())
-                    // Else each page would get a thread of its own where there are two cores or fewer.
+                    // Otherwise each page would get a new thread on machines with two cores or fewer.
                     .thenApplyAsync(SourcedPage::of, setup.system().executionContext());
         }
         return PatientAsk.<Object>ask(
                         setup.system(),
                         setup.replicas().apply(contact),
-                        answer -> new GetEvents(index, answer.narrow(), true),
-                        PATIENCE)
+                        response -> new GetEvents(index, response.narrow(), true),
+                        REQUEST_TIMEOUT)
                 .thenApply(SourcedPage::of);
     }
 
@@ -263,33 +265,33 @@ public final class LocalFirstEventPages implements EventPages {
         return askLeader(new ArrayList<>(setup.contacts().get()), deadlineNanos());
     }
 
-    /** Whoever does not lead says who does. */
-    private CompletionStage<Long> askLeader(List<String> left, long deadline) {
-        if (left.isEmpty()) {
-            return isOver(deadline)
+    /** A follower redirects to the leader. */
+    private CompletionStage<Long> askLeader(List<String> remaining, long deadline) {
+        if (remaining.isEmpty()) {
+            return isExpired(deadline)
                     ? CompletableFuture.failedFuture(new TimeoutException("No leader of " + setup.group()
-                            + " has answered for " + setup.giveUpAfter().toMillis() + " ms"))
-                    : later().thenCompose(done ->
+                            + " has replied within " + setup.timeout().toMillis() + " ms"))
+                    : delay().thenCompose(done ->
                             askLeader(new ArrayList<>(setup.contacts().get()), deadline));
         }
-        String contact = left.remove(0);
+        String contact = remaining.remove(0);
         return Patterns.askWithReplyTo(
                         setup.replicas().apply(contact),
-                        answer -> new GetReadIndex(Adapter.toTyped(answer), 1),
-                        PATIENCE)
+                        response -> new GetReadIndex(Adapter.toTyped(response), 1),
+                        REQUEST_TIMEOUT)
                 .<CompletionStage<Long>>handleAsync(
-                        (answer, failure) -> {
-                            if (answer instanceof ReadIndexIs index) {
+                        (response, failure) -> {
+                            if (response instanceof ReadIndexIs index) {
                                 return CompletableFuture.completedFuture(index.index());
-                            } else if (answer instanceof LeaderIs news) {
-                                setup.learns().accept(news.members());
-                                news.contact()
-                                        .filter(leader -> left.remove(leader) || !leader.equals(contact))
-                                        .ifPresent(leader -> left.add(0, leader));
+                            } else if (response instanceof LeaderIs info) {
+                                setup.onMembers().accept(info.members());
+                                info.contact()
+                                        .filter(leader -> remaining.remove(leader) || !leader.equals(contact))
+                                        .ifPresent(leader -> remaining.add(0, leader));
                             }
-                            return askLeader(left, deadline);
+                            return askLeader(remaining, deadline);
                         },
                         setup.system().executionContext())
-                .thenCompose(answer -> answer);
+                .thenCompose(response -> response);
     }
 }

@@ -187,7 +187,7 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
                                     | (news.lineage().isPresent() ? HAS_LINEAGE : 0);
                             new NotedNumber(news.term(), note).write(output);
                             StatusLayout.writeOptional(output, news.contact());
-                            MembershipLayout.writeTexts(output, limits, news.members());
+                            MembershipCodec.writeStrings(output, limits, news.members());
                             news.lineage().ifPresent(lineage -> LineageSerializer.write(output, lineage));
                         },
                         input -> {
@@ -195,7 +195,7 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
                             return new LeaderIs(
                                     term.value(),
                                     StatusLayout.readOptional(input),
-                                    MembershipLayout.readTexts(input, limits),
+                                    MembershipCodec.readStrings(input, limits),
                                     (term.note() & TAKES_PIECES) != 0,
                                     (term.note() & HAS_LINEAGE) != 0
                                             ? Optional.of(LineageSerializer.read(input, limits))
@@ -206,14 +206,14 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
                 CHANGE_MEMBERS,
                 new Layout<>(
                         (output, request) -> {
-                            MembershipLayout.writeChange(output, limits, request.change());
+                            MembershipCodec.writeChange(output, limits, request.change());
                             refs.writeRef(output, request.replyTo());
                         },
-                        input -> new ChangeMembers(MembershipLayout.readChange(input, limits), refs.readRef(input))));
+                        input -> new ChangeMembers(MembershipCodec.readChange(input, limits), refs.readRef(input))));
         registrations.register(
                 MembershipOutcome.class,
                 MEMBERSHIP_OUTCOME,
-                new Layout<>(MembershipLayout::writeOutcome, input -> MembershipLayout.readOutcome(input, limits)));
+                new Layout<>(MembershipCodec::writeOutcome, input -> MembershipCodec.readOutcome(input, limits)));
         registrations.register(
                 Comparison.class,
                 COMPARISON,

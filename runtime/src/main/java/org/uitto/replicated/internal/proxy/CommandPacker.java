@@ -66,7 +66,7 @@ public final class CommandPacker {
         List<Object> commands = new ArrayList<>();
         while (canAddNext(waiting, chosen)) {
             PendingCommand next = waiting.remove();
-            addContext(chosen.size(), next.asker().context());
+            addContext(chosen.size(), next.replyHandler().context());
             chosen.add(next);
             commands.add(next.command());
         }
@@ -111,7 +111,7 @@ public final class CommandPacker {
                 rejected.accept(waiting.remove(), e);
                 continue;
             }
-            byte[] context = waiting.element().asker().context();
+            byte[] context = waiting.element().replyHandler().context();
             int trailerBytes = contextsBytes + context.length + codec.shapesLengthBytes();
             if (buffer.position() + trailerBytes > settings.maxBatchBytes() && start > 0) {
                 buffer.setPosition(start);

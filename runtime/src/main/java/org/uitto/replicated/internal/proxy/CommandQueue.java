@@ -234,7 +234,7 @@ final class CommandQueue {
     }
 
     private void failSessionLost(PendingCommand command) {
-        command.asker()
+        command.replyHandler()
                 .failed(new ReplicationException.UnknownOutcome("The session of this proxy with " + group
                         + " expired or was evicted while the command was in flight"
                         + " (uitto.sessions.expire-after, uitto.sessions.max-count)"));

@@ -34,34 +34,34 @@ final class FollowedHistory {
         return lineage;
     }
 
-    Verdict judge(LeaderIs news) {
-        if (!lineage.isKnown() || news.lineage().isEmpty()) {
+    Verdict judge(LeaderIs info) {
+        if (!lineage.isKnown() || info.lineage().isEmpty()) {
             return Verdict.ACCEPT;
         }
-        Lineage other = news.lineage().get();
+        Lineage other = info.lineage().get();
         if (other.currentId() == lineage.currentId()) {
             return Verdict.ACCEPT;
-        } else if (news.contact().isEmpty()) {
+        } else if (info.contact().isEmpty()) {
             return other.isKnown() ? Verdict.IGNORE : Verdict.ACCEPT;
         } else if (!other.isKnown()) {
             return Verdict.IGNORE; // The replica repeats its reply when it knows its lineage.
         }
-        return other.supersedes(lineage) ? considerSuccessor(news, other) : refuse(news, other);
+        return other.supersedes(lineage) ? considerSuccessor(info, other) : refuse(info, other);
     }
 
-    private Verdict considerSuccessor(LeaderIs news, Lineage other) {
+    private Verdict considerSuccessor(LeaderIs info, Lineage other) {
         if (successor.isEmpty()) {
-            successor = Optional.of(news);
+            successor = Optional.of(info);
             isConfirmedInGracePeriod = false;
             return Verdict.BEGIN_GRACE_PERIOD;
         } else if (!successor.get().lineage().orElseThrow().supersedes(other)) {
-            successor = Optional.of(news);
+            successor = Optional.of(info);
         }
         return Verdict.IGNORE;
     }
 
-    private Verdict refuse(LeaderIs news, Lineage other) {
-        refusal = "The leader at " + news.contact().orElseThrow().replaceFirst("~.*", "") + " is in history "
+    private Verdict refuse(LeaderIs info, Lineage other) {
+        refusal = "The leader at " + info.contact().orElseThrow().replaceFirst("~.*", "") + " is in history "
                 + other.currentId() + ", which is "
                 + (other.lastSharedIndex(lineage).isPresent() ? "older than" : "unrelated to") + " history "
                 + lineage.currentId() + " that this actor system has used. Stop that node if it is left over from"
@@ -71,9 +71,9 @@ final class FollowedHistory {
         return isNew ? Verdict.REFUSE : Verdict.IGNORE;
     }
 
-    /** Records that the proxy follows the leader that {@code news} names. */
-    void confirm(LeaderIs news, long nowNanos) {
-        lineage = news.lineage().filter(Lineage::isKnown).orElse(lineage);
+    /** Records that the proxy follows the leader that {@code info} names. */
+    void confirm(LeaderIs info, long nowNanos) {
+        lineage = info.lineage().filter(Lineage::isKnown).orElse(lineage);
         confirmedAtNanos = nowNanos;
         isConfirmedInGracePeriod = true;
         refusal = "";
@@ -86,7 +86,7 @@ final class FollowedHistory {
 
     /** Moves to the later history and returns the report of its leader, unless the followed history turned out to have a leader. */
     Optional<LeaderIs> endGracePeriod() {
-        Optional<LeaderIs> next = successor.filter(news -> !isConfirmedInGracePeriod);
+        Optional<LeaderIs> next = successor.filter(info -> !isConfirmedInGracePeriod);
         successor = Optional.empty();
         lineage = next.flatMap(LeaderIs::lineage).orElse(lineage);
         return next;

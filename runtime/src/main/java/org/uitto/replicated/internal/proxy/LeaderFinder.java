@@ -7,64 +7,64 @@ import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
 import org.uitto.replicated.internal.protocol.ReplicaInput.WhoLeads;
 
-/** Who leads, as far as a proxy knows; asks around when it does not. Not thread-safe. */
+/** Tracks the leader for a proxy, and queries the replicas when it is unknown. Not thread-safe. */
 final class LeaderFinder {
-    /** The leader of {@code term}, found at {@code contact}. */
-    record Found(long term, String contact) {}
+    /** The leader of {@code term} and its address. */
+    record KnownLeader(long term, String contact) {}
 
-    private static final int LOOKS_PER_SEARCH = 8;
+    private static final int CHECKS_PER_SEARCH = 8;
 
-    /** So a command is given up no more than 3 % late. */
-    private static final int LOOKS_BEFORE_GIVING_UP = 32;
+    /** With this many checks, a command times out at most 3 % late. */
+    private static final int CHECKS_PER_TIMEOUT = 32;
 
     private final ReplicaLocator locator;
     private final ActorRef<ProxyInput> returnAddress;
     private final Backoff search;
-    private final long maxLeisureNanos;
-    private Optional<Found> leader = Optional.empty();
+    private final long maxIdleNanos;
+    private Optional<KnownLeader> leader = Optional.empty();
     private long latestTerm;
-    private boolean takesPieces;
+    private boolean supportsChunking;
 
     LeaderFinder(ReplicaLocator locator, ProxySettings settings, ActorRef<ProxyInput> returnAddress) {
         this.locator = locator;
         this.returnAddress = returnAddress;
         this.search = new Backoff(settings.searchInterval());
-        this.maxLeisureNanos = settings.giveUpAfter().toNanos() / LOOKS_BEFORE_GIVING_UP;
+        this.maxIdleNanos = settings.giveUpAfter().toNanos() / CHECKS_PER_TIMEOUT;
     }
 
-    Optional<Found> leader() {
+    Optional<KnownLeader> leader() {
         return leader;
     }
 
     /**
-     * Hears who leads. Returns whether it is a leader to go by.
+     * Handles a report of the leader. Returns whether the proxy should use that leader.
      *
-     * <p>A term counts once it has a leader: then a quorum has it on disk. One without may be forgotten in a crash, and whoever had
-     * believed in it would wait for it for ever.
+     * <p>Only a term that has a leader is recorded, because a quorum then has it on disk. A term without a leader may
+     * be lost in a crash, and a proxy that had recorded it would ignore all leaders of earlier terms forever.
      */
-    boolean hears(LeaderIs news) {
-        locator.learn(news.members());
-        takesPieces |= news.takesPieces(); // A group does not go back.
-        if (news.contact().isEmpty() && leader.isEmpty()) {
-            search.postpone(); // That replica says by itself when there is one.
+    boolean onLeaderInfo(LeaderIs info) {
+        locator.learn(info.members());
+        supportsChunking |= info.takesPieces(); // A group never disables chunking again.
+        if (info.contact().isEmpty() && leader.isEmpty()) {
+            search.postpone(); // That replica notifies the proxy when a leader is elected.
         }
-        if (news.contact().isEmpty() || news.term() < latestTerm) {
+        if (info.contact().isEmpty() || info.term() < latestTerm) {
             return false;
         }
-        if (news.term() > latestTerm) {
+        if (info.term() > latestTerm) {
             search.reset();
         }
-        latestTerm = news.term();
-        leader = news.contact().map(contact -> new Found(news.term(), contact));
+        latestTerm = info.term();
+        leader = info.contact().map(contact -> new KnownLeader(info.term(), contact));
         return true;
     }
 
-    /** Whether the group takes commands that are larger than a message, as far as it has said. */
-    boolean takesPieces() {
-        return takesPieces;
+    /** Returns whether the group has reported that it accepts chunked commands. */
+    boolean supportsChunking() {
+        return supportsChunking;
     }
 
-    /** Whoever was said to lead {@code term} does so no more, or never did. */
+    /** Forgets the known leader if its term is at most {@code term}. */
     void forgetUpTo(long term) {
         if (leader.filter(known -> known.term() <= term).isPresent()) {
             forget();
@@ -74,19 +74,19 @@ final class LeaderFinder {
     /** Forgets the leader, its term and its capabilities, which belong to a history that the proxy has left. */
     void leaveHistory() {
         latestTerm = 0;
-        takesPieces = false;
+        supportsChunking = false;
         forget();
     }
 
-    /** Whoever was taken for the leader is not. */
+    /** Forgets the known leader. */
     void forget() {
         leader = Optional.empty();
         search.reset();
     }
 
     /**
-     * Asks around, less and less often while nothing changes: a leader that is only slow must not get slower by being asked, and
-     * whoever was asked says by itself when there is another.
+     * Queries the replicas, with backoff while nothing changes: queries must not burden a slow leader, and a queried
+     * replica reports the next leader on its own.
      */
     void searchIfDue(long nowNanos) {
         if (search.isDue(nowNanos)) {
@@ -96,11 +96,11 @@ final class LeaderFinder {
     }
 
     /**
-     * How long the proxy may leave things alone. Without a leader there is little to look after, and thousands of proxies that look all the
-     * time take from their groups the processor that these need to elect one.
+     * Returns how long the proxy may skip its periodic checks. Without a leader there is little to check, and thousands
+     * of polling proxies would take the CPU time that their groups need for elections.
      */
-    long leisureNanos() {
-        return leader.isEmpty() ? Math.min(search.waitNanos() / LOOKS_PER_SEARCH, maxLeisureNanos) : 0;
+    long idleNanos() {
+        return leader.isEmpty() ? Math.min(search.waitNanos() / CHECKS_PER_SEARCH, maxIdleNanos) : 0;
     }
 
     void search() {

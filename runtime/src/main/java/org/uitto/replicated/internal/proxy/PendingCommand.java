@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.ReadToken;
 
-/** A command that has no answer yet, as its proxy keeps it. Not thread-safe. */
+/** A proxy's record of a command that has no reply yet. Not thread-safe. */
 public final class PendingCommand {
     /** The number of a command that was not sent yet. */
     private static final long NO_NUMBER = 0;
@@ -13,25 +13,25 @@ public final class PendingCommand {
     private static final long LEFT_SESSION = -1;
 
     private final Object command;
-    private final ReplyHandler asker;
+    private final ReplyHandler replyHandler;
     private final long acceptedAtNanos;
 
     private long number = NO_NUMBER;
     private long session;
     private long term;
-    private int sendings;
-    private int doubts;
+    private int sendCount;
+    private int unresolvedAttempts;
     private @Nullable ReadToken token;
 
     /**
-     * A command that was not sent yet.
+     * Creates a command that was not sent yet.
      *
-     * @param asker who waits for what becomes of it
-     * @param acceptedAtNanos when the proxy took it, on its monotonic clock
+     * @param replyHandler receives its reply or failure
+     * @param acceptedAtNanos when the proxy accepted it, on its monotonic clock
      */
-    public PendingCommand(Object command, ReplyHandler asker, long acceptedAtNanos) {
+    public PendingCommand(Object command, ReplyHandler replyHandler, long acceptedAtNanos) {
         this.command = command;
-        this.asker = asker;
+        this.replyHandler = replyHandler;
         this.acceptedAtNanos = acceptedAtNanos;
     }
 
@@ -48,7 +48,7 @@ public final class PendingCommand {
         return number != NO_NUMBER;
     }
 
-    /** The command's number among those that its proxy has sent, from 1. */
+    /** Returns the command's sequence number in its proxy, from 1. */
     long number() {
         return number;
     }
@@ -57,7 +57,7 @@ public final class PendingCommand {
         number = newNumber;
     }
 
-    /** Whether {@code next} can follow it in one message. */
+    /** Returns whether {@code next} can follow it in the same batch. */
     boolean isFollowedBy(PendingCommand next) {
         return hasNumber() ? next.number == number + 1 : !next.hasNumber();
     }
@@ -66,31 +66,31 @@ public final class PendingCommand {
         return command;
     }
 
-    ReplyHandler asker() {
-        return asker;
+    ReplyHandler replyHandler() {
+        return replyHandler;
     }
 
     long acceptedAtNanos() {
         return acceptedAtNanos;
     }
 
-    /** It is sent in {@code newSession}, to the leader of {@code newTerm}. */
+    /** Records that it is sent in {@code newSession} to the leader of {@code newTerm}. */
     void sent(long newSession, long newTerm) {
         session = newSession;
         term = newTerm;
-        sendings++;
-        doubts++;
-        asker.sent(newTerm, newSession, number);
+        sendCount++;
+        unresolvedAttempts++;
+        replyHandler.sent(newTerm, newSession, number);
     }
 
-    /** The leader to which it was sent last has said that it did not handle it. */
+    /** Records that the leader of the last attempt has confirmed that it did not handle the command. */
     void notHandled() {
-        doubts--;
+        unresolvedAttempts--;
     }
 
-    /** Whether a leader may have handled it, so that it may have taken effect or may yet. */
+    /** Returns whether a leader may have handled it, so that it may have taken effect or may still do so. */
     boolean isInDoubt() {
-        return doubts > 0;
+        return unresolvedAttempts > 0;
     }
 
     /** Records that its session is not part of the history that the proxy follows now, so it has not taken effect there. */
@@ -102,18 +102,18 @@ public final class PendingCommand {
         return session == LEFT_SESSION;
     }
 
-    /** The session in which it was sent last. */
+    /** Returns the session of the last attempt. */
     long session() {
         return session;
     }
 
-    /** The term of the leader to which it was sent last. */
+    /** Returns the leader's term in the last attempt. */
     long term() {
         return term;
     }
 
-    /** How often it was sent. */
-    int sendings() {
-        return sendings;
+    /** Returns the number of times that it was sent. */
+    int sendCount() {
+        return sendCount;
     }
 }

@@ -20,7 +20,7 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.codec.RejectionLog;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.protocol.Overloads;
+import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.Answer;
 import org.uitto.replicated.internal.protocol.ProxyInput.Answers;
@@ -174,7 +174,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     private boolean hasRoomFor(ReplyHandler asker) {
         int held = commands.waitingCount() + reads.waitingCount();
         if (held >= settings.maxWaitingCommands()) {
-            Overloads.of(getContext(), setup.group()).run();
+            OverloadCounters.of(getContext(), setup.group()).run();
             asker.failed(new ReplicationException.Overloaded("The proxy of " + setup.group() + " holds back " + held
                     + " commands already (uitto.proxy.max-waiting-commands)"));
         }
@@ -214,7 +214,8 @@ public final class Proxy extends AbstractBehavior<Object> {
             }
             reads.askNextLeader(read);
         } else if (answer instanceof Failed failed && failed.failure() == ProxyInput.Failure.OVERLOADED) {
-            read.asker().failed(new ReplicationException.Overloaded(failed.message())); // However often it was sent.
+            read.replyHandler()
+                    .failed(new ReplicationException.Overloaded(failed.message())); // However often it was sent.
         } else {
             onAnswer(read, answer, List.of());
         }
@@ -277,14 +278,14 @@ public final class Proxy extends AbstractBehavior<Object> {
     private void onRejectedHere(PendingCommand command, CodecException reason) {
         boolean isRead = command.session() == 0;
         if (command.isInDoubt() && !isRead) { // An earlier leader, in this process, got it as it is.
-            command.asker()
+            command.replyHandler()
                     .failed(new ReplicationException.UnknownOutcome(
                             "A leader that was lost may have handled the command, and it can't be sent to the next one: "
                                     + reason.getMessage()));
             return;
         }
         rejections.tell(command.command(), "for " + setup.group() + " can't be sent", reason);
-        command.asker().failed(new ReplicationException.Rejected(String.valueOf(reason.getMessage())));
+        command.replyHandler().failed(new ReplicationException.Rejected(String.valueOf(reason.getMessage())));
     }
 
     private Behavior<Object> onAnswers(Answers answers) {
@@ -316,11 +317,11 @@ public final class Proxy extends AbstractBehavior<Object> {
         if (answer instanceof Replied replied) {
             reply(command, replied);
         } else if (answer instanceof RepliedHere replied) {
-            command.asker().replied(replied.reply());
+            command.replyHandler().replied(replied.reply());
         } else if (answer instanceof Failed failed) {
             onFailed(command, failed, again);
         } else {
-            command.asker().done();
+            command.replyHandler().done();
         }
     }
 
@@ -335,13 +336,13 @@ public final class Proxy extends AbstractBehavior<Object> {
                 leaders.forgetUpTo(command.term());
                 again.add(command);
             }
-            case REJECTED -> command.asker().failed(new ReplicationException.Rejected(failed.message()));
+            case REJECTED -> command.replyHandler().failed(new ReplicationException.Rejected(failed.message()));
             case OVERLOADED -> {
                 command.notHandled();
                 if (command.isInDoubt()) { // An earlier leader may have handled it.
                     again.add(command);
                 } else {
-                    command.asker().failed(new ReplicationException.Overloaded(failed.message()));
+                    command.replyHandler().failed(new ReplicationException.Overloaded(failed.message()));
                 }
             }
         }
@@ -349,7 +350,7 @@ public final class Proxy extends AbstractBehavior<Object> {
 
     private void reply(PendingCommand command, Replied replied) {
         if (ReplyWindow.isForgotten(replied.value())) {
-            command.asker()
+            command.replyHandler()
                     .failed(new ReplicationException.UnknownOutcome(
                             "The command was handled, but its reply did not arrive, and is forgotten: it was large, and "
                                     + setup.group() + " keeps only the latest of those"));
@@ -357,10 +358,10 @@ public final class Proxy extends AbstractBehavior<Object> {
         }
         try {
             Object message = codec.readAlone(replied.value());
-            command.asker().replied(message);
+            command.replyHandler().replied(message);
         } catch (CodecException e) {
             getContext().getLog().error("A reply of {} can't be read", setup.group(), e);
-            command.asker()
+            command.replyHandler()
                     .failed(new ReplicationException.UnknownOutcome(
                             "The command was handled, but its reply can't be read here: " + e.getMessage()));
         }
@@ -402,8 +403,8 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private void follow(LeaderIs news) {
-        boolean isLeader = leaders.hears(news);
-        if (leaders.takesPieces()) {
+        boolean isLeader = leaders.onLeaderInfo(news);
+        if (leaders.supportsChunking()) {
             commands.enableChunking();
         }
         if (isLeader) {
@@ -437,7 +438,7 @@ public final class Proxy extends AbstractBehavior<Object> {
         }
         reads.tick(now).forEach(this::giveUpOnRead);
         reads.takeWaitingIf(read -> tokens.refusalOf(read).isPresent())
-                .forEach(read -> read.asker()
+                .forEach(read -> read.replyHandler()
                         .failed(new ReplicationException.Rejected(
                                 tokens.refusalOf(read).orElseThrow())));
         tellStreams();
@@ -451,7 +452,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private void giveUp(PendingCommand command) {
-        command.asker()
+        command.replyHandler()
                 .failed(
                         command.isInDoubt()
                                 ? new ReplicationException.UnknownOutcome("The leader of term " + command.term()
@@ -466,7 +467,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private void giveUpOnRead(PendingCommand read) {
-        read.asker()
+        read.replyHandler()
                 .failed(new ReplicationException.NotLeader(
                         "No replica of " + setup.group() + " answered the read within " + settings.giveUpAfter()
                                 + "; asked " + setup.locator().contacts() + " (uitto.proxy.give-up-after)"
@@ -486,7 +487,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     private void keepTicking() {
         if (!ticking && (!commands.isIdle() || !reads.isIdle())) {
             ticking = true;
-            long waitNanos = Math.max(settings.shortestWait().toNanos(), leaders.leisureNanos());
+            long waitNanos = Math.max(settings.shortestWait().toNanos(), leaders.idleNanos());
             timers.startSingleTimer(Tick.INSTANCE, Duration.ofNanos(waitNanos));
         }
     }

@@ -14,7 +14,7 @@ import org.apache.pekko.dispatch.ProducesMessageQueue;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.replicated.internal.protocol.Overloads;
+import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.tracing.CommandTracer.Call;
@@ -54,7 +54,7 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
                 capacity,
                 system.isEmpty() || owner.isEmpty()
                         ? () -> {}
-                        : Overloads.of(Adapter.toTyped(system.get()), group(owner.get())),
+                        : OverloadCounters.of(Adapter.toTyped(system.get()), group(owner.get())),
                 system.isEmpty() || owner.isEmpty()
                         ? (command, isRead) -> Optional.empty()
                         : callsOf(CommandTracing.of(Adapter.toTyped(system.get())), new GroupId(group(owner.get()))));

@@ -37,7 +37,7 @@ final class SentBatch {
         int mostSendings = 0;
         long oldestAgeNanos = 0;
         for (PendingCommand command : commands) {
-            mostSendings = Math.max(mostSendings, command.sendings());
+            mostSendings = Math.max(mostSendings, command.sendCount());
             oldestAgeNanos = Math.max(oldestAgeNanos, sentAtNanos - command.acceptedAtNanos());
         }
         this.sendings = mostSendings;

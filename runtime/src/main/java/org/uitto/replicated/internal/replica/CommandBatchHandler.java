@@ -16,7 +16,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
-import org.uitto.replicated.internal.session.Origin;
+import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.state.Leadership;
 import org.uitto.replicated.internal.tracing.CommandTracer.CommandLocation;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
@@ -90,19 +90,19 @@ final class CommandBatchHandler<Command, Event, State> {
 
     private void reject(
             Leadership<Command, Event, State> leadership, CommandBatch batch, long number, CodecException reason) {
-        Origin unreadable = new Origin(batch.proxy(), batch.sending(), number, Optional.empty(), false);
+        CommandOrigin unreadable = new CommandOrigin(batch.proxy(), batch.sending(), number, Optional.empty(), false);
         if (isNew(leadership, unreadable)) {
             leadership.reject(unreadable, String.valueOf(reason.getMessage()));
         }
     }
 
-    private Origin origin(CommandBatch batch, long number, Object command, CommandContexts contexts) {
+    private CommandOrigin origin(CommandBatch batch, long number, Object command, CommandContexts contexts) {
         boolean isLocal = batch.payload() instanceof LocalCommands;
         Handling handling = contexts.isEmpty() ? Handling.NONE : startTrace(batch.sending(), number, contexts);
         // 0.1 does not recognize a reply target in a field, and would drop a reply to it.
         Optional<ActorRef<Object>> replyTo =
                 isLocal || batch.sending().takesPieces() ? ReplyTargets.of(command) : ReplyTargets.returnedBy(command);
-        return new Origin(batch.proxy(), batch.sending(), number, replyTo, isLocal, handling);
+        return new CommandOrigin(batch.proxy(), batch.sending(), number, replyTo, isLocal, handling);
     }
 
     private Handling startTrace(Sending sending, long number, CommandContexts contexts) {
@@ -117,12 +117,12 @@ final class CommandBatchHandler<Command, Event, State> {
      * Returns whether no leader has handled the command before. A duplicate gets the original reply, even if that
      * leader had other classes.
      */
-    private static boolean isNew(Leadership<?, ?, ?> leadership, Origin origin) {
+    private static boolean isNew(Leadership<?, ?, ?> leadership, CommandOrigin origin) {
         return !origin.sending().again() || !leadership.repeats().isDuplicate(origin.key(), origin.proxy());
     }
 
     @SuppressWarnings("unchecked")
-    private void handle(Leadership<Command, Event, State> leadership, Origin origin, Object command) {
+    private void handle(Leadership<Command, Event, State> leadership, CommandOrigin origin, Object command) {
         if (isNew(leadership, origin)) {
             leadership.handle(origin, (Command) command);
         } else {

@@ -39,7 +39,7 @@ final class CommandEndpoint<Command, Event, State> {
     private final CommandBatchHandler<Command, Event, State> batches;
     private final ReplyBatcher replies;
     private final BooleanSupplier mustHoldCommands;
-    private final LeaderWatch watch = new LeaderWatch();
+    private final LeaderNotifier watch = new LeaderNotifier();
     private final ValueLimits limits;
 
     private long term;
@@ -72,14 +72,14 @@ final class CommandEndpoint<Command, Event, State> {
     /** Records that the group now accepts chunked messages, and notifies the proxies. */
     void enableChunking() {
         limits.takePieces();
-        watch.takesPieces(leaderIs());
+        watch.chunkingEnabled(leaderIs());
     }
 
     /** Sets the lineage that proxies receive together with the leader. */
     void updateLineage(Lineage confirmed) {
         if (confirmed.currentId() != lineage.currentId()) {
             lineage = confirmed;
-            watch.tellLineage(leaderIs());
+            watch.sendLineage(leaderIs());
         }
     }
 
@@ -110,7 +110,7 @@ final class CommandEndpoint<Command, Event, State> {
     /** Starts serving as the leader, and notifies the proxies. */
     void onLeaderReady(Leadership<Command, Event, State> newLeadership) {
         leadership = newLeadership;
-        watch.tell(leaderIs());
+        watch.send(leaderIs());
     }
 
     /** Records that another node is the leader, or that the leader is unknown. */
@@ -118,7 +118,7 @@ final class CommandEndpoint<Command, Event, State> {
         term = newTerm;
         leader = newLeader;
         if (leader.isPresent()) {
-            watch.tell(leaderIs());
+            watch.send(leaderIs());
         }
     }
 
@@ -232,7 +232,7 @@ final class CommandEndpoint<Command, Event, State> {
     }
 
     void sendLeaderInfo(ActorRef<ProxyInput> proxy) {
-        watch.tell(proxy, leaderIs());
+        watch.send(proxy, leaderIs());
     }
 
     private LeaderIs leaderIs() {

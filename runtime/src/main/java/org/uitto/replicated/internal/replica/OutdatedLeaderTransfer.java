@@ -12,17 +12,18 @@ import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.TransferLeadership;
 
 /**
- * Has another node lead than one whose state lacks whole events, since that would answer as if they had not happened. Asks the node
- * that is known to have them and, in turns, whoever else there is: the first may be down. Not thread-safe.
+ * Transfers leadership away from a node that has skipped events of a newer application version, because its replies
+ * would ignore them. Alternates between the node known to understand the events and any other node, because the former
+ * may be down. Not thread-safe.
  */
 final class OutdatedLeaderTransfer {
-    private static final Duration AGAIN_AFTER = Duration.ofSeconds(5);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
     private final NodeId self;
     private final CommittedState<?, ?> applied;
     private final ActorRef<RaftInput> raft;
     private final ActorContext<ReplicaInput> context;
-    private boolean isKnowersTurn = true;
+    private boolean targetsWriter = true;
 
     OutdatedLeaderTransfer(
             NodeId self, CommittedState<?, ?> applied, ActorRef<RaftInput> raft, ActorContext<ReplicaInput> context) {
@@ -32,23 +33,26 @@ final class OutdatedLeaderTransfer {
         this.context = context;
     }
 
-    /** This node was elected for {@code term}, or still leads then. Does nothing if it knows all that has happened. */
-    void leads(long term) {
+    /**
+     * Called when this node is elected in {@code term}, and periodically while it leads. Does nothing unless events
+     * were skipped.
+     */
+    void onLeading(long term) {
         if (!applied.skipped().isBehind()) {
             return;
         }
-        Optional<NodeId> knower = applied.skipped().knower().filter(node -> isKnowersTurn && !node.equals(self));
-        isKnowersTurn = !isKnowersTurn;
-        raft.tell(new TransferLeadership(knower));
-        context.scheduleOnce(AGAIN_AFTER, context.getSelf(), new GiveWay(term));
+        Optional<NodeId> writer = applied.skipped().knower().filter(node -> targetsWriter && !node.equals(self));
+        targetsWriter = !targetsWriter;
+        raft.tell(new TransferLeadership(writer));
+        context.scheduleOnce(RETRY_INTERVAL, context.getSelf(), new GiveWay(term));
     }
 
-    /** What is wrong, for the operator. */
-    Optional<String> trouble() {
+    /** Returns the error to report to the operator, if any. */
+    Optional<String> error() {
         return applied.skipped().isBehind()
-                ? Optional.of("Its classes have no place for " + applied.skipped()
-                        + ", which a newer version of the application has written: until it runs that version it neither leads nor"
-                        + " answers. Update it.")
+                ? Optional.of("Its classes cannot represent " + applied.skipped()
+                        + ", which a newer version of the application has written. It will not lead or serve requests until it runs"
+                        + " that version. Update it.")
                 : Optional.empty();
     }
 }

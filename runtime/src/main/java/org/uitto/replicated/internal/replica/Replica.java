@@ -23,8 +23,8 @@ import org.uitto.replicated.Inside;
 import org.uitto.replicated.LineageAware;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.TransferOutcome;
+import org.uitto.replicated.internal.behavior.CodeChecksum;
 import org.uitto.replicated.internal.behavior.GuardedBehavior;
-import org.uitto.replicated.internal.behavior.HandlerClasses;
 import org.uitto.replicated.internal.behavior.HostingBehavior;
 import org.uitto.replicated.internal.behavior.StateGuard;
 import org.uitto.replicated.internal.behavior.WatchedBehavior;
@@ -34,7 +34,7 @@ import org.uitto.replicated.internal.divergence.StateComparison;
 import org.uitto.replicated.internal.divergence.StateComparison.ComparisonSetup;
 import org.uitto.replicated.internal.divergence.StateRepair;
 import org.uitto.replicated.internal.protocol.ComparisonMessage;
-import org.uitto.replicated.internal.protocol.Overloads;
+import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ProxyInput.Answers;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ChangeMembers;
@@ -99,7 +99,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     private final ReplyBatcher answers;
     private final ValueLimits limits;
     private final ActorRef<RaftInput> raft;
-    private final LeaderRequests requests;
+    private final AdminRequestHandler requests;
     private final OutdatedLeaderTransfer givingWay;
     private final CommandEndpoint<Command, Event, State> door;
 
@@ -136,7 +136,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 state -> Inside.timers(behavior, state), scheduler, setup.clock(), context.getLog());
         this.signals = new Signals<>(Inside.signalHandler(behavior), timers, applied, context.getLog());
 
-        Runnable overloaded = Overloads.of(context, setup.comparing().group().value());
+        Runnable overloaded =
+                OverloadCounters.of(context, setup.comparing().group().value());
         this.limits = new ValueLimits(setup.settings(), LargeMessages.get(context.getSystem()));
         this.answers = newReplyBatcher(overloaded);
 
@@ -154,7 +155,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 setup.self(), setup.settings(), applied, context, events::whenRetained, raft::tell, setup.clock());
 
         this.requests =
-                new LeaderRequests(setup.self(), context.getSelf(), raft, OperatorAccess.get(context.getSystem()));
+                new AdminRequestHandler(setup.self(), context.getSelf(), raft, OperatorAccess.get(context.getSystem()));
         this.givingWay = new OutdatedLeaderTransfer(setup.self(), applied, raft, context);
         this.repair = newStateRepair(context);
         this.reads = newReadEndpoint(overloaded);
@@ -170,7 +171,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     /** Gives the host of entities the clock and the protocol version of this replica. */
     private void connect(HostingBehavior host) {
-        host.goBy(setup.clock());
+        host.useClock(setup.clock());
         host.useVersion(setup.version());
         applied.attachHost(host, setup.version());
         if (!(behavior instanceof WatchedBehavior)) { // The testkit reports the failure of an entity instead.
@@ -227,7 +228,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     private ComparisonSetup comparisonSetup(ReplicatedBehavior<Command, Event, State> own, Runnable askRaft) {
         return new ComparisonSetup(
                 setup.comparing(),
-                new HandlerClasses(own, applied.state())::checksum,
+                new CodeChecksum(own, applied.state())::checksum,
                 askRaft,
                 door::proposeInternal,
                 this::onComparison,
@@ -275,8 +276,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 .onMessage(StateDigested.class, stays(StateDigested::tell))
                 .onMessage(TakeSnapshot.class, stays(request -> snapshots.ask(request.replyTo())))
                 .onMessage(SnapshotDrafted.class, stays(snapshots::onDrafted))
-                .onMessage(HandOver.class, stays(requests::handOver))
-                .onMessage(FromTransfer.class, stays(answer -> requests.answered(answer, door.leader())))
+                .onMessage(HandOver.class, stays(requests::transferLeadership))
+                .onMessage(FromTransfer.class, stays(answer -> requests.onTransferReply(answer, door.leader())))
                 .onMessage(ChangeMembers.class, stays(requests::changeMembers))
                 .onMessage(Comparison.class, stays(message -> onComparison(message.message())))
                 .onMessage(GiveWay.class, stays(this::onGiveWay))
@@ -437,7 +438,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     private void onGiveWay(GiveWay reminder) {
         if (reminder.term() == door.term() && door.leader().isEmpty()) {
-            givingWay.leads(door.term());
+            givingWay.onLeading(door.term());
         }
     }
 
@@ -565,7 +566,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         long term = gained.term();
         door.onElected(term);
         if (applied.skipped().isBehind()) {
-            givingWay.leads(term);
+            givingWay.onLeading(term);
             return this; // Nobody is told that this node leads: its answers would be wrong.
         }
         LeadershipSetup parts = new LeadershipSetup(
@@ -606,7 +607,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     }
 
     private void answerHandOvers(TransferOutcome.Result result) {
-        requests.handedOver(
+        requests.onTransferEnded(
                 new TransferOutcome(result, door.leadership() == null ? door.leader() : Optional.of(setup.self())));
     }
 

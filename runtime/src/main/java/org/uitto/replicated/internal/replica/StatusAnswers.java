@@ -77,7 +77,7 @@ final class StatusAnswers<Event, State> {
         return new ReplicaStatus(
                 group.trouble()
                         .or(repair::trouble)
-                        .or(givingWay::trouble)
+                        .or(givingWay::error)
                         .or(snapshots::trouble)
                         .map(group::withTrouble)
                         .orElse(group),

@@ -34,7 +34,7 @@ public record CommandEntry(
     private static final byte ORDINARY = 1;
     private static final byte WITH_LARGE_REPLY = 2;
 
-    public static CommandEntry of(Origin origin, long timeMillis, Optional<byte[]> reply, boolean isReplyLarge) {
+    public static CommandEntry of(CommandOrigin origin, long timeMillis, Optional<byte[]> reply, boolean isReplyLarge) {
         Sending sending = origin.sending();
         return new CommandEntry(
                 sending.session(), origin.number(), sending.firstUnanswered(), timeMillis, reply, isReplyLarge);

@@ -269,7 +269,7 @@ public final class CommittedState<Event, State> {
 
     private void applyPending() {
         if (host != null && pendingEvents.size() > 1) {
-            host.expect(state, pendingEvents);
+            host.prefetch(state, pendingEvents);
         }
         if (eventHandler instanceof GuardedBehavior.Replaying<State, Event> replaying) {
             state = replaying.applyAll(state, pendingEvents);

@@ -17,7 +17,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedHere;
-import org.uitto.replicated.internal.session.Origin;
+import org.uitto.replicated.internal.session.CommandOrigin;
 
 /** Runs the side effects of a command after its commit, and creates the reply for its proxy. Not thread-safe. */
 final class EffectRunner<Event, State> {
@@ -35,7 +35,7 @@ final class EffectRunner<Event, State> {
     /**
      * Returns the reply that is sent through the proxy: the first one addressed to the command's reply-to reference.
      */
-    Optional<Object> replyFor(Origin origin, Effect<Event, State> effect, State after) {
+    Optional<Object> replyFor(CommandOrigin origin, Effect<Event, State> effect, State after) {
         for (Step<State> step : Inside.steps(effect)) {
             if (isReplyTo(origin, step)) {
                 return Optional.of(((Step.Reply<State>) step).messageFor(after));
@@ -44,14 +44,14 @@ final class EffectRunner<Event, State> {
         return Optional.empty();
     }
 
-    private boolean isReplyTo(Origin origin, Step<State> step) {
+    private boolean isReplyTo(CommandOrigin origin, Step<State> step) {
         return step instanceof Step.Reply<State> reply
                 && Objects.equals(reply.replyTo(), origin.replyTo().orElse(null));
     }
 
     /** Runs all side effects of {@code handled}, and returns the reply for its proxy. */
     Answer run(HandledCommand<Event, State> handled) {
-        @Nullable Answer result = handled.answer.orElse(null);
+        @Nullable Answer result = handled.reply.orElse(null);
         boolean replied = false;
         for (Step<State> step : Inside.steps(handled.effect)) {
             try {
@@ -67,7 +67,7 @@ final class EffectRunner<Event, State> {
                         UserFailures.contain(e));
             }
         }
-        Origin origin = handled.origin;
+        CommandOrigin origin = handled.origin;
         return result == null ? new Done(origin.number(), origin.sending().attempt()) : result;
     }
 
@@ -83,7 +83,7 @@ final class EffectRunner<Event, State> {
 
     /** Computes the reply of a command without events. */
     private Answer readOnlyReply(HandledCommand<Event, State> handled, Step.Reply<State> reply) {
-        Origin origin = handled.origin;
+        CommandOrigin origin = handled.origin;
         long attempt = origin.sending().attempt();
         Object message;
         try {

@@ -4,50 +4,55 @@ import java.util.Optional;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.internal.protocol.ProxyInput.Answer;
 import org.uitto.replicated.internal.session.CommandEntry;
-import org.uitto.replicated.internal.session.Origin;
+import org.uitto.replicated.internal.session.CommandOrigin;
 
-/** A command that the leader has handled and whose effect waits. */
+/** A command that the leader has handled, and whose side effects are pending. */
 class HandledCommand<Event, State> {
-    final Origin origin;
+    final CommandOrigin origin;
     final Effect<Event, State> effect;
     final State stateAfter;
-    /** What to answer; empty if that is yet to be made of the state. */
-    final Optional<Answer> answer;
+    /** The reply for the proxy; empty if it must still be computed from the state. */
+    final Optional<Answer> reply;
 
-    private HandledCommand(Origin origin, Effect<Event, State> effect, State stateAfter, Optional<Answer> answer) {
+    private HandledCommand(
+            CommandOrigin origin, Effect<Event, State> effect, State stateAfter, Optional<Answer> reply) {
         this.origin = origin;
         this.effect = effect;
         this.stateAfter = stateAfter;
-        this.answer = answer;
+        this.reply = reply;
     }
 
-    /** One that has changed nothing, and waits until it is confirmed that this node leads. */
+    /** A command without events, which waits until this node's leadership is confirmed. */
     static final class Unconfirmed<Event, State> extends HandledCommand<Event, State> {
-        /** Of the confirmation that it waits for. */
+        /** The ticket of the confirmation that it waits for. */
         final long ticket;
 
         Unconfirmed(
-                Origin origin, Effect<Event, State> effect, State stateAfter, long ticket, Optional<Answer> answer) {
-            super(origin, effect, stateAfter, answer);
+                CommandOrigin origin,
+                Effect<Event, State> effect,
+                State stateAfter,
+                long ticket,
+                Optional<Answer> reply) {
+            super(origin, effect, stateAfter, reply);
             this.ticket = ticket;
         }
     }
 
-    /** One that is in the log of this term, and waits until it is committed. */
+    /** A command that was proposed in this term, and waits until it is committed. */
     static final class Proposed<Event, State> extends HandledCommand<Event, State> {
-        /** What the log has of it, but for the events. */
+        /** The header of its log entry. */
         final CommandEntry entry;
-        /** Of the whole entry. */
+        /** The size of the whole entry. */
         final int lengthBytes;
 
         Proposed(
-                Origin origin,
+                CommandOrigin origin,
                 Effect<Event, State> effect,
                 State stateAfter,
-                Answer answer,
+                Answer reply,
                 CommandEntry entry,
                 int lengthBytes) {
-            super(origin, effect, stateAfter, Optional.of(answer));
+            super(origin, effect, stateAfter, Optional.of(reply));
             this.entry = entry;
             this.lengthBytes = lengthBytes;
         }

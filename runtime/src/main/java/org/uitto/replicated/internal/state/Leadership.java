@@ -50,8 +50,8 @@ import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.protocol.ReplyWindow;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.CommandKey;
+import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.Deduplicator;
-import org.uitto.replicated.internal.session.Origin;
 import org.uitto.replicated.internal.session.ReplyBatcher;
 import org.uitto.replicated.internal.session.SessionOpening;
 import org.uitto.replicated.internal.session.Sessions;
@@ -264,7 +264,7 @@ public final class Leadership<Command, Event, State> {
         advanceTime();
         long number = nextOwnNumber++;
         handle(
-                new Origin(
+                new CommandOrigin(
                         nobody,
                         new Sending(NO_SESSION, term, number, number, number, false),
                         number,
@@ -276,12 +276,12 @@ public final class Leadership<Command, Event, State> {
     /** These commands are the next. */
     public void expect(List<?> commands) {
         if (host != null && commands.size() > 1) {
-            host.expect(speculative, commands);
+            host.prefetch(speculative, commands);
         }
     }
 
     /** Handles one command, on the state as it will be. */
-    public void handle(Origin origin, Command command) {
+    public void handle(CommandOrigin origin, Command command) {
         if (isFull()) {
             answer(
                     origin,
@@ -318,12 +318,12 @@ public final class Leadership<Command, Event, State> {
      * Rejects a command. Said when leadership is confirmed: an earlier attempt may be in the log of another node, and would
      * take effect if that led.
      */
-    public void reject(Origin origin, String message) {
+    public void reject(CommandOrigin origin, String message) {
         awaitConfirmation(
                 origin, Inside.effect(List.of(), List.of()), Optional.of(failed(origin, Failure.REJECTED, message)));
     }
 
-    private void answer(Origin origin, Answer answer) {
+    private void answer(CommandOrigin origin, Answer answer) {
         answers.add(origin.proxy(), answer);
         if (origin.handling() != Handling.NONE) {
             origin.handling()
@@ -337,11 +337,11 @@ public final class Leadership<Command, Event, State> {
         }
     }
 
-    private static Failed failed(Origin origin, Failure failure, String message) {
+    private static Failed failed(CommandOrigin origin, Failure failure, String message) {
         return new Failed(origin.number(), origin.sending().attempt(), failure, message);
     }
 
-    private void awaitConfirmation(Origin origin, Effect<Event, State> effect, Optional<Answer> answer) {
+    private void awaitConfirmation(CommandOrigin origin, Effect<Event, State> effect, Optional<Answer> answer) {
         if (Inside.steps(effect).isEmpty() && answer.isEmpty()) {
             answer(origin, new Done(origin.number(), origin.sending().attempt()));
             return;
@@ -350,7 +350,7 @@ public final class Leadership<Command, Event, State> {
         waiting.add(new Unconfirmed<>(origin, effect, speculative, nextTicket, answer));
     }
 
-    private void awaitCommit(Origin origin, Effect<Event, State> effect, Command command) throws CodecException {
+    private void awaitCommit(CommandOrigin origin, Effect<Event, State> effect, Command command) throws CodecException {
         State after = speculative;
         for (Event event : Inside.events(effect)) {
             after = eventHandler.apply(after, event);
@@ -397,7 +397,7 @@ public final class Leadership<Command, Event, State> {
     }
 
     /** Empty if only this process can have it, and the first release would not have kept it either. */
-    private Optional<byte[]> written(Object reply, Origin origin, Command command) throws CodecException {
+    private Optional<byte[]> written(Object reply, CommandOrigin origin, Command command) throws CodecException {
         try {
             return Optional.of(setup.codec().writeReply(reply, setup.limits().events()));
         } catch (CodecException e) {
@@ -408,7 +408,8 @@ public final class Leadership<Command, Event, State> {
         }
     }
 
-    private CommandEntry writeEntry(Origin origin, List<Event> events, Optional<byte[]> reply) throws CodecException {
+    private CommandEntry writeEntry(CommandOrigin origin, List<Event> events, Optional<byte[]> reply)
+            throws CodecException {
         BufferTrimmer.reset(entry);
         boolean isReplyLarge = setup.limits().arePiecesTaken()
                 && reply.filter(ReplyWindow::isLarge).isPresent();

@@ -8,7 +8,7 @@ import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.session.Origin;
+import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.ReplyBatcher;
 
 /**
@@ -59,7 +59,7 @@ public final class ValueLimits implements ReplyBatcher.Way {
     }
 
     /** The same for the command of {@code origin}, to whose proxy {@code reply} has to get. */
-    public SizeLimit eventsFor(Origin origin, Optional<byte[]> reply) {
+    public SizeLimit eventsFor(CommandOrigin origin, Optional<byte[]> reply) {
         boolean isCarried = origin.isLocal()
                 || origin.sending().takesPieces()
                 || reply.filter(bytes -> bytes.length > eventLimit.maxBytes()).isEmpty();

@@ -35,7 +35,7 @@ import org.uitto.replicated.internal.events.EventFeed.ReadRequest;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
 import org.uitto.replicated.internal.session.CommandEntry;
-import org.uitto.replicated.internal.session.Origin;
+import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.Entries;
 import org.uitto.role.internal.RaftInput.GetEntries;
@@ -69,7 +69,7 @@ class EventFeedTest {
             Output output = new Output(64, -1);
             Sending sending = new Sending(1, 1, 1, index, index, false);
             CommandEntry.of(
-                            new Origin(KIT.system().ignoreRef(), sending, index, Optional.empty(), false),
+                            new CommandOrigin(KIT.system().ignoreRef(), sending, index, Optional.empty(), false),
                             index,
                             Optional.empty(),
                             false)

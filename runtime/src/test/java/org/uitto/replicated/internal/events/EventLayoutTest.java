@@ -25,7 +25,7 @@ import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
 import org.uitto.replicated.internal.session.CommandEntry;
-import org.uitto.replicated.internal.session.Origin;
+import org.uitto.replicated.internal.session.CommandOrigin;
 
 class EventLayoutTest {
     private static final ActorTestKit KIT = ActorTestKit.create(
@@ -44,7 +44,7 @@ class EventLayoutTest {
     private EntryBatch batch(long term, long index, Object event) throws CodecException {
         Output output = new Output(64, -1);
         Sending sending = new Sending(1, 1, 1, index, index, false);
-        Origin origin = new Origin(KIT.system().ignoreRef(), sending, index, Optional.empty(), false);
+        CommandOrigin origin = new CommandOrigin(KIT.system().ignoreRef(), sending, index, Optional.empty(), false);
         CommandEntry.of(origin, index, Optional.empty(), false).write(output);
         codec.append(event, output);
         byte[] entry = output.toBytes();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class KnownContactsTest {
     @Test
     void whatWasLearnedComesBehindWhatWasKnownAtFirst() {
-        KnownContacts contacts = new KnownContacts(List.of("a", "b"));
+        KnownAddresses contacts = new KnownAddresses(List.of("a", "b"));
 
         contacts.learn(List.of("b", "d"));
         contacts.learn(List.of("c", "d"));
@@ -21,7 +21,7 @@ class KnownContactsTest {
 
     @Test
     void whatIsOldIsForgottenButNeverTheFirst() {
-        KnownContacts contacts = new KnownContacts(List.of("a"));
+        KnownAddresses contacts = new KnownAddresses(List.of("a"));
 
         for (int i = 0; i < 1000; i++) {
             contacts.learn(List.of("member-" + i, "lasting"));

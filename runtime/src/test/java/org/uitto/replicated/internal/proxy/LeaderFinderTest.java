@@ -41,7 +41,7 @@ class LeaderFinderTest {
             if (!replica.getAllReceived().isEmpty()) {
                 seconds.add(second);
                 if (second < silentFrom) {
-                    finder.hears(NONE_YET);
+                    finder.onLeaderInfo(NONE_YET);
                 }
             }
         }
@@ -55,11 +55,11 @@ class LeaderFinderTest {
 
     @Test
     void hasMoreLeisureTheLongerItSearchesButGivesUpInTime() {
-        assertEquals(Duration.ofMillis(125).toNanos(), finder.leisureNanos());
+        assertEquals(Duration.ofMillis(125).toNanos(), finder.idleNanos());
 
         asks(Integer.MAX_VALUE);
 
-        assertEquals(Duration.ofMillis(625).toNanos(), finder.leisureNanos(), "of 20 s until it gives up");
+        assertEquals(Duration.ofMillis(625).toNanos(), finder.idleNanos(), "of 20 s until it gives up");
     }
 
     @Test
@@ -71,8 +71,8 @@ class LeaderFinderTest {
     void hasNoLeisureWithALeaderAndAsksAtOnceWhenThatIsLost() {
         asks(Integer.MAX_VALUE);
 
-        finder.hears(new LeaderIs(2, Optional.of("x"), List.of()));
-        assertEquals(0, finder.leisureNanos());
+        finder.onLeaderInfo(new LeaderIs(2, Optional.of("x"), List.of()));
+        assertEquals(0, finder.idleNanos());
 
         finder.forget();
         finder.searchIfDue(Duration.ofSeconds(150).toNanos());

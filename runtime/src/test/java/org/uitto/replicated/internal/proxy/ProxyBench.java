@@ -90,7 +90,7 @@ final class ProxyBench implements AutoCloseable {
     ProxyBench(boolean local) {
         isLocal = local;
         List.of("x", "y", "z", "w").forEach(this::addReplica);
-        KnownContacts contacts = new KnownContacts(List.of("x", "y", "z"));
+        KnownAddresses contacts = new KnownAddresses(List.of("x", "y", "z"));
         ReplicaLocator locator = new ReplicaLocator() {
             @Override
             public List<String> contacts() {

@@ -42,7 +42,7 @@ import org.uitto.replicated.internal.proxy.CommandPacker;
 import org.uitto.replicated.internal.proxy.PendingCommand;
 import org.uitto.replicated.internal.proxy.ProxySettings;
 import org.uitto.replicated.internal.proxy.ReplyHandler;
-import org.uitto.replicated.internal.session.Origin;
+import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.ReplyBatcher;
 import org.uitto.replicated.internal.session.SessionOpening;
 import org.uitto.replicated.internal.session.Sessions;
@@ -164,7 +164,7 @@ public class CommandPathBenchmark {
         codec.beginRun();
         try {
             for (int i = 0; i < BATCH; i++) {
-                leadership.handle(new Origin(proxy, sending, 1 + i, ReplyTargets.of(command), false), command);
+                leadership.handle(new CommandOrigin(proxy, sending, 1 + i, ReplyTargets.of(command), false), command);
             }
         } finally {
             codec.endRun();

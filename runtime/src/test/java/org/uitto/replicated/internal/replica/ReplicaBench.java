@@ -41,7 +41,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.WhoLeads;
 import org.uitto.replicated.internal.session.CommandEntry;
-import org.uitto.replicated.internal.session.Origin;
+import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.SessionOpening;
 import org.uitto.replicated.internal.state.ReplicaSettings;
 import org.uitto.role.internal.RaftInput;
@@ -188,7 +188,7 @@ public final class ReplicaBench implements AutoCloseable {
     /** The same with the reply, as the codec has written it. */
     EntryBatch said(long ofTerm, String word, Optional<byte[]> reply) throws CodecException {
         Sending sending = new Sending(SESSION, ofTerm, 1, nextNumber, nextNumber, false);
-        Origin origin = new Origin(mailbox, sending, nextNumber++, Optional.empty(), false);
+        CommandOrigin origin = new CommandOrigin(mailbox, sending, nextNumber++, Optional.empty(), false);
         Output body = new Output(64, -1);
         CommandEntry.of(origin, TIME_MILLIS, reply, false).write(body);
         codec.append(new Words.Said(word), body);

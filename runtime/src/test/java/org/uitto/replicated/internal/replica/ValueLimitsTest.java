@@ -14,7 +14,7 @@ import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
-import org.uitto.replicated.internal.session.Origin;
+import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.state.ReplicaSettings;
 import org.uitto.replicated.internal.state.ValueLimits;
 
@@ -32,8 +32,8 @@ class ValueLimitsTest {
         KIT.shutdownTestKit();
     }
 
-    private static Origin origin(boolean takesPieces) {
-        return new Origin(
+    private static CommandOrigin origin(boolean takesPieces) {
+        return new CommandOrigin(
                 KIT.<ProxyInput>createTestProbe().getRef(),
                 new Sending(1, 1, 1, 1, 1, false, takesPieces),
                 1,

@@ -20,15 +20,18 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /**
- * The classes that say what a state is: those of the behavior, and those that its state is made of. While nodes are updated one by
- * one, two versions of them may make different states of the same events, and both be right. Thread-safe.
+ * Computes a checksum of the code that determines a state: the classes of the behavior and of its state. During a
+ * rolling update, two versions of this code may legitimately derive different states from the same events. Thread-safe.
  */
-public final class HandlerClasses {
-    /** How states stand in bytes. Counts up when the same state gets others, or the same events make another state. */
+public final class CodeChecksum {
+    /**
+     * The version of the state encoding. Increment it when the same state is serialized differently, or the same events
+     * produce another state.
+     */
     private static final String FORMAT = "2-";
 
-    /** The names found before, by a behavior's class and that of its first state: there may be thousands of replicas of one. */
-    private static final ClassValue<Map<List<Class<?>>, String>> KNOWN = new ClassValue<>() {
+    /** Caches the checksums by behavior class and root classes, because one behavior may have thousands of replicas. */
+    private static final ClassValue<Map<List<Class<?>>, String>> CACHE = new ClassValue<>() {
         @Override
         protected Map<List<Class<?>>, String> computeValue(Class<?> behavior) {
             return new ConcurrentHashMap<>();
@@ -37,7 +40,7 @@ public final class HandlerClasses {
 
     private final List<Class<?>> roots;
 
-    public HandlerClasses(ReplicatedBehavior<?, ?, ?> behavior, @Nullable Object emptyState) {
+    public CodeChecksum(ReplicatedBehavior<?, ?, ?> behavior, @Nullable Object emptyState) {
         List<Class<?>> all = new ArrayList<>();
         all.add(behavior.getClass());
         if (emptyState != null) {
@@ -49,12 +52,16 @@ public final class HandlerClasses {
         this.roots = List.copyOf(all);
     }
 
-    /** The same for the same code on every node. Reads all of it at the first call. */
+    /**
+     * Returns the checksum, which is the same on every node for the same code. The first call reads all class files.
+     */
     public String checksum() {
-        return KNOWN.get(roots.get(0)).computeIfAbsent(roots, missing -> FORMAT + checksumOf(all()));
+        return CACHE.get(roots.get(0)).computeIfAbsent(roots, missing -> FORMAT + checksumOf(all()));
     }
 
-    /** All that can be reached through fields and by nesting, without what comes with Java and the libraries of the system. */
+    /**
+     * Returns the application classes that are reachable through fields and nesting, excluding the JDK and libraries.
+     */
     private Collection<Class<?>> all() {
         TreeSet<Class<?>> found = new TreeSet<>(Comparator.comparing(Class::getName));
         Deque<Class<?>> next = new ArrayDeque<>(roots);
@@ -63,7 +70,7 @@ public final class HandlerClasses {
             while (type.isArray()) {
                 type = type.getComponentType();
             }
-            if (!type.isPrimitive() && type.getClassLoader() != null && isOfTheApplication(type) && found.add(type)) {
+            if (!type.isPrimitive() && type.getClassLoader() != null && isApplicationClass(type) && found.add(type)) {
                 next.addAll(List.of(type.getNestHost().getNestMembers()));
                 for (Field field : type.getDeclaredFields()) {
                     next.add(field.getType());
@@ -73,7 +80,7 @@ public final class HandlerClasses {
         return found;
     }
 
-    private boolean isOfTheApplication(Class<?> type) {
+    private boolean isApplicationClass(Class<?> type) {
         return roots.stream()
                 .anyMatch(root -> Objects.equals(
                         root.getProtectionDomain().getCodeSource(),
@@ -90,7 +97,7 @@ public final class HandlerClasses {
                     checksum.update(code.readAllBytes());
                 }
             } catch (IOException e) {
-                // Its name has to do.
+                // Falls back to the class name alone.
             }
         }
         return String.format(Locale.ROOT, "%08x", checksum.getValue());

@@ -21,17 +21,17 @@ import org.uitto.log.store.LogLayout;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.MembershipOutcome.Result;
 
-/** How a change of members and what became of it stand in bytes: the components in their order. */
-final class MembershipLayout {
-    private static final int SMALLEST_MEMBER_BYTES = 3;
+/** Serializes a membership change and its outcome, component by component. */
+final class MembershipCodec {
+    private static final int MIN_MEMBER_BYTES = 3;
     private static final int FORCED = 1;
     private static final int WITH_VERSION = 2;
 
-    private MembershipLayout() {}
+    private MembershipCodec() {}
 
     /**
-     * Voters, learners, removed (how many each), forced (1 byte: 0 or 1, and 2 more if a version follows), the version. Version 0.1 is never told of
-     * a version.
+     * Layout: voters, learners and removed nodes (each with a count), flags (1 byte: 1 for forced, 2 if a version
+     * follows), version. A version is never sent to 0.1.
      */
     static void writeChange(Output output, KryoLimits limits, MembershipChange change) {
         writeMembers(output, limits, change.voters());
@@ -69,7 +69,7 @@ final class MembershipLayout {
 
     private static SortedMap<NodeId, Member> readMembers(Input input, KryoLimits limits) {
         SortedMap<NodeId, Member> members = new TreeMap<>();
-        for (int left = limits.readCount(input, SMALLEST_MEMBER_BYTES); left > 0; left--) {
+        for (int left = limits.readCount(input, MIN_MEMBER_BYTES); left > 0; left--) {
             NodeId node = LogLayout.readNode(input);
             Optional<String> contact = StatusLayout.readOptional(input);
             Optional<StorageId> storage =
@@ -79,7 +79,7 @@ final class MembershipLayout {
         return members;
     }
 
-    /** Result, whether there is a configuration, its bytes (how many, then they), reason. */
+    /** Layout: result, whether there is a configuration, the configuration (length and bytes), reason. */
     static void writeOutcome(Output output, MembershipOutcome outcome) {
         output.writeString(outcome.result().name());
         output.writeBoolean(outcome.configuration().isPresent());
@@ -94,18 +94,18 @@ final class MembershipLayout {
         return new MembershipOutcome(result, configuration, LogLayout.text(input));
     }
 
-    /** How many, then each. */
-    static void writeTexts(Output output, KryoLimits limits, Collection<String> texts) {
-        limits.writeCount(output, texts.size());
-        texts.forEach(output::writeString);
+    /** Layout: the count, then each string. */
+    static void writeStrings(Output output, KryoLimits limits, Collection<String> strings) {
+        limits.writeCount(output, strings.size());
+        strings.forEach(output::writeString);
     }
 
-    static List<String> readTexts(Input input, KryoLimits limits) {
+    static List<String> readStrings(Input input, KryoLimits limits) {
         int count = limits.readCount(input, 1);
-        List<String> texts = new ArrayList<>(count);
+        List<String> strings = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            texts.add(LogLayout.text(input));
+            strings.add(LogLayout.text(input));
         }
-        return texts;
+        return strings;
     }
 }

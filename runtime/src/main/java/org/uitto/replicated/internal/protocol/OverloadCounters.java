@@ -9,35 +9,38 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
-/** How many commands the proxies and leaders of an actor system have refused for overload, for each group. Thread-safe. */
-public final class Overloads implements Extension {
+/**
+ * Counts, per group, the commands that the proxies and leaders of an actor system have rejected because of overload.
+ * Thread-safe.
+ */
+public final class OverloadCounters implements Extension {
     private static final Id ID = new Id();
 
     private final Map<String, LongAdder> counts = new ConcurrentHashMap<>();
 
-    private Overloads() {}
+    private OverloadCounters() {}
 
-    /** Counts one more of {@code group} each time it is run. */
+    /** Returns an action that increments the count of {@code group}. */
     public static Runnable of(ActorContext<?> context, String group) {
         return of(context.getSystem(), group);
     }
 
-    /** Counts one more of {@code group} each time it is run. */
+    /** Returns an action that increments the count of {@code group}. */
     public static Runnable of(ActorSystem<?> system, String group) {
         return ID.apply(system).counts.computeIfAbsent(group, added -> new LongAdder())::increment;
     }
 
-    /** The counts of {@code system}, by the names of the groups. */
+    /** Returns the counts of {@code system} by group name. */
     public static Map<String, Long> in(ActorSystem<?> system) {
         Map<String, Long> counts = new TreeMap<>();
         ID.apply(system).counts.forEach((group, count) -> counts.put(group, count.sum()));
         return counts;
     }
 
-    private static final class Id extends ExtensionId<Overloads> {
+    private static final class Id extends ExtensionId<OverloadCounters> {
         @Override
-        public Overloads createExtension(ActorSystem<?> system) {
-            return new Overloads();
+        public OverloadCounters createExtension(ActorSystem<?> system) {
+            return new OverloadCounters();
         }
     }
 }

@@ -17,50 +17,50 @@ import org.uitto.role.internal.RaftInput.TransferLeadership;
 import org.uitto.tls.internal.operator.OperatorAccess;
 
 /**
- * What an operator asks of a leader: that another node lead, or that other nodes take part. Raft decides, and whoever has asked hears what has come
- * of it. Not thread-safe.
+ * Passes admin requests for leadership transfers and membership changes to Raft, and replies with the outcome. Not
+ * thread-safe.
  */
-final class LeaderRequests {
+final class AdminRequestHandler {
     private final NodeId self;
     private final OperatorAccess access;
     private final ActorRef<ReplicaInput> replica;
     private final ActorRef<RaftInput> raft;
-    private final List<ActorRef<TransferOutcome>> awaitSuccessor = new ArrayList<>();
+    private final List<ActorRef<TransferOutcome>> transferWaiters = new ArrayList<>();
 
-    /** @param replica is told what Raft says of handing over, for {@link #answered} */
-    LeaderRequests(NodeId self, ActorRef<ReplicaInput> replica, ActorRef<RaftInput> raft, OperatorAccess access) {
+    /** @param replica receives Raft's replies to transfer requests, for {@link #onTransferReply} */
+    AdminRequestHandler(NodeId self, ActorRef<ReplicaInput> replica, ActorRef<RaftInput> raft, OperatorAccess access) {
         this.access = access;
         this.self = self;
         this.replica = replica;
         this.raft = raft;
     }
 
-    void handOver(HandOver request) {
+    void transferLeadership(HandOver request) {
         raft.tell(new TransferLeadership(
                 request.target(), reply -> replica.tell(new FromTransfer(request.replyTo(), reply))));
     }
 
     /**
-     * Raft says whether it has begun to hand over.
+     * Handles Raft's reply on whether a transfer has started.
      *
-     * @param leader who leads, if not this node
+     * @param leader the leader, if it is another node
      */
-    void answered(FromTransfer answer, Optional<NodeId> leader) {
-        switch (answer.reply()) {
-            case BEGUN -> awaitSuccessor.add(answer.asker());
-            case NOT_LEADER -> answer.asker().tell(new TransferOutcome(TransferOutcome.Result.NOT_LEADER, leader));
+    void onTransferReply(FromTransfer result, Optional<NodeId> leader) {
+        switch (result.reply()) {
+            case BEGUN -> transferWaiters.add(result.asker());
+            case NOT_LEADER -> result.asker().tell(new TransferOutcome(TransferOutcome.Result.NOT_LEADER, leader));
             case NO_SUCCESSOR ->
-                answer.asker().tell(new TransferOutcome(TransferOutcome.Result.NO_SUCCESSOR, Optional.of(self)));
+                result.asker().tell(new TransferOutcome(TransferOutcome.Result.NO_SUCCESSOR, Optional.of(self)));
         }
     }
 
-    /** Handing over has ended. */
-    void handedOver(TransferOutcome outcome) {
-        awaitSuccessor.forEach(asker -> asker.tell(outcome));
-        awaitSuccessor.clear();
+    /** Replies to all callers that wait for the transfer, which has ended. */
+    void onTransferEnded(TransferOutcome outcome) {
+        transferWaiters.forEach(replyTo -> replyTo.tell(outcome));
+        transferWaiters.clear();
     }
 
-    /** Whoever asks hears whether it was begun. How far it is the configuration shows. */
+    /** Replies whether the change has started. Its progress is visible in the configuration. */
     void changeMembers(ChangeMembers request) {
         Optional<String> refusal = access.refusal(request);
         if (refusal.isPresent()) {
@@ -74,12 +74,12 @@ final class LeaderRequests {
     private static MembershipOutcome outcome(ChangeReply reply) {
         if (reply instanceof ChangeReply.Begun begun) {
             return MembershipOutcome.of(
-                    MembershipOutcome.Result.UNDER_WAY, "On the way to the voters " + begun.voters() + ".");
+                    MembershipOutcome.Result.UNDER_WAY, "Changing the voters to " + begun.voters() + ".");
         } else if (reply instanceof ChangeReply.Refused refused) {
             return MembershipOutcome.of(
                     refused.maySucceedLater() ? MembershipOutcome.Result.BUSY : MembershipOutcome.Result.REFUSED,
                     refused.reason());
         }
-        return MembershipOutcome.of(MembershipOutcome.Result.NOT_LEADER, "The node that was asked does not lead.");
+        return MembershipOutcome.of(MembershipOutcome.Result.NOT_LEADER, "The contacted node is not the leader.");
     }
 }

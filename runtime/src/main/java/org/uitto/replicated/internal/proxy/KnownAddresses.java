@@ -8,27 +8,27 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Where the nodes of one group may be: those that were named at first, and those that the group has named since. The first are
- * never forgotten, the others when so many have come later that they are not likely to be there any more. Thread-safe.
+ * The candidate addresses of one group's nodes: the configured ones, and those learned from the group. Configured
+ * addresses are kept forever; learned ones are evicted, least recently reported first. Thread-safe.
  */
-public final class KnownContacts {
-    /** More than a group has members, several times over. */
+public final class KnownAddresses {
+    /** Several times the size of a group. */
     private static final int MAX_LEARNED = 64;
 
-    private final List<String> first;
+    private final List<String> configured;
 
     /** Guarded by this object's lock; the newest last. */
     private final Set<String> learned = new LinkedHashSet<>();
 
-    /** Knows {@code first}, for ever. */
-    public KnownContacts(List<String> first) {
-        this.first = List.copyOf(first);
+    /** Creates the set with the {@code configured} addresses. */
+    public KnownAddresses(List<String> configured) {
+        this.configured = List.copyOf(configured);
     }
 
-    /** The group has members at {@code contacts}. */
+    /** Records that the group has members at {@code contacts}. */
     public synchronized void learn(Collection<String> contacts) {
         for (String contact : contacts) {
-            if (!first.contains(contact)) {
+            if (!configured.contains(contact)) {
                 learned.remove(contact);
                 learned.add(contact);
             }
@@ -40,9 +40,9 @@ public final class KnownContacts {
         }
     }
 
-    /** All, those that were named at first before the others. */
+    /** Returns all addresses, the configured ones first. */
     public synchronized List<String> all() {
-        List<String> all = new ArrayList<>(first);
+        List<String> all = new ArrayList<>(configured);
         all.addAll(learned);
         return all;
     }

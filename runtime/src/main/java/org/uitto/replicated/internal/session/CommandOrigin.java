@@ -7,24 +7,24 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 
 /**
- * Where a command came from.
+ * The sender of a command.
  *
- * @param proxy gets the answer
- * @param sending the message that brought it
- * @param number the proxy's number of the command
- * @param replyTo whom the reply is for, if that is known: it then goes by way of the proxy
- * @param isLocal whether the proxy is in this process, so that the reply need not be bytes for it
- * @param handling is told what becomes of the command
+ * @param proxy the proxy that gets the reply
+ * @param sending the header of the batch that contained it
+ * @param number its sequence number in the proxy's session
+ * @param replyTo the command's reply-to reference, if known; a reply to it is sent through the proxy
+ * @param isLocal whether the proxy is in this process, so that the reply needs no serialization
+ * @param handling the trace of the command
  */
-public record Origin(
+public record CommandOrigin(
         ActorRef<ProxyInput> proxy,
         Sending sending,
         long number,
         Optional<ActorRef<Object>> replyTo,
         boolean isLocal,
         Handling handling) {
-    /** Of a command that nobody follows. */
-    public Origin(
+    /** Creates the origin of an untraced command. */
+    public CommandOrigin(
             ActorRef<ProxyInput> proxy,
             Sending sending,
             long number,

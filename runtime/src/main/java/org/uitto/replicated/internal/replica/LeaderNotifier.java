@@ -1,0 +1,81 @@
+package org.uitto.replicated.internal.replica;
+
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.log.Lineage;
+import org.uitto.replicated.internal.protocol.ProxyInput;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
+
+/**
+ * Notifies proxies of the next leader change, so that they need not poll. A proxy subscribes by asking this replica for
+ * the leader. If its request or the notification is lost, it asks again. Not thread-safe.
+ */
+final class LeaderNotifier {
+    /** A generous limit; the oldest subscribers are evicted first. */
+    private static final int MAX_PROXIES = 10_000;
+
+    /** Evicted proxies learn of chunking with their next request. */
+    private static final int MAX_AWAITING_CHUNKING = 1_000;
+
+    private final Set<ActorRef<ProxyInput>> proxies = new LinkedHashSet<>();
+
+    /** All proxies that have ever asked, until they are notified that the group accepts chunked messages. */
+    private final Set<ActorRef<ProxyInput>> awaitingChunking = new LinkedHashSet<>();
+
+    private final Set<ActorRef<ProxyInput>> awaitingLineage = new LinkedHashSet<>();
+
+    private boolean chunkingEnabled;
+
+    /** Subscribes {@code proxy} to the next leader change. */
+    void add(ActorRef<ProxyInput> proxy) {
+        add(proxy, proxies, MAX_PROXIES);
+        if (!chunkingEnabled) {
+            add(proxy, awaitingChunking, MAX_AWAITING_CHUNKING);
+        }
+    }
+
+    private static void add(ActorRef<ProxyInput> proxy, Set<ActorRef<ProxyInput>> all, int max) {
+        all.add(proxy);
+        if (all.size() > max) {
+            Iterator<ActorRef<ProxyInput>> first = all.iterator();
+            first.next();
+            first.remove();
+        }
+    }
+
+    /** Notifies the proxies that the group now accepts chunked messages. */
+    void chunkingEnabled(LeaderIs info) {
+        chunkingEnabled = true;
+        awaitingChunking.forEach(proxy -> send(proxy, info));
+        awaitingChunking.clear();
+    }
+
+    /** Notifies the subscribers of a new leader. */
+    void send(LeaderIs info) {
+        proxies.forEach(proxy -> send(proxy, info));
+        proxies.clear();
+    }
+
+    /** Sends {@code info} to {@code proxy}, and remembers the proxy if it names a leader but no lineage yet. */
+    void send(ActorRef<ProxyInput> proxy, LeaderIs info) {
+        LeaderIs readable = info.readableBy(proxy);
+        proxy.tell(readable);
+        if (readable.contact().isPresent() && readable.lineage().equals(Optional.of(Lineage.UNKNOWN))) {
+            add(proxy, awaitingLineage, MAX_PROXIES);
+        }
+    }
+
+    /** Sends {@code info}, which has a lineage, to the proxies that received a leader without one. */
+    void sendLineage(LeaderIs info) {
+        awaitingLineage.forEach(proxy -> {
+            proxy.tell(info);
+            if (info.contact().isEmpty()) {
+                add(proxy);
+            }
+        });
+        awaitingLineage.clear();
+    }
+}

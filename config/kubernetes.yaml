@@ -1,8 +1,9 @@
-# Three nodes on Kubernetes, each with a volume and a name of its own. From the folder above, after `mvn -DskipTests package`:
+# Three nodes on Kubernetes, each with a stable name and its own volume. In the repository root, after `mvn -DskipTests
+# package`:
 #   podman build -f config/Containerfile -t registry.example.com/uitto:1 . && podman push registry.example.com/uitto:1
 #   kubectl apply -f config/kubernetes.yaml
-# registry.example.com stands for your registry. What the lines are for, and what is different for an application of your own:
-# docs/operate/kubernetes.md
+# Replace registry.example.com with your registry. docs/operate/kubernetes.md explains the settings and how to adapt them to
+# your application.
 
 apiVersion: v1
 kind: ConfigMap
@@ -36,7 +37,7 @@ data:
       loglevel = WARNING
     }
 
-    # Pages, /metrics, /ready and /live.
+    # HTTP: the web pages, /metrics, /ready and /live.
     uitto-web {
       bind-hostname = "0.0.0.0"
       addresses {
@@ -46,7 +47,7 @@ data:
       }
     }
   client.conf: |
-    # For commands that are run in a pod.
+    # For operator commands that run inside a pod.
     include required("node.conf")
     uitto.node = ""
     pekko.remote.artery { canonical.port = 0, bind.port = 0 }

@@ -1,10 +1,11 @@
-# When to look at a cluster. What to do then docs/operate/runbook.md says, under the name of each alert.
-# Scrape the nodes by a job named "uitto", or write its name below. Whoever sets "for" shorter than two scrape intervals hears of what is over.
+# Alerting rules for Uitto. docs/operate/runbook.md has a section for each alert. The rules assume a scrape job named
+# "uitto". Keep each "for" at two scrape intervals or more, or alerts fire for problems that are already over.
 
 groups:
   - name: uitto
     rules:
-      # One that is gone from the targets as well, as a lost pod is, is missed for six hours; so is one that was removed for good.
+      # Also fires for 6 hours for a node that has disappeared from the targets, such as a lost pod or a node that was
+      # removed.
       - alert: UittoNodeDown
         expr: |
           up{job="uitto"} == 0
@@ -12,29 +13,29 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: The node at {{ $labels.instance }} does not answer.
+          summary: The node at {{ $labels.instance }} is down or unreachable.
 
       - alert: UittoClusterDown
         expr: max by (cluster) (last_over_time(uitto_node_live[1d])) unless max by (cluster) (uitto_node_live)
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: No node of the cluster {{ $labels.cluster }} answers.
+          summary: All nodes of cluster {{ $labels.cluster }} are down or unreachable.
 
-      # Followers know whether they have a leader: it need not be scraped itself.
+      # Followers report whether they have a leader, so the leader itself does not have to be scraped.
       - alert: UittoNoLeader
         expr: max by (cluster, group) (uitto_group_has_leader) == 0
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: The group {{ $labels.group }} has no leader. Its commands wait, and fail after 10 s.
+          summary: Group {{ $labels.group }} has no leader. Its commands time out after 10 s.
 
       - alert: UittoTrouble
         expr: uitto_node_troubles > 0
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: Something is wrong with {{ $value }} groups on node {{ $labels.node }}.
+          summary: Node {{ $labels.node }} has {{ $value }} unhealthy replicas. Run "config/uitto status" for details.
 
       - alert: UittoTwoGroupsOfOneName
         expr: uitto_node_conflicts > 0
@@ -62,29 +63,29 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: Node {{ $labels.node }} does nothing more until its process is restarted.
+          summary: Node {{ $labels.node }} is failing its liveness check and must be restarted.
 
       - alert: UittoNotReady
         expr: uitto_node_ready == 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: Node {{ $labels.node }} can't be relied on, for five minutes by now.
+          summary: Node {{ $labels.node }} has not been ready for 5 minutes.
 
       - alert: UittoFollowerBehind
         expr: uitto_group_lag_entries > 10000
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: Node {{ $labels.peer }} lacks {{ $value | humanize }} entries of the group {{ $labels.group }}.
+          summary: Follower {{ $labels.peer }} is {{ $value | humanize }} entries behind in group {{ $labels.group }}.
 
       - alert: UittoManyElections
         expr: sum by (cluster, group) (increase(uitto_group_elections_total[10m])) > 5
         labels: { severity: warning }
         annotations:
-          summary: The leaders of the group {{ $labels.group }} come and go.
+          summary: Group {{ $labels.group }} has had more than 5 elections in 10 minutes.
 
-      # Of a few commits in a quiet night one that is slow says nothing.
+      # Requires more than one commit per second, because the p99 of a few commits is not meaningful.
       - alert: UittoSlowCommits
         expr: |
           histogram_quantile(0.99, sum by (cluster, node, le) (rate(uitto_node_commit_seconds_bucket[5m]))) > 0.1
@@ -92,7 +93,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: One of a hundred commits on node {{ $labels.node }} takes longer than 100 ms.
+          summary: The p99 commit latency on node {{ $labels.node }} is above 100 ms.
 
       - alert: UittoSlowDisk
         expr: |
@@ -101,16 +102,16 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: One of a hundred writes to the disk of node {{ $labels.node }} takes longer than 100 ms.
+          summary: The p99 fsync latency on node {{ $labels.node }} is above 100 ms.
 
       - alert: UittoJournalFull
         expr: uitto_journal_free_bytes < 1e9
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: The disk of node {{ $labels.node }} has {{ $value | humanize1024 }}B left for the journal. Writes are refused soon.
+          summary: The journal disk of node {{ $labels.node }} is almost full ({{ $value | humanize1024 }}B free). Writes will soon be rejected.
 
-      # A log grows to its normal size within minutes: that is no slope. It takes three hours to tell.
+      # Requires 3 hours of data, so that the initial growth of a log to its normal size is not extrapolated.
       - alert: UittoJournalFillsUp
         expr: |
           predict_linear(uitto_journal_free_bytes[6h], 4 * 3600) < 0
@@ -118,24 +119,24 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: The disk of node {{ $labels.node }} is full within four hours, if that goes on.
+          summary: The journal disk of node {{ $labels.node }} is predicted to be full within 4 hours.
 
       - alert: UittoOverload
         expr: rate(uitto_group_overloads_total[2m]) > 0
         for: 3m
         labels: { severity: warning }
         annotations:
-          summary: Commands for the group {{ $labels.group }} are refused at {{ $labels.instance }}. There are too many.
+          summary: Group {{ $labels.group }} is overloaded. Commands are being rejected at {{ $labels.instance }}.
 
       - alert: UittoClockSkew
         expr: abs(uitto_node_clock_skew_seconds) > 1
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: The clock of node {{ $labels.node }} differs from the other nodes' by more than a second.
+          summary: The clock of node {{ $labels.node }} differs from its peers' clocks by more than 1 s.
 
       - alert: UittoCertificateEnds
         expr: uitto_node_certificate_end_seconds - time() < 14 * 86400
         labels: { severity: warning }
         annotations:
-          summary: The certificate of node {{ $labels.node }} ends within two weeks.
+          summary: The certificate of node {{ $labels.node }} expires within 14 days.

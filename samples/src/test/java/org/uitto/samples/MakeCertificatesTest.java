@@ -100,9 +100,9 @@ class MakeCertificatesTest {
     @Test
     void makesNothingThatWouldNotFitToTheRest() throws Exception {
         make(folder());
-        assertRefused("another-one", "trust.p12 does not open with the password");
+        assertRefused("another-one", "trust.p12 cannot be opened with the password");
         Files.delete(folder().resolve("ca.key"));
-        assertRefused(Certificates.PASSWORD, "not the authority's key, ca.key");
+        assertRefused(Certificates.PASSWORD, "not the CA's key, ca.key");
     }
 
     @Tag("thorough")
@@ -113,7 +113,7 @@ class MakeCertificatesTest {
         make(other);
         for (String file : List.of("trust.p12", "ca.crt")) {
             Files.copy(other.resolve(file), folder().resolve(file), StandardCopyOption.REPLACE_EXISTING);
-            assertRefused(Certificates.PASSWORD, "not all of one authority");
+            assertRefused(Certificates.PASSWORD, "do not belong to the same CA");
         }
 
         Files.copy(other.resolve("ca.key"), folder().resolve("ca.key"), StandardCopyOption.REPLACE_EXISTING);
@@ -144,7 +144,7 @@ class MakeCertificatesTest {
         assertNotEquals(first, certificate("a.p12", "node"));
         assertEquals(other, certificate("b.p12", "node"));
         assertFitsTogether("a", "b");
-        assertTrue(listed.said().contains("a.p12, for a: was there, until"), listed.said());
-        assertTrue(listed.said().contains("b.p12, for b: was there, is due for --renew, until"), listed.said());
+        assertTrue(listed.said().contains("a.p12, for a: exists, expires"), listed.said());
+        assertTrue(listed.said().contains("b.p12, for b: exists, due for --renew, expires"), listed.said());
     }
 }

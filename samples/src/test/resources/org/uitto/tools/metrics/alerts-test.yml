@@ -1,4 +1,4 @@
-# Which alerts ring when:   promtool test rules samples/src/test/resources/org/uitto/tools/metrics/alerts-test.yml
+# Unit tests of the alerting rules:   promtool test rules samples/src/test/resources/org/uitto/tools/metrics/alerts-test.yml
 
 rule_files: [../../../../../../../../config/prometheus-alerts.yml]
 evaluation_interval: 15s
@@ -16,7 +16,7 @@ tests:
         alertname: UittoNoLeader
         exp_alerts:
           - exp_labels: { severity: critical, cluster: two, group: g }
-            exp_annotations: { summary: 'The group g has no leader. Its commands wait, and fail after 10 s.' }
+            exp_annotations: { summary: 'Group g has no leader. Its commands time out after 10 s.' }
 
   - name: A leader that nobody scrapes is none that is lost
     interval: 15s
@@ -37,7 +37,7 @@ tests:
         alertname: UittoClusterDown
         exp_alerts:
           - exp_labels: { severity: critical, cluster: one }
-            exp_annotations: { summary: No node of the cluster one answers. }
+            exp_annotations: { summary: All nodes of cluster one are down or unreachable. }
 
   - name: One node is lost, and misses its target; another has come back at a new address
     interval: 15s
@@ -52,9 +52,9 @@ tests:
         alertname: UittoNodeDown
         exp_alerts:
           - exp_labels: { severity: warning, job: uitto, instance: '1:1' }
-            exp_annotations: { summary: 'The node at 1:1 does not answer.' }
+            exp_annotations: { summary: 'The node at 1:1 is down or unreachable.' }
           - exp_labels: { severity: warning, cluster: one, node: c, instance: '4:1' }
-            exp_annotations: { summary: 'The node at 4:1 does not answer.' }
+            exp_annotations: { summary: 'The node at 4:1 is down or unreachable.' }
       - { eval_time: 30m, alertname: UittoClusterDown, exp_alerts: [] }
 
   - name: The lag of a node that is down is not known
@@ -67,7 +67,7 @@ tests:
         alertname: UittoFollowerBehind
         exp_alerts:
           - exp_labels: { severity: warning, cluster: one, group: g, node: a, peer: c }
-            exp_annotations: { summary: Node c lacks 1.235M entries of the group g. }
+            exp_annotations: { summary: Follower c is 1.235M entries behind in group g. }
 
   - name: A log grows to its normal size
     interval: 1m
@@ -80,7 +80,7 @@ tests:
         alertname: UittoJournalFillsUp
         exp_alerts:
           - exp_labels: { severity: warning, cluster: one, node: b }
-            exp_annotations: { summary: 'The disk of node b is full within four hours, if that goes on.' }
+            exp_annotations: { summary: 'The journal disk of node b is predicted to be full within 4 hours.' }
       - { eval_time: 5h30m, alertname: UittoJournalFull, exp_alerts: [] }
 
   - name: One command is refused, and then all the time
@@ -94,7 +94,7 @@ tests:
         alertname: UittoOverload
         exp_alerts:
           - exp_labels: { severity: warning, cluster: one, group: g, node: a, instance: '1:1' }
-            exp_annotations: { summary: 'Commands for the group g are refused at 1:1. There are too many.' }
+            exp_annotations: { summary: 'Group g is overloaded. Commands are being rejected at 1:1.' }
 
   - name: Three commits in five minutes, one of them slow; and a disk that is slow
     interval: 15s
@@ -112,7 +112,7 @@ tests:
         alertname: UittoSlowDisk
         exp_alerts:
           - exp_labels: { severity: warning, cluster: one, node: a }
-            exp_annotations: { summary: One of a hundred writes to the disk of node a takes longer than 100 ms. }
+            exp_annotations: { summary: The p99 fsync latency on node a is above 100 ms. }
 
   - name: An entity has failed
     interval: 15s

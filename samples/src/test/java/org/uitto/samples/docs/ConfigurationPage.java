@@ -9,37 +9,40 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Makes {@code docs/reference/configuration.md} of the comments and defaults in the shipped {@code reference.conf} files. */
+/** Generates {@code docs/reference/configuration.md} from the comments and defaults in the shipped {@code reference.conf} files. */
 final class ConfigurationPage {
     private static final Pattern OPENS = Pattern.compile("([A-Za-z0-9.\"$_-]+) \\{");
-    private static final Pattern SETTING = Pattern.compile("([A-Za-z0-9.\"$_-]+)(?: = (.+)| (\\{}))");
+    private static final Pattern SETTING = Pattern.compile("([A-Za-z0-9.\"$_-]+)(?: = (.+)| (\\{.*}))");
+    private static final String CODE_INDENT = "   ";
 
     private ConfigurationPage() {}
 
-    /** The page. */
+    /** Returns the Markdown of the page. */
     static String text() throws IOException {
         StringBuilder page = new StringBuilder("""
             # Configuration
 
-            Every setting with its default, made from the shipped `reference.conf` files by a test, which fails when they differ
-            (`mvn -pl samples -am test -Dtest=ConfigurationPageTest -Duitto.write-docs=true -Dsurefire.failIfNoSpecifiedTests=false`
-            writes it anew). A wrong value is refused when a node starts, with where it stands and what would be right.
+            This page lists every setting with its default value. Uitto uses Pekko's HOCON configuration; [config/](../../config) has a complete
+            example. A node validates its settings at startup. An invalid value fails the startup with an error that names the file, the line and
+            the valid values.
 
-            - **Names**: one that there is not under `uitto` is ignored, with a warning that names the nearest. One that may be meant to say
-              where data go is refused, unless there are data at the place that is used instead.
-            - **Sizes and durations** have a unit, such as `32 MiB` and `30 s`. A number alone is bytes or milliseconds, and is refused if that
-              is far from the default.
-            - **Folders** are taken as they are written: `~` and, within quotes, `$HOME` and `\\` stand for nothing else. What no shell would
-              make is refused, unless it is there.
-            - **Settings in code** may be laid over loaded ones: `parseString(...).withFallback(ConfigFactory.load())`. What Uitto makes of them
-              is made when the node starts.
+            - **Unknown settings** under `uitto` are ignored, with a warning that suggests the closest name. If the name looks like a misspelled
+              data directory, startup fails, unless the directory that would be used instead already contains data.
+            - **Sizes and durations** should have a unit, such as `32 MiB` or `30 s`. A bare number means bytes or milliseconds, and is rejected
+              if it is far from the default.
+            - **Paths** are used literally: `~` and a quoted `$HOME` are not expanded. Such a path, or one with control characters, is probably a mistake
+              and is rejected unless the directory exists.
+            - **Overrides in code** work as usual, for example `parseString(...).withFallback(ConfigFactory.load())`. Derived values are
+              computed when the node starts.
+            - **Files** must be UTF-8, with or without a byte order mark. This also applies to included files.
 
-            `config/` holds a whole cluster that runs.
+            The page is generated from the `reference.conf` files. To change it, edit their comments and run
+            `mvn -pl samples -am test -Dtest=ConfigurationPageTest -Duitto.write-docs=true -Dsurefire.failIfNoSpecifiedTests=false`.
             """);
         section(page, "Nodes and groups (`uitto-runtime`)", Path.of("../runtime/src/main/resources/reference.conf"));
         section(
                 page,
-                "Journal, snapshots, serialization (`uitto-persistence`)",
+                "Journal, snapshots and serialization (`uitto-persistence`)",
                 Path.of("../persistence/src/main/resources/reference.conf"));
         section(page, "Web pages and metrics (`uitto-server`)", Path.of("server/src/main/resources/reference.conf"));
         section(page, "The etcd server (`uitto-etcd`)", Path.of("etcd/src/main/resources/reference.conf"));
@@ -62,8 +65,8 @@ final class ConfigurationPage {
                 comment.add(text.substring(1).stripTrailing());
             } else if (opens.matches()) {
                 path.addLast(opens.group(1));
-                if (isOurs(path)) {
-                    note(page, String.join(".", path), comment);
+                if (isUserSetting(path) && !comment.isEmpty()) {
+                    entry(page, String.join(".", path), comment);
                 }
                 comment.clear();
             } else if (text.equals("}")) {
@@ -71,15 +74,10 @@ final class ConfigurationPage {
                 comment.clear();
             } else if (setting.matches()) {
                 path.addLast(setting.group(1));
-                boolean isSecondThought = String.valueOf(setting.group(2)).startsWith("${?"); // Said of the first.
-                if (isOurs(path) && !isSecondThought) {
-                    String value = setting.group(2) == null ? "{}" : setting.group(2);
-                    page.append("\n### `")
-                            .append(String.join(".", path))
-                            .append(" = ")
-                            .append(value)
-                            .append("`\n");
-                    note(page, "", comment);
+                boolean isOptionalOverride = String.valueOf(setting.group(2)).startsWith("${?");
+                if (isUserSetting(path) && !isOptionalOverride) {
+                    String value = setting.group(2) == null ? setting.group(3) : setting.group(2);
+                    entry(page, String.join(".", path) + " = " + value, comment);
                 }
                 path.removeLast();
                 comment.clear();
@@ -87,8 +85,8 @@ final class ConfigurationPage {
         }
     }
 
-    /** What belongs to the code is nothing to set. */
-    private static boolean isOurs(ArrayDeque<String> path) {
+    /** Returns whether users may set this path. Class registrations and load-time values are internal. */
+    private static boolean isUserSetting(ArrayDeque<String> path) {
         String name = String.join(".", path);
         return (name.startsWith("uitto")
                         && !name.startsWith("uitto.kryo.registr")
@@ -96,24 +94,23 @@ final class ConfigurationPage {
                 || name.equals("uitto.kryo.registrations");
     }
 
-    private static void note(StringBuilder page, String of, List<String> comment) {
+    /** Appends a heading and its comment. Indented lines of the comment become a code block. */
+    private static void entry(StringBuilder page, String heading, List<String> comment) {
+        page.append("\n### `").append(heading).append("`\n");
         if (comment.isEmpty()) {
             return;
         }
-        if (!of.isEmpty()) {
-            page.append("\n`").append(of).append("`:");
-        }
-        boolean isCode = false;
+        page.append('\n');
+        boolean isInCode = false;
         for (String line : comment) {
-            boolean code = line.startsWith("   ") || (isCode && line.isEmpty());
-            if (code != isCode) {
-                page.append("\n```");
-                isCode = code;
-                page.append(code ? "hocon" : "");
+            boolean isCode = line.startsWith(CODE_INDENT);
+            if (isCode != isInCode) {
+                page.append(isCode ? "```hocon\n" : "```\n");
+                isInCode = isCode;
             }
-            page.append(page.charAt(page.length() - 1) == '\n' || code ? "\n" : of.isEmpty() ? "\n" : " ")
-                    .append(code ? line.substring(Math.min(3, line.length())) : line.strip());
+            page.append(isCode ? line.substring(CODE_INDENT.length()) : line.strip())
+                    .append('\n');
         }
-        page.append(isCode ? "\n```\n" : "\n");
+        page.append(isInCode ? "```\n" : "");
     }
 }

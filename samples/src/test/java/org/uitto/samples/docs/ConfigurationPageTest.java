@@ -7,12 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/reference/configuration.md} says what the shipped settings say. */
+/** {@code docs/reference/configuration.md} matches the shipped {@code reference.conf} files. */
 class ConfigurationPageTest {
     private static final Path PAGE = Path.of("../docs/reference/configuration.md");
 
     @Test
-    void saysWhatTheShippedSettingsSay() throws IOException {
+    void matchesTheShippedSettings() throws IOException {
         if (Boolean.getBoolean("uitto.write-docs")) {
             Files.writeString(PAGE, ConfigurationPage.text());
         }
@@ -20,6 +20,6 @@ class ConfigurationPageTest {
         assertEquals(
                 ConfigurationPage.text(),
                 Files.readString(PAGE),
-                "docs/reference/configuration.md is not what the settings say; write it anew with -Duitto.write-docs=true");
+                "docs/reference/configuration.md is out of date; regenerate it with -Duitto.write-docs=true");
     }
 }

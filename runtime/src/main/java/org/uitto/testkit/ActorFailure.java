@@ -3,7 +3,7 @@ package org.uitto.testkit;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.event.Logging;
 
-/** An exception that came out of an actor or a task; the cause is the exception itself. */
+/** Wraps an exception thrown by an actor or a task. */
 final class ActorFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -11,41 +11,45 @@ import org.apache.pekko.dispatch.sysmsg.Watch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the actors of a dead node away without a line of theirs being run. Each cell loses its actor first, then stops as
- * any other: a cell without an actor has no {@code postStop} to call, but still tells its parent and its watchers.
+ * Stops the actors of a crashed node without running any of their code. Each cell is cleared of its actor and then
+ * stopped normally: a cell without an actor has no {@code postStop} to call, but still notifies its parent and its
+ * watchers.
  *
- * <p>It reaches into Pekko's internals, which are public to Java: {@code ActorCell.clearFieldsForTermination} and the
- * queue of system messages. Tests hold that this works with the Pekko in use.
+ * <p>It uses Pekko internals that are public to Java: {@code ActorCell.clearFieldsForTermination} and the system
+ * message queue. Tests verify that this works with the Pekko version in use.
  */
 final class ActorKiller {
     private ActorKiller() {}
 
-    /** Buries the child {@code name} of {@code parent}, if it has one, and all below that child. */
-    static void buryChild(ActorRef parent, String name) {
+    /** Kills the child {@code name} of {@code parent}, if it exists, and all of its descendants. */
+    static void killChild(ActorRef parent, String name) {
         if (parent instanceof ActorRefWithCell ref && ref.underlying() instanceof ActorCell cell) {
-            cell.findChild(name).ifPresent(ActorKiller::bury);
+            cell.findChild(name).ifPresent(ActorKiller::kill);
         }
     }
 
-    private static void bury(ActorRef actor) {
+    private static void kill(ActorRef actor) {
         if (actor instanceof ActorRefWithCell ref && ref.underlying() instanceof ActorCell cell) {
-            bury(cell);
+            kill(cell);
         }
     }
 
-    private static void bury(ActorCell cell) {
+    private static void kill(ActorCell cell) {
         Iterable<ActorRef> children = cell.getChildren();
         Mailbox mailbox = cell.mailbox();
         if (!mailbox.isClosed()) {
-            forgetAllButWatching(mailbox);
+            keepOnlyDeathWatch(mailbox);
             cell.clearFieldsForTermination();
             cell.stop();
         }
-        children.forEach(ActorKiller::bury);
+        children.forEach(ActorKiller::kill);
     }
 
-    /** Removes what would run code of the actor, such as its creation or restart; who watches whom must stay known. */
-    private static void forgetAllButWatching(Mailbox mailbox) {
+    /**
+     * Drops the system messages that would run the actor's code, such as create and restart. Death watch messages are
+     * kept.
+     */
+    private static void keepOnlyDeathWatch(Mailbox mailbox) {
         SystemMessage newest = mailbox.systemQueueGet();
         SystemMessage kept = null;
         SystemMessage lastKept = null;
@@ -53,7 +57,7 @@ final class ActorKiller {
         while (message != null) {
             SystemMessage older = message.next();
             message.unlink();
-            if (isOfWatching(message)) {
+            if (isDeathWatch(message)) {
                 if (lastKept == null) {
                     kept = message;
                 } else {
@@ -71,7 +75,7 @@ final class ActorKiller {
         mailbox.systemQueuePut(old, kept);
     }
 
-    private static boolean isOfWatching(SystemMessage message) {
+    private static boolean isDeathWatch(SystemMessage message) {
         return message instanceof Watch || message instanceof Unwatch || message instanceof DeathWatchNotification;
     }
 }

@@ -13,68 +13,71 @@ import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.role.internal.RaftInput.ChangeReply;
 
-/** What is ordered now and then in a run of Raft's search: that another node is to lead, or that others are to be members. */
+/** Issues random leadership transfers and membership changes during a Raft simulation. */
 final class AdminOperations {
     private final SimulatedCluster cluster;
     private final List<NodeId> nodes;
     private final RandomPlan plan;
     private final Story story;
-    private final BooleanSupplier goOn;
+    private final BooleanSupplier isRunning;
 
-    AdminOperations(SimulatedCluster cluster, RandomPlan plan, Story story, BooleanSupplier goOn) {
+    AdminOperations(SimulatedCluster cluster, RandomPlan plan, Story story, BooleanSupplier isRunning) {
         this.cluster = cluster;
         this.nodes = cluster.nodes();
         this.plan = plan;
         this.story = story;
-        this.goOn = goOn;
+        this.isRunning = isRunning;
     }
 
-    void beginHandOvers() {
-        cluster.system().spawn("hand-overs", Behaviors.<TransferOutcome>ignore(), asker -> {
+    void startLeadershipTransfers() {
+        cluster.system().spawn("hand-overs", Behaviors.<TransferOutcome>ignore(), replyTo -> {
             SeededRandom random = cluster.world().random("times of hand-overs");
-            repeat(random, 3_000, drawing -> {
-                Optional<NodeId> target =
-                        drawing.chance(0.5) ? Optional.empty() : Optional.of(nodes.get(drawing.below(nodes.size())));
-                if (isWanted(Fault.HAND_OVER, target.map(NodeId::value).orElse("another node") + " is to lead")) {
-                    nodes.forEach(node -> cluster.handOver(node, target, asker));
+            repeat(random, 3_000, generator -> {
+                Optional<NodeId> target = generator.chance(0.5)
+                        ? Optional.empty()
+                        : Optional.of(nodes.get(generator.below(nodes.size())));
+                if (isWanted(
+                        Fault.HAND_OVER,
+                        "leadership transfer to " + target.map(NodeId::value).orElse("another node"))) {
+                    nodes.forEach(node -> cluster.handOver(node, target, replyTo));
                 }
             });
         });
     }
 
-    /** Has some nodes added to the group or removed from it, whoever they are, or has it agree on the version that all speak. */
-    void beginChangesOfMembers(DiskLosses losses) {
-        cluster.system().spawn("changes", Behaviors.<ChangeReply>ignore(), asker -> {
+    /** Periodically adds and removes random nodes, or makes the group agree on the current protocol version. */
+    void startMembershipChanges(DiskLosses losses) {
+        cluster.system().spawn("changes", Behaviors.<ChangeReply>ignore(), replyTo -> {
             SeededRandom random = cluster.world().random("times of changes of members");
-            repeat(random, 2_000, drawing -> {
-                MembershipChange change = drawnChange(drawing);
-                // Who would rely on a node whose disk is lost, which no leader can know yet, may wait for it for ever.
-                if (!losses.isAnyOpen() && isWanted(Fault.CHANGE_OF_MEMBERS, "members are to change: " + change)) {
-                    nodes.forEach(node -> cluster.changeMembers(node, change, asker));
+            repeat(random, 2_000, generator -> {
+                MembershipChange change = randomChange(generator);
+                // A change that relies on a node whose disk loss no leader has detected yet might never complete.
+                if (!losses.hasUnrepairedLoss() && isWanted(Fault.CHANGE_OF_MEMBERS, "membership change: " + change)) {
+                    nodes.forEach(node -> cluster.changeMembers(node, change, replyTo));
                 }
             });
         });
     }
 
-    private void repeat(SeededRandom random, long maxPauseMillis, Consumer<SeededRandom> order) {
+    private void repeat(SeededRandom random, long maxPauseMillis, Consumer<SeededRandom> operation) {
         cluster.world().after(Duration.ofMillis(random.between(50, maxPauseMillis)), () -> {
-            if (goOn.getAsBoolean()) {
-                order.accept(random);
-                repeat(random, maxPauseMillis, order);
+            if (isRunning.getAsBoolean()) {
+                operation.accept(random);
+                repeat(random, maxPauseMillis, operation);
             }
         });
     }
 
-    private boolean isWanted(Fault order, String text) {
+    private boolean isWanted(Fault operation, String text) {
         long now = cluster.world().nowNanos();
-        boolean isWanted = plan.has(new PlannedFault(0, order, now, 0, false, 0, Duration.ZERO, 0));
+        boolean isWanted = plan.has(new PlannedFault(0, operation, now, 0, false, 0, Duration.ZERO, 0));
         if (isWanted) {
             story.toAll(now, text);
         }
         return isWanted;
     }
 
-    private MembershipChange drawnChange(SeededRandom random) {
+    private MembershipChange randomChange(SeededRandom random) {
         MembershipChange change = MembershipChange.NONE;
         for (NodeId node : nodes) {
             Member member = Member.at(node.value());
@@ -85,8 +88,8 @@ final class AdminOperations {
                 default -> change;
             };
         }
-        MembershipChange wanted = random.chance(0.1) ? change.byForce() : change;
-        // Where nothing else is to change the group agrees on what it speaks.
-        return change.equals(MembershipChange.NONE) ? wanted.agreeingOn(ProtocolVersion.PRESENT) : wanted;
+        MembershipChange requested = random.chance(0.1) ? change.byForce() : change;
+        // An empty change is replaced by a version upgrade.
+        return change.equals(MembershipChange.NONE) ? requested.agreeingOn(ProtocolVersion.PRESENT) : requested;
     }
 }

@@ -13,62 +13,65 @@ import org.uitto.log.NodeId;
 import org.uitto.log.internal.LogView;
 
 /**
- * What must hold, beyond Raft's promises, when members change and leadership is handed over: that a group is not the worse for it. Checked at
- * each step of a leader.
+ * Invariants of membership changes and leadership transfers, beyond Raft's safety properties: neither may reduce the
+ * group's availability. Checked at each step of a leader.
  */
 final class ChangeInvariants {
-    /** Is told of what does not hold. */
+    /** Receives the result of each invariant check. */
     @FunctionalInterface
-    interface Judge {
+    interface InvariantSink {
         void require(boolean holds, String invariant, Object... details);
     }
 
-    private final Judge judge;
+    private final InvariantSink sink;
     private final BiPredicate<NodeId, LogPosition> isOnDisk;
 
-    /** @param isOnDisk whether a node has an entry on its disk, or had it on one that it has lost */
-    ChangeInvariants(Judge judge, BiPredicate<NodeId, LogPosition> isOnDisk) {
-        this.judge = judge;
+    /**
+     * Creates the checker.
+     *
+     * @param isOnDisk whether a node has an entry on its disk, or had it on a disk that it has lost
+     */
+    ChangeInvariants(InvariantSink sink, BiPredicate<NodeId, LogPosition> isOnDisk) {
+        this.sink = sink;
         this.isOnDisk = isOnDisk;
     }
 
-    /** {@code now} is the log after {@code transition}. */
-    void leads(NodeId node, Leader before, Transition transition, LogView now) {
+    /** Checks one step of a leader; {@code now} is its log after {@code transition}. */
+    void checkLeaderStep(NodeId node, Leader before, Transition transition, LogView now) {
         if (transition.next() instanceof Leader next) {
-            endsInTime(node, before, next);
+            checkTransferDeadline(node, before, next);
         }
         boolean changes = transition.writes().stream()
                 .anyMatch(write -> write instanceof EntriesAppended appended
                         && appended.prev().index() < now.configurationIndex());
         if (changes) {
-            promotes(node, now);
+            checkPromotion(node, now);
         }
     }
 
-    /** Commands wait while leadership is being handed over: no request may prolong that. */
-    private void endsInTime(NodeId node, Leader before, Leader next) {
+    /** Commands wait during a leadership transfer, so no request may extend its deadline. */
+    private void checkTransferDeadline(NodeId node, Leader before, Leader next) {
         boolean isTheSame = before.transfer().isEmpty()
                 || next.transfer().isEmpty()
-                || isOne(before.transfer().get(), next.transfer().get());
-        judge.require(
-                isTheSame, "An attempt to hand over keeps its deadline", node, before.transfer(), next.transfer());
+                || isSameTransfer(before.transfer().get(), next.transfer().get());
+        sink.require(isTheSame, "A leadership transfer keeps its deadline", node, before.transfer(), next.transfer());
     }
 
-    private static boolean isOne(Transfer before, Transfer next) {
+    private static boolean isSameTransfer(Transfer before, Transfer next) {
         return before.target().equals(next.target()) && before.untilNanos() == next.untilNanos();
     }
 
-    /** Who is to decide has written something since it was named, or its disk may hang. */
-    private void promotes(NodeId node, LogView now) {
+    /** A new voter must have written an entry since it was added; otherwise its disk may be hanging. */
+    private void checkPromotion(NodeId node, LogView now) {
         Configuration joint = now.configurationAt(Long.MAX_VALUE).orElseThrow();
-        Set<NodeId> coming = new TreeSet<>(joint.voters());
-        coming.removeAll(joint.outgoing());
+        Set<NodeId> newVoters = new TreeSet<>(joint.voters());
+        newVoters.removeAll(joint.outgoing());
         long named = configurationBefore(now, now.configurationIndex());
         if (joint.isJoint() && named > 0) {
             LogPosition naming = now.positionAt(named);
-            coming.forEach(voter -> judge.require(
+            newVoters.forEach(voter -> sink.require(
                     isOnDisk.test(voter, naming),
-                    "Whoever is promoted has the entry that names it on its disk",
+                    "A promoted node has stored the entry that added it",
                     node,
                     voter,
                     naming,
@@ -76,7 +79,7 @@ final class ChangeInvariants {
         }
     }
 
-    /** The index of the configuration before the one at {@code index}; 0 if it is compacted. */
+    /** Returns the index of the configuration before the one at {@code index}; 0 if it is compacted. */
     private static long configurationBefore(LogView log, long index) {
         for (long at = index - 1; at > log.base().index(); at--) {
             if (!log.configurationAt(at).equals(log.configurationAt(at - 1))) {

@@ -18,43 +18,43 @@ import org.uitto.testkit.RegisterModel.Input;
 import org.uitto.testkit.RegisterModel.Put;
 
 /**
- * What the clients of one simulated run did and saw, as JSON lines that checkers outside can read: one line an operation on a
- * keyed store, in the order in which they ended.
- *
+ * The client history of one simulated run, as JSON lines for external linearizability checkers. Each line is one
+ * operation on a key-value store, in order of completion.
  * <pre>{@code
  * {"client":1,"op":"cas","key":"k7","value":"v","expect":"old","ok":true,"call":12,"ret":345,"status":"ok"}
  * }</pre>
  *
- * <p>{@code op} is {@code get}, {@code put}, {@code append}, {@code cas} or {@code delete}; {@code call} and {@code ret} are
- * nanoseconds on one clock; {@code status} is {@code ok}, {@code fail} for what certainly had no effect, or {@code info} if
- * nobody can tell, then without {@code ret}. A {@code get} has {@code found} and, if it was, {@code value}. No value is written
- * twice. A client of which an operation ended as {@code info} goes on under a new number; at most ten numbers use one key.
+ * <p>{@code op} is {@code get}, {@code put}, {@code append}, {@code cas} or {@code delete}. {@code call} and
+ * {@code ret} are nanoseconds on one clock. {@code status} is {@code ok}, {@code fail} if the operation certainly had
+ * no effect, or {@code info} if its outcome is unknown, in which case there is no {@code ret}. A {@code get} has
+ * {@code found} and, if that is true, {@code value}. No value is written twice. After an {@code info}, a client
+ * continues under a new number; at most ten numbers use one key.
  *
- * @param lines each a JSON object
- * @param okCount how many operations took effect for certain
- * @param failCount how many certainly did not
- * @param infoCount how many may have
- * @param undecided whether the history was too hard to judge; a wrong one fails the run
+ * @param lines the JSON objects
+ * @param okCount the number of operations that certainly took effect
+ * @param failCount the number of operations that certainly did not
+ * @param infoCount the number of operations with an unknown outcome
+ * @param undecided whether the linearizability check reached its step limit; a violation fails the run instead
  */
 @InternalApi
 public record ClientHistory(List<String> lines, int okCount, int failCount, int infoCount, boolean undecided) {
-    private static final int HOMES = 5;
-    private static final int CLIENTS_OF_A_HOME = 3;
-    private static final int KEYS_OF_A_BLOCK = 5;
-    private static final int MOST_CLIENTS_OF_A_KEY = 10;
+    private static final int KEY_POOLS = 5;
+    private static final int CLIENTS_PER_POOL = 3;
+    private static final int KEYS_PER_POOL = 5;
+    private static final int MAX_CLIENTS_PER_KEY = 10;
 
     public ClientHistory {
         lines = List.copyOf(lines);
     }
 
     /**
-     * Runs {@code seed} until its clients have done {@code operations} operations.
+     * Runs {@code seed} until its clients have completed {@code operations} operations.
      *
-     * @throws SimulationFailure if the run broke a promise of Raft, or the history is not linearizable
+     * @throws SimulationFailure if the run violated a Raft invariant, or the history is not linearizable
      */
     public static ClientHistory of(long seed, int operations) {
         if (operations < 1) {
-            throw new IllegalArgumentException("A history has 1 operation or more, not " + operations);
+            throw new IllegalArgumentException("A history needs at least 1 operation, not " + operations);
         }
         RaftSimulation.Recorded recorded = RaftSimulation.record(
                 seed, operations, world -> Swarm.drawn(world).with(workloads(world.random("history"))));
@@ -74,36 +74,40 @@ public record ClientHistory(List<String> lines, int okCount, int failCount, int 
                 recorded.report().undecided());
     }
 
-    /** Clients that share a home share its keys, until as many numbers as may have used these; then they get others. */
+    /**
+     * The clients of a pool share its keys until the maximum of client numbers has used them; then the pool gets new
+     * keys.
+     */
     private static List<IntFunction<Workload>> workloads(SeededRandom random) {
         List<Integer> weights = List.of(5, 4, 2, 3, 1);
         long maxPauseMillis = random.between(5, 40);
         int[] nextKey = {0};
         List<IntFunction<Workload>> clients = new ArrayList<>();
-        for (int home = 0; home < HOMES; home++) {
-            Home shared = new Home(nextKey);
-            IntStream.range(0, CLIENTS_OF_A_HOME)
-                    .forEach(client -> clients.add(life -> new Workload(shared.keys(), weights, maxPauseMillis)));
+        for (int pool = 0; pool < KEY_POOLS; pool++) {
+            KeyPool shared = new KeyPool(nextKey);
+            IntStream.range(0, CLIENTS_PER_POOL)
+                    .forEach(
+                            client -> clients.add(incarnation -> new Workload(shared.keys(), weights, maxPauseMillis)));
         }
         return clients;
     }
 
-    /** Where clients find their keys. */
-    private static final class Home {
+    /** The keys that a set of clients share. */
+    private static final class KeyPool {
         private final int[] nextKey;
         private List<String> keys = List.of();
-        private int clientCount = MOST_CLIENTS_OF_A_KEY;
+        private int clientCount = MAX_CLIENTS_PER_KEY;
 
-        Home(int[] nextKey) {
+        KeyPool(int[] nextKey) {
             this.nextKey = nextKey;
         }
 
-        /** Those of one more client. */
+        /** Returns the keys for one more client number. */
         List<String> keys() {
-            if (clientCount == MOST_CLIENTS_OF_A_KEY) {
+            if (clientCount == MAX_CLIENTS_PER_KEY) {
                 clientCount = 0;
-                keys = Swarm.keys(nextKey[0], KEYS_OF_A_BLOCK);
-                nextKey[0] += KEYS_OF_A_BLOCK;
+                keys = Swarm.keys(nextKey[0], KEYS_PER_POOL);
+                nextKey[0] += KEYS_PER_POOL;
             }
             clientCount++;
             return keys;
@@ -111,9 +115,9 @@ public record ClientHistory(List<String> lines, int okCount, int failCount, int 
     }
 
     /**
-     * One line of such a history.
+     * Returns the JSON line of one operation.
      *
-     * @param client the number under which it was done
+     * @param client the client number
      */
     public static String line(long client, Operation<Input, String> operation) {
         Input input = operation.input();
@@ -168,7 +172,7 @@ public record ClientHistory(List<String> lines, int okCount, int failCount, int 
         };
     }
 
-    /** Keys and values are made of letters, digits and a few signs that JSON takes as they are. */
+    /** Keys and values contain only characters that need no escaping in JSON. */
     private static String quoted(String text) {
         return "\"" + text + "\"";
     }

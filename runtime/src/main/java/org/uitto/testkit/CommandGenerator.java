@@ -3,18 +3,18 @@ package org.uitto.testkit;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Draws what clients of a replicated actor ask for. A pure function of the numbers it draws: the same numbers give the
- * same command.
+ * Generates the commands that simulated clients send to a replicated actor. It must be deterministic: the same random
+ * numbers give the same command.
  *
- * @param <Command> what the actor is told
+ * @param <Command> the actor's command type
  */
 @FunctionalInterface
 public interface CommandGenerator<Command> {
     /**
-     * Draws one command.
+     * Generates one command.
      *
-     * @param random where all chance in it comes from
-     * @param replyTo whom it is to have answered; {@code replyTo.narrow()} fits whatever class the reply has
+     * @param random the only source of randomness that may be used
+     * @param replyTo the recipient of the reply; {@code replyTo.narrow()} adapts it to any reply type
      */
     Command draw(SeededRandom random, ActorRef<Object> replyTo);
 }

@@ -2,16 +2,16 @@ package org.uitto.testkit;
 
 import org.apache.pekko.annotation.InternalApi;
 
-/** A counter that starts at 0: adding answers the value after it. */
+/** The model of a counter that starts at 0. An addition returns the new value. */
 @InternalApi
 public final class CounterModel implements SequentialModel<Long, CounterModel.Input, Long> {
-    /** What can be asked of a counter. */
+    /** An operation on the counter. */
     public sealed interface Input {}
 
-    /** Adds {@code amount} and answers the sum. */
+    /** Adds {@code amount} and returns the sum. */
     public record Add(long amount) implements Input {}
 
-    /** Answers the value. */
+    /** Returns the value. */
     public record Get() implements Input {}
 
     @Override

@@ -23,24 +23,24 @@ import org.uitto.core.RoleState;
 import org.uitto.core.Rules;
 
 /**
- * What runs have reached, how often, and what there was to reach. Counted by kind; coverages of several runs are added up.
- * Not thread-safe.
+ * Counts how often simulated runs have reached each rule, message, role change and fault, and knows which ones exist.
+ * The coverage of several runs can be added up. Not thread-safe.
  */
 @InternalApi
 public final class Coverage {
-    /** What is counted. */
+    /** A kind of coverage point. */
     public enum Kind {
-        /** A rule of a role that decided, such as {@code Leader.onPropose}. */
+        /** A rule that a role applied, such as {@code Leader.onPropose}. */
         RULE,
-        /** A message that a role decided about, and how its term compares, such as {@code Follower RequestVote later term}. */
+        /** A message that a role handled, with its relative term, such as {@code Follower RequestVote later term}. */
         MESSAGE,
         /** A change of role, such as {@code Candidate to Leader}. */
         CHANGE,
-        /** A fault, and at which step of its victim, such as {@code PAUSE of Leader}. */
+        /** A fault and the step of the node that it hit, such as {@code PAUSE of Leader}. */
         FAULT
     }
 
-    /** How the term of a message compares with its receiver's. */
+    /** The term of a message, relative to its receiver's. */
     enum Term {
         EARLIER,
         SAME,
@@ -53,41 +53,41 @@ public final class Coverage {
         private final String words = name().toLowerCase(java.util.Locale.ROOT) + " term";
     }
 
-    private static final Map<Parts, String> NAMES = new ConcurrentHashMap<>();
+    private static final Map<NameKey, String> NAMES = new ConcurrentHashMap<>();
     private static final Map<Kind, SortedSet<String>> KNOWN = known();
 
     private final Map<Kind, Map<String, Long>> counts = new EnumMap<>(Kind.class);
 
-    /** Nothing was reached yet. */
+    /** Creates an empty coverage. */
     public Coverage() {
         for (Kind kind : Kind.values()) {
             counts.put(kind, new HashMap<>());
         }
     }
 
-    /** Counts {@code what} once more. */
-    void count(Kind kind, String what) {
-        of(kind).merge(what, 1L, Long::sum);
+    /** Increments the count of {@code point}. */
+    void count(Kind kind, String point) {
+        of(kind).merge(point, 1L, Long::sum);
     }
 
     /** Adds everything that {@code other} has counted. */
     public void add(Coverage other) {
-        other.counts.forEach((kind, more) -> more.forEach((what, count) -> of(kind).merge(what, count, Long::sum)));
+        other.counts.forEach((kind, more) -> more.forEach((point, count) -> of(kind).merge(point, count, Long::sum)));
     }
 
-    /** What was reached, in alphabetical order, and how often. */
+    /** Returns the count of each point that was reached, in alphabetical order. */
     public SortedMap<String, Long> reached(Kind kind) {
         return new TreeMap<>(of(kind));
     }
 
-    /** What there is to reach and was not, in alphabetical order. */
+    /** Returns the known points that were not reached, in alphabetical order. */
     public SortedSet<String> unreached(Kind kind) {
         SortedSet<String> rest = new TreeSet<>(KNOWN.getOrDefault(kind, new TreeSet<>()));
         rest.removeAll(of(kind).keySet());
         return rest;
     }
 
-    /** How many different things there are to reach, those included that were not expected. */
+    /** Returns the number of distinct points, including reached ones that were not expected. */
     public int size(Kind kind) {
         return of(kind).size() + unreached(kind).size();
     }
@@ -113,16 +113,16 @@ public final class Coverage {
         return counts.computeIfAbsent(kind, missing -> new HashMap<>());
     }
 
-    /** What a name is made of: it is looked up a million times and made once. */
-    private record Parts(Kind kind, String first, String second, Term term) {}
+    /** The cache key of a name, which is looked up millions of times and built once. */
+    private record NameKey(Kind kind, String first, String second, Term term) {}
 
     static String rule(String role, String rule) {
-        return NAMES.computeIfAbsent(new Parts(Kind.RULE, role, rule, Term.SAME), missing -> role + "." + rule);
+        return NAMES.computeIfAbsent(new NameKey(Kind.RULE, role, rule, Term.SAME), missing -> role + "." + rule);
     }
 
     static String message(String role, String message, Term term) {
         return NAMES.computeIfAbsent(
-                new Parts(Kind.MESSAGE, role, message, term), missing -> role + " " + message + " " + term.words);
+                new NameKey(Kind.MESSAGE, role, message, term), missing -> role + " " + message + " " + term.words);
     }
 
     static String change(String before, String after) {
@@ -154,7 +154,7 @@ public final class Coverage {
                 .toList();
     }
 
-    /** The rules beside those for messages. They are public, since the roles' behaviors call them. */
+    /** Returns the rules other than message handlers. They are public, because the roles' behaviors call them. */
     private static SortedSet<String> rules() {
         Set<String> handlers = Arrays.stream(PeerMessage.Handler.class.getMethods())
                 .map(Method::getName)
@@ -170,7 +170,7 @@ public final class Coverage {
             own.apply(Arrays.stream(type.getMethods())).forEach(method -> rules.add(rule(role, method.getName())));
         }
         rules.add(rule("Leader", "replicate"));
-        // A node starts as one or the other, and a leader has no election timer.
+        // A node starts as a follower or as a rejoining node, and a leader has no election timer.
         rules.removeIf(
                 rule -> rule.endsWith(".onStarted") && !rule.startsWith("Follower") && !rule.startsWith("Newcomer"));
         rules.remove("Leader.onElectionTimeout");
@@ -186,7 +186,7 @@ public final class Coverage {
                 }
             }
         }
-        // Of two leaders of one term the simulation does not tell as of something that was never reached.
+        // Two leaders in one term are impossible, so these are not reported as unreached.
         for (String message : List.of("AppendEntries", "Heartbeat", "InstallSnapshot")) {
             messages.remove(message("Leader", message, Term.SAME));
         }
@@ -197,7 +197,7 @@ public final class Coverage {
         SortedSet<String> changes = new TreeSet<>(Set.of(
                 change("Newcomer", "Follower"),
                 change("Follower", "PreCandidate"),
-                change("Follower", "Candidate"), // When leadership is handed over.
+                change("Follower", "Candidate"), // On a leadership transfer.
                 change("PreCandidate", "Candidate"),
                 change("PreCandidate", "Follower"),
                 change("Candidate", "Leader"),

@@ -10,44 +10,48 @@ import org.uitto.log.internal.LogView;
 import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.role.internal.RaftInput;
 
-/** One life of a node: what it decides is counted, and told in the story of its run, until its fate ends it at any of its steps. */
+/**
+ * Observes one incarnation of a node: records its decisions for the coverage and the sequence diagram, and may crash it
+ * at any step.
+ */
 final class CrashableNode implements NodeObserver {
     private final NodeId node;
-    private final InjectedBug sabotage;
-    private final CoverageWatch coverage;
-    private final Fate fate;
+    private final InjectedBug bug;
+    private final CoverageObserver coverage;
+    private final CrashPolicy crashPolicy;
     private final FaultInjector faults;
 
-    /** Whether and when a node dies in the midst of what it does. */
+    /** Decides whether a node crashes in the middle of a step. */
     @FunctionalInterface
-    interface Fate {
+    interface CrashPolicy {
         /**
-         * What the node dies of, if it does.
+         * Returns the crash to inject now, if any.
          *
-         * @param moment what it could die of now
-         * @param isYoungLeader whether it leads and has committed nothing yet
-         * @param chance counts how often a node could have died in this run
+         * @param point the kind of crash that is possible at this point
+         * @param isYoungLeader whether the node leads and has committed nothing yet
+         * @param crashPointNumber the number of crash points so far in this run
          */
-        Optional<PlannedFault> dies(Fault moment, boolean isYoungLeader, long chance);
+        Optional<PlannedFault> crashAt(Fault point, boolean isYoungLeader, long crashPointNumber);
     }
 
-    CrashableNode(NodeId node, InjectedBug sabotage, Coverage coverage, Fate fate, FaultInjector faults) {
+    CrashableNode(NodeId node, InjectedBug bug, Coverage coverage, CrashPolicy crashPolicy, FaultInjector faults) {
         this.node = node;
-        this.sabotage = sabotage;
-        this.coverage = new CoverageWatch(coverage);
-        this.fate = fate;
+        this.bug = bug;
+        this.coverage = new CoverageObserver(coverage);
+        this.crashPolicy = crashPolicy;
         this.faults = faults;
     }
 
-    /** The node's role; empty before it has one. */
+    /** Returns the node's role; empty before it has one. */
     String role() {
         return coverage.role();
     }
 
-    void perhapsDie(Fault moment, boolean isYoungLeader, String at) {
-        if (faults.areAtWork()) {
-            fate.dies(moment, isYoungLeader, faults.nextChance())
-                    .ifPresent(death -> faults.strikeInMidst(node, death, at));
+    void maybeCrash(Fault point, boolean isYoungLeader, String at) {
+        if (faults.isActive()) {
+            crashPolicy
+                    .crashAt(point, isYoungLeader, faults.nextCrashPoint())
+                    .ifPresent(crash -> faults.crashMidStep(node, crash, at));
         }
     }
 
@@ -63,45 +67,45 @@ final class CrashableNode implements NodeObserver {
 
     @Override
     public Transition onDecision(RoleState before, Transition decision, LogView log) {
-        return sabotage.instead(before, decision, log);
+        return bug.replace(before, decision, log);
     }
 
     @Override
     public void onTransition(RoleState before, Transition transition, LogView log) {
         coverage.onTransition(before, transition, log);
-        tell(before, transition.next());
-        // Before its first commit a leader leaves the most behind for others to get wrong (paper Figure 8).
+        recordRoleChange(before, transition.next());
+        // A leader that crashes before its first commit leaves the hardest cases behind (paper Figure 8).
         boolean isYoung = transition.next() instanceof Leader leader && leader.commitIndex() < leader.noOpIndex();
-        perhapsDie(Fault.CRASH_AT_DECISION, isYoung, role());
+        maybeCrash(Fault.CRASH_AT_DECISION, isYoung, role());
     }
 
-    private void tell(RoleState before, RoleState after) {
+    private void recordRoleChange(RoleState before, RoleState after) {
         long term = after.current().term();
         boolean isNewVote = !before.current().equals(after.current());
         if (after instanceof Leader && !(before instanceof Leader)) {
-            faults.leads(node);
-            faults.tell(Story.Kind.LEADERSHIP, node, "leads term " + term);
+            faults.onLeader(node);
+            faults.recordStep(Story.Kind.LEADERSHIP, node, "leads term " + term);
         } else if (before instanceof Leader && !(after instanceof Leader)) {
-            faults.tell(Story.Kind.LEADERSHIP, node, "leads no more");
+            faults.recordStep(Story.Kind.LEADERSHIP, node, "steps down");
         }
         if (after instanceof Leader && after.commitIndex() > before.commitIndex()) {
-            faults.tellOfRaft(node, "commits up to entry " + after.commitIndex());
+            faults.recordRaftStep(node, "commits up to entry " + after.commitIndex());
         } else if (after instanceof Candidate && isNewVote) {
-            faults.tellOfRaft(node, "asks for votes in term " + term);
+            faults.recordRaftStep(node, "asks for votes in term " + term);
         } else if (isNewVote) {
             after.current()
                     .votedFor()
-                    .ifPresent(other -> faults.tellOfRaft(node, "votes for " + other + " in term " + term));
+                    .ifPresent(other -> faults.recordRaftStep(node, "votes for " + other + " in term " + term));
         }
     }
 
     @Override
     public void onHalted(RoleState state, String reason, Throwable cause) {
-        faults.tell(Story.Kind.FAULT, node, "takes part no more: " + reason);
+        faults.recordStep(Story.Kind.FAULT, node, "halts: " + reason);
     }
 
     @Override
     public void onDurable(Persisted persisted) {
-        perhapsDie(Fault.CRASH_ONCE_DURABLE, false, role());
+        maybeCrash(Fault.CRASH_ONCE_DURABLE, false, role());
     }
 }

@@ -4,12 +4,12 @@ import java.time.Duration;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * How long a disk takes and how often it fails.
+ * The latency and failure rate of a simulated disk.
  *
- * @param minSyncNanos the shortest time from a write to its being durable
- * @param maxSyncNanos the longest, but for hiccups
- * @param hiccup the probability that a sync takes up to {@code hiccupNanos} longer
- * @param hiccupNanos by how much a hiccup can delay a sync
+ * @param minSyncNanos the minimum time until a write is durable
+ * @param maxSyncNanos the maximum time, apart from latency spikes
+ * @param hiccup the probability of a latency spike
+ * @param hiccupNanos the maximum additional delay of a spike
  * @param failure the probability that a sync fails
  */
 @InternalApi
@@ -27,12 +27,12 @@ public record DiskConditions(long minSyncNanos, long maxSyncNanos, double hiccup
         }
     }
 
-    /** Every write is durable 0.1 to 0.3 ms after the one before. */
+    /** Returns a healthy disk, on which each sync takes 0.1 to 0.3 ms. */
     public static DiskConditions calm() {
         return new DiskConditions(100 * MICROSECOND, 300 * MICROSECOND, 0, 0, 0);
     }
 
-    /** Conditions of one run among many: fast or slow, in half of the runs with hiccups; no failures. */
+    /** Returns random conditions: fast or slow, with latency spikes in half of the runs, and without failures. */
     public static DiskConditions drawn(SeededRandom random) {
         long minNanos = random.between(20 * MICROSECOND, MILLISECOND);
         long spreadNanos =
@@ -46,12 +46,12 @@ public record DiskConditions(long minSyncNanos, long maxSyncNanos, double hiccup
                 0);
     }
 
-    /** The same but for the probability that a sync fails. */
+    /** Returns a copy with the given probability that a sync fails. */
     public DiskConditions withFailure(double probability) {
         return new DiskConditions(minSyncNanos, maxSyncNanos, hiccup, hiccupNanos, probability);
     }
 
-    /** The same but {@code factor} times as slow. */
+    /** Returns a copy that is {@code factor} times slower. */
     public DiskConditions slowedBy(int factor) {
         return new DiskConditions(minSyncNanos * factor, maxSyncNanos * factor, hiccup, hiccupNanos * factor, failure);
     }

@@ -15,29 +15,30 @@ import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.testkit.SimulatedDisk.DiskCopy;
 
 /**
- * What disks lose in a run: no more than the group bears, which is as long as a majority has all that it ever had.
+ * Limits data loss in a run to what the group can tolerate: a majority must keep everything that it ever stored.
  *
- * <p>A careless operator takes copies of disks now and then, of which any may be put back one day. Raft can't bear that at any time
- * (docs/internals/mechanisms/storages.md): a copy of an earlier start is recognised by whoever remembers a later one. So it is only put back
- * while all others do, and nobody is started anew until it has been recognised.
+ * <p>It also takes copies of disks at random times, to simulate an operator who later restores a stale one. Raft cannot
+ * tolerate that in general (docs/internals/mechanisms/storages.md): a copy from an earlier incarnation is detected only
+ * by a node that remembers a later one. So a disk is rolled back only while all other nodes do, and no node is
+ * restarted until the rollback has been detected.
  */
 final class DiskLosses {
-    private static final int KEPT = 3;
+    private static final int MAX_COPIES = 3;
 
-    /** A copy, and the last start that it knows of. */
-    private record Taken(DiskCopy copy, NodeIncarnation start) {}
+    /** A copy of a disk, with the last incarnation recorded on it. */
+    private record SavedCopy(DiskCopy copy, NodeIncarnation start) {}
 
-    /** What a node calls its present start, and in which of its lives it has said so. */
-    private record Said(NodeIncarnation start, int life) {}
+    /** The incarnation that a node has announced, and the number of the process that announced it. */
+    private record Announcement(NodeIncarnation start, int process) {}
 
     private final World world;
     private final List<NodeId> nodes;
     private final SeededRandom random;
     private final SimulatedCluster cluster;
     private final Set<NodeId> misdirected = new HashSet<>();
-    private final Map<NodeId, List<Taken>> taken = new HashMap<>();
-    private final Map<NodeId, Said> starts = new HashMap<>();
-    private final Set<NodeId> unrecognised = new TreeSet<>();
+    private final Map<NodeId, List<SavedCopy>> savedCopies = new HashMap<>();
+    private final Map<NodeId, Announcement> starts = new HashMap<>();
+    private final Set<NodeId> undetectedRollbacks = new TreeSet<>();
     private final int weight;
     private final long maxPauseMillis;
 
@@ -50,102 +51,102 @@ final class DiskLosses {
         this.maxPauseMillis = random.between(50, 2_000);
     }
 
-    /** Whether {@code node} may lose something now. */
-    boolean isBearable(NodeId node) {
-        return isBearableWithout(node) && world.node(node).isUp() && mayStartAnew();
+    /** Returns whether {@code node} may lose data now. */
+    boolean isTolerable(NodeId node) {
+        return isTolerableWithout(node) && world.node(node).isUp() && mayRestart();
     }
 
-    private boolean isBearableWithout(NodeId node) {
+    private boolean isTolerableWithout(NodeId node) {
         Set<NodeId> lost = new HashSet<>(misdirected);
         lost.add(node);
         return cluster.invariants().bearsLossOf(lost);
     }
 
-    /** Whether a node has lost something that it may have promised, or will have once it starts again. */
-    boolean isAnyOpen() {
+    /** Returns whether a node has lost data that it may have acknowledged, or will have after its next restart. */
+    boolean hasUnrepairedLoss() {
         return !misdirected.isEmpty() || cluster.invariants().hasLosses();
     }
 
-    /** {@code node} has died: what it has written elsewhere is found to be gone when it starts again. */
-    void died(NodeId node) {
+    /** Records a crash of {@code node}, after which a misdirected write shows as lost data. */
+    void onCrash(NodeId node) {
         if (misdirected.remove(node) && world.disks().of(node).endMisdirection()) {
             cluster.invariants().lost(node);
         }
     }
 
     /**
-     * The node, which has read what it begins with, goes on until it is to read what it has written. Not before any node has a
-     * say: nobody knows yet which nodes will have one when the loss shows.
+     * Misdirects the node's next write. It keeps running until it next reads its disk. This is not allowed before some
+     * node is a voter, because the voters at the time when the loss shows are unknown.
      *
-     * @return whether the group bears it; else nothing happens
+     * @return whether the group tolerates it; if not, nothing happens
      */
     boolean misdirect(NodeId node) {
-        boolean isBearable = cluster.invariants().anyHasSay()
-                && isBearableWithout(node)
+        boolean isTolerable = cluster.invariants().anyHasSay()
+                && isTolerableWithout(node)
                 && world.node(node).isUp();
-        if (isBearable) {
+        if (isTolerable) {
             misdirected.add(node);
             world.disks().of(node).misdirectNextWrite();
         }
-        return isBearable;
+        return isTolerable;
     }
 
-    /** How likely it is, among all faults of this run, that a copy is put back; 0 for never. */
+    /** Returns the weight of disk rollbacks among this run's faults; 0 for never. */
     int weight() {
         return weight;
     }
 
-    /** Takes copies for as long as {@code goesOn}. */
-    void beginTaking(BooleanSupplier goesOn) {
+    /** Takes copies of disks for as long as {@code isRunning}. */
+    void startTakingCopies(BooleanSupplier isRunning) {
         if (weight > 0) {
             world.after(Duration.ofMillis(random.between(1, maxPauseMillis)), () -> {
-                if (goesOn.getAsBoolean()) {
-                    take(nodes.get(random.below(nodes.size())));
-                    beginTaking(goesOn);
+                if (isRunning.getAsBoolean()) {
+                    takeCopy(nodes.get(random.below(nodes.size())));
+                    startTakingCopies(isRunning);
                 }
             });
         }
     }
 
-    private void take(NodeId node) {
-        Said said = starts.get(node);
-        if (said == null || said.life() != world.node(node).incarnationNumber()) {
-            return; // It has written down a start that nobody has heard of.
+    private void takeCopy(NodeId node) {
+        Announcement announced = starts.get(node);
+        if (announced == null || announced.process() != world.node(node).incarnationNumber()) {
+            return; // It has stored an incarnation that no other node has seen yet.
         }
-        List<Taken> copies = taken.computeIfAbsent(node, first -> new ArrayList<>());
-        if (copies.size() == KEPT) {
-            copies.remove(random.below(KEPT));
+        List<SavedCopy> copies = savedCopies.computeIfAbsent(node, first -> new ArrayList<>());
+        if (copies.size() == MAX_COPIES) {
+            copies.remove(random.below(MAX_COPIES));
         }
-        copies.add(new Taken(world.disks().of(node).copy(), said.start()));
+        copies.add(new SavedCopy(world.disks().of(node).copy(), announced.start()));
     }
 
-    /** {@code node} speaks, in this start of it. */
-    void speaks(NodeId node, NodeIncarnation start) {
-        starts.put(node, new Said(start, world.node(node).incarnationNumber()));
+    /** Records that {@code node} has sent a message in the incarnation {@code start}. */
+    void onSend(NodeId node, NodeIncarnation start) {
+        starts.put(node, new Announcement(start, world.node(node).incarnationNumber()));
     }
 
-    /** A copy that may be put back now; empty if there is none. */
+    /** Returns a copy that the disk may be rolled back to now; empty if there is none. */
     Optional<DiskCopy> copyOf(NodeId node) {
         if (!nodes.stream().allMatch(each -> world.node(each).isUp())) {
             return Optional.empty();
         }
-        List<DiskCopy> copies = taken.getOrDefault(node, List.of()).stream()
+        List<DiskCopy> copies = savedCopies.getOrDefault(node, List.of()).stream()
                 .filter(copy -> cluster.invariants().allRememberLaterThan(node, copy.start()))
-                .map(Taken::copy)
+                .map(SavedCopy::copy)
                 .toList();
         return copies.isEmpty() ? Optional.empty() : Optional.of(copies.get(random.below(copies.size())));
     }
 
-    /** Puts {@code copy} in the place of the disk of {@code node}, which starts on it next. */
-    void putBack(NodeId node, DiskCopy copy) {
+    /** Replaces the disk of {@code node} with {@code copy}, for its next start. */
+    void rollBack(NodeId node, DiskCopy copy) {
         world.disks().of(node).putBack(copy);
-        unrecognised.add(node);
+        undetectedRollbacks.add(node);
         cluster.invariants().setBack(node);
     }
 
-    /** Whether nodes may be started anew: not while one has forgotten something that it does not know of yet. */
-    boolean mayStartAnew() {
-        unrecognised.removeIf(node -> cluster.invariants().isRecognised(node));
-        return unrecognised.isEmpty();
+    /** Returns whether nodes may be restarted, which is not the case while a rollback is undetected. */
+    boolean mayRestart() {
+        undetectedRollbacks.removeIf(node -> cluster.invariants().isRecognised(node));
+        return undetectedRollbacks.isEmpty();
     }
 }

@@ -7,28 +7,28 @@ import scala.concurrent.Promise;
 import scala.concurrent.Promise$;
 
 /**
- * Something a journal wants of a disk: effects that are durable one by one, in order, and then an answer.
+ * A request from a journal to a simulated disk: effects that become durable one by one, in order, and then a result.
  *
- * @param <T> the answer
+ * @param <T> the type of the result
  */
 final class DiskRequest<T> {
     private final List<Runnable> effects;
-    private final Supplier<T> answer;
+    private final Supplier<T> result;
     private final Promise<T> promise = Promise$.MODULE$.apply();
 
-    private DiskRequest(List<Runnable> effects, Supplier<T> answer) {
+    private DiskRequest(List<Runnable> effects, Supplier<T> result) {
         this.effects = effects;
-        this.answer = answer;
+        this.result = result;
     }
 
-    /** A request that changes what is stored; {@code effects} is not empty. */
-    static <T> DiskRequest<T> toWrite(List<Runnable> effects, Supplier<T> answer) {
-        return new DiskRequest<>(List.copyOf(effects), answer);
+    /** Creates a write; {@code effects} is not empty. */
+    static <T> DiskRequest<T> toWrite(List<Runnable> effects, Supplier<T> result) {
+        return new DiskRequest<>(List.copyOf(effects), result);
     }
 
-    /** A request that sees every write that was asked for before it. */
-    static <T> DiskRequest<T> toRead(Supplier<T> answer) {
-        return new DiskRequest<>(List.of(), answer);
+    /** Creates a read, which sees every write requested before it. */
+    static <T> DiskRequest<T> toRead(Supplier<T> result) {
+        return new DiskRequest<>(List.of(), result);
     }
 
     List<Runnable> effects() {
@@ -46,13 +46,13 @@ final class DiskRequest<T> {
     void serve() {
         effects.forEach(Runnable::run);
         try {
-            promise.success(answer.get());
+            promise.success(result.get());
         } catch (RuntimeException e) {
             promise.failure(e);
         }
     }
 
-    void refuse(Throwable cause) {
+    void fail(Throwable cause) {
         promise.failure(cause);
     }
 }

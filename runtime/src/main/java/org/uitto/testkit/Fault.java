@@ -8,13 +8,13 @@ import java.util.TreeSet;
 /** A kind of fault. */
 enum Fault {
     CRASH,
-    /** Right after a decision, before any of it has an effect outside. */
+    /** A crash right after a decision, before it has any external effect. */
     CRASH_AT_DECISION,
-    /** When a write has become durable, before anybody is told. */
+    /** A crash after a write has become durable, before it is acknowledged. */
     CRASH_ONCE_DURABLE,
-    /** Before one of the messages of a decision leaves, after those before it have left. */
+    /** A crash between the messages that one decision sends. */
     CRASH_AT_SEND,
-    /** Before a write reaches the disk. */
+    /** A crash before a write reaches the disk. */
     CRASH_AT_WRITE,
     PAUSE,
     STALLED_DISK,
@@ -22,7 +22,7 @@ enum Fault {
     FAILING_DISK,
     FULL_DISK,
     PARTITION,
-    /** Two nodes that don't hear each other, though both hear the rest. */
+    /** Two nodes cannot reach each other, but both reach the rest. */
     PARTIAL_PARTITION,
     ISOLATION,
     ONE_WAY_CUT,
@@ -31,32 +31,32 @@ enum Fault {
     LOST_DISK,
     DAMAGED_LOG,
     DAMAGED_SNAPSHOT,
-    /** A write that was acknowledged, but is found to be elsewhere, over something else, when it is read. */
+    /** An acknowledged write lands in the wrong place and overwrites other data, which shows when it is read. */
     MISDIRECTED_WRITE,
-    /** An old copy of the disk is put in its place. */
+    /** The disk is rolled back to an old copy. */
     SET_BACK_DISK,
     HAND_OVER,
     CHANGE_OF_MEMBERS,
-    /** A replica moves to another node, by the balancer's plan. */
+    /** A replica moves to another node, as planned by the balancer. */
     MOVE;
 
-    /** Those that strike by themselves, in the midst of what a node does. */
-    static final Set<Fault> OF_A_MOMENT = Set.of(CRASH_AT_DECISION, CRASH_ONCE_DURABLE, CRASH_AT_SEND, CRASH_AT_WRITE);
+    /** The crashes that are triggered by a step of the node, and not by time. */
+    static final Set<Fault> CRASH_POINTS = Set.of(CRASH_AT_DECISION, CRASH_ONCE_DURABLE, CRASH_AT_SEND, CRASH_AT_WRITE);
 
-    /** What somebody orders, and nobody suffers. */
-    static final Set<Fault> BY_ORDER = Set.of(HAND_OVER, CHANGE_OF_MEMBERS, MOVE);
+    /** The administrative operations, which break nothing. */
+    static final Set<Fault> ADMINISTRATIVE = Set.of(HAND_OVER, CHANGE_OF_MEMBERS, MOVE);
 
-    /** This fault at a step of its victim. */
+    /** Returns the coverage name of this fault at a step of the affected node. */
     String at(String step) {
         return this + " of " + (step.isEmpty() ? "a node without a role" : step);
     }
 
-    /** All faults, each at every step of its victim where it can strike. */
+    /** Returns the coverage names of all faults, at every step where they can occur. */
     static SortedSet<String> steps() {
         SortedSet<String> steps = new TreeSet<>();
         for (Fault fault : values()) {
             List<String> at = fault == CRASH_AT_SEND ? Coverage.messageNames() : Coverage.roles();
-            if (!BY_ORDER.contains(fault)) {
+            if (!ADMINISTRATIVE.contains(fault)) {
                 at.forEach(step -> steps.add(fault.at(step)));
             }
         }

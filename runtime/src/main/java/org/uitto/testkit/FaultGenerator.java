@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.uitto.log.NodeId;
-import org.uitto.testkit.CrashableNode.Fate;
+import org.uitto.testkit.CrashableNode.CrashPolicy;
 
 /**
- * Draws what goes wrong in one run of Raft's search: which faults, how often and when. Each run has its own mix, since all
- * faults at once hide what a few would show (Groce and others, "Swarm testing", 2012).
+ * Generates the random faults of one Raft simulation: their kinds, frequency and times. Each run has its own mix,
+ * because all faults at once hide bugs that a few would expose (Groce and others, "Swarm testing", 2012).
  */
 final class FaultGenerator {
     private final World world;
@@ -22,98 +22,105 @@ final class FaultGenerator {
     private final double crashAtDecision;
     private final double crashOfYoungLeader;
     private final double crashAtEffect;
-    private final SeededRandom news;
-    private final double toldOfCrash;
-    private final double toldWrongly;
+    private final SeededRandom noticeRandom;
+    private final double noticeProbability;
+    private final double falseNoticeProbability;
     private final long maxPauseMillis;
-    private final Temper temper;
+    private final Intensity intensity;
 
-    /** How hard it strikes. */
-    enum Temper {
-        /** As hard and as often as it shows the most, whatever the clients still get done. */
+    /** The intensity of the faults. */
+    enum Intensity {
+        /** Frequent faults that expose the most bugs, even if clients make little progress. */
         FIERCE,
-        /** Every few seconds, so that most of what clients ask for comes to a known end. */
+        /** A fault every few seconds, so that most client operations have a known outcome. */
         MILD
     }
 
-    /** @param plan is told what is drawn, and may want only some of it */
-    FaultGenerator(SimulatedCluster cluster, FaultInjector faults, RandomPlan plan, Temper temper) {
+    /**
+     * Creates a generator.
+     *
+     * @param plan records each generated fault, and may veto it
+     */
+    FaultGenerator(SimulatedCluster cluster, FaultInjector faults, RandomPlan plan, Intensity intensity) {
         this.world = cluster.world();
         this.cluster = cluster;
         this.nodes = cluster.nodes();
         this.faults = faults;
         this.plan = plan;
-        this.temper = temper;
+        this.intensity = intensity;
         this.random = world.random("nemesis");
-        this.news = world.random("news of crashes");
-        this.toldOfCrash = news.chance(0.5) ? news.below(101) / 100.0 : 0;
-        this.toldWrongly = news.chance(0.3) ? news.below(30) / 100.0 : 0;
+        this.noticeRandom = world.random("news of crashes");
+        this.noticeProbability = noticeRandom.chance(0.5) ? noticeRandom.below(101) / 100.0 : 0;
+        this.falseNoticeProbability = noticeRandom.chance(0.3) ? noticeRandom.below(30) / 100.0 : 0;
         this.mix = new FaultMix(random, nodes.size());
         for (Fault fault : Fault.values()) {
             if (fault == Fault.SET_BACK_DISK) {
                 mix.add(fault, faults.losses().weight());
-            } else if (!Fault.OF_A_MOMENT.contains(fault) && !Fault.BY_ORDER.contains(fault)) {
+            } else if (!Fault.CRASH_POINTS.contains(fault) && !Fault.ADMINISTRATIVE.contains(fault)) {
                 mix.add(fault, random.chance(0.5) ? random.below(100) : 0);
             }
         }
-        mix.add(Fault.CRASH, 1); // So that something strikes in any run.
-        double often = temper == Temper.MILD ? 0.05 : 1;
-        this.crashAtDecision = random.chance(0.5) ? often * random.below(100) / 10_000.0 : 0;
+        mix.add(Fault.CRASH, 1); // So that every run has some fault.
+        double frequency = intensity == Intensity.MILD ? 0.05 : 1;
+        this.crashAtDecision = random.chance(0.5) ? frequency * random.below(100) / 10_000.0 : 0;
         this.crashOfYoungLeader = random.chance(0.4) ? random.below(30) / 100.0 : 0;
-        this.maxPauseMillis = temper == Temper.MILD ? random.between(2_000, 8_000) : random.between(20, 2_000);
-        mix.aim();
-        this.crashAtEffect = random.chance(0.3) ? often * random.below(100) / 10_000.0 : 0;
-        plan.ofMoments().ifPresentOrElse(known -> known.forEach(faults::announce), () -> faults.leaveTo(this::fateOf));
+        this.maxPauseMillis = intensity == Intensity.MILD ? random.between(2_000, 8_000) : random.between(20, 2_000);
+        mix.chooseLeaderBias();
+        this.crashAtEffect = random.chance(0.3) ? frequency * random.below(100) / 10_000.0 : 0;
+        plan.ofMoments()
+                .ifPresentOrElse(
+                        known -> known.forEach(faults::schedule), () -> faults.useCrashPolicies(this::crashPolicyOf));
     }
 
-    void begin() {
-        faults.begin(plan.isRough(), temper == Temper.MILD ? NetworkConditions::milder : UnaryOperator.identity());
-        nodes.forEach(node -> world.node(node).onDeath(() -> spread(toldOfCrash, node)));
-        faults.losses().beginTaking(faults::areAtWork);
-        next();
+    void start() {
+        faults.activate(
+                plan.isRough(), intensity == Intensity.MILD ? NetworkConditions::milder : UnaryOperator.identity());
+        nodes.forEach(node -> world.node(node).onDeath(() -> sendCrashNotices(noticeProbability, node)));
+        faults.losses().startTakingCopies(faults::isActive);
+        scheduleNext();
     }
 
-    private void next() {
+    private void scheduleNext() {
         world.after(Duration.ofMillis(random.between(1, maxPauseMillis)), () -> {
-            if (faults.areAtWork()) {
-                PlannedFault fault = mix.drawn(world.nowNanos());
+            if (faults.isActive()) {
+                PlannedFault fault = mix.nextFault(world.nowNanos());
                 if (plan.has(fault)) {
-                    faults.strike(fault);
+                    faults.inject(fault);
                 }
-                spread(toldWrongly, nodes.get(news.below(nodes.size())));
-                next();
+                sendCrashNotices(falseNoticeProbability, nodes.get(noticeRandom.below(nodes.size())));
+                scheduleNext();
             }
         });
     }
 
-    /** Each of the other nodes hears, with this probability and each in its own time, that {@code crashed} has crashed. */
-    private void spread(double probability, NodeId crashed) {
+    /** Notifies each other node of the crash of {@code crashed}, with the given probability and a random delay. */
+    private void sendCrashNotices(double probability, NodeId crashed) {
         for (NodeId node : nodes) {
-            if (plan.isRough() && !node.equals(crashed) && news.chance(probability)) {
-                world.after(Duration.ofMillis(news.between(0, 30)), () -> cluster.tellCrashed(node, crashed));
+            if (plan.isRough() && !node.equals(crashed) && noticeRandom.chance(probability)) {
+                world.after(Duration.ofMillis(noticeRandom.between(0, 30)), () -> cluster.tellCrashed(node, crashed));
             }
         }
     }
 
-    /** Whether a node dies in the midst of what it does, in its next life. */
-    private Fate fateOf(NodeId node) {
-        SeededRandom deaths =
+    /** Returns the crash policy for the node's next incarnation. */
+    private CrashPolicy crashPolicyOf(NodeId node) {
+        SeededRandom crashRandom =
                 world.random("deaths of " + node + " " + world.node(node).incarnationNumber());
-        return (moment, isYoungLeader, chance) -> {
-            boolean isAtEffect = moment == Fault.CRASH_AT_SEND || moment == Fault.CRASH_AT_WRITE;
+        return (point, isYoungLeader, crashPointNumber) -> {
+            boolean isAtEffect = point == Fault.CRASH_AT_SEND || point == Fault.CRASH_AT_WRITE;
             if (isAtEffect && crashAtEffect == 0) {
                 return Optional.empty();
             }
             double probability = isAtEffect
                     ? crashAtEffect
                     : isYoungLeader ? Math.max(crashOfYoungLeader, crashAtDecision) : crashAtDecision;
-            if (!deaths.chance(probability) || !world.node(node).isUp()) {
+            if (!crashRandom.chance(probability) || !world.node(node).isUp()) {
                 return Optional.empty();
             }
-            Duration downFor = Duration.ofMillis(deaths.between(1, 2_000));
-            PlannedFault death =
-                    new PlannedFault(0, moment, world.nowNanos(), nodes.indexOf(node), false, 0, downFor, chance);
-            return Optional.of(death).filter(plan::has);
+            Duration downFor = Duration.ofMillis(crashRandom.between(1, 2_000));
+            PlannedFault crash = new PlannedFault(
+                    0, point, world.nowNanos(), nodes.indexOf(node), false, 0, downFor, crashPointNumber);
+            return Optional.of(crash).filter(plan::has);
         };
     }
 }

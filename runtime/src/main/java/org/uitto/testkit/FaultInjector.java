@@ -12,58 +12,68 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.uitto.log.NodeId;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
-import org.uitto.testkit.CrashableNode.Fate;
+import org.uitto.testkit.CrashableNode.CrashPolicy;
 import org.uitto.testkit.SimulatedNetwork.Link;
 
-/** Breaks and mends the machines of one run, as is planned, drawn or written in a script, and tells its story of it. */
+/**
+ * Injects and heals the faults of one run, whether planned, random or scripted, and records them for the sequence
+ * diagram.
+ */
 final class FaultInjector {
-    private static final Duration SHORTLY = Duration.ofMillis(10);
+    private static final Duration QUICK_RESTART = Duration.ofMillis(10);
 
     private final World world;
     private final SimulatedCluster cluster;
     private final List<NodeId> nodes;
     private final Consumer<NodeId> starter;
     private final Story story;
-    private final boolean isAboutRaft;
+    private final boolean recordsRaftSteps;
     private final Coverage coverage;
     private final boolean clocksAreTrusted;
     private final DiskLosses losses;
-    private final PendingCrashes dooms;
+    private final PendingCrashes pendingCrashes;
     private final Map<Fault, Integer> counts = new EnumMap<>(Fault.class);
-    private final Map<NodeId, CrashableNode> haunted = new HashMap<>();
-    private final Map<NodeId, DiskConditions> usualDisks = new HashMap<>();
-    private Function<NodeId, Fate> fates;
+    private final Map<NodeId, CrashableNode> observers = new HashMap<>();
+    private final Map<NodeId, DiskConditions> normalDisks = new HashMap<>();
+    private Function<NodeId, CrashPolicy> crashPolicies;
     private Optional<NodeId> latestLeader = Optional.empty();
     private int failingDisks;
-    private long chanceCount;
-    private boolean atWork;
+    private long crashPointCount;
+    private boolean active;
 
     /**
+     * Creates an injector.
+     *
      * @param starter starts a node
-     * @param isAboutRaft whether the story tells of votes and commits, too
-     * @param coverage counts what nodes decide, and at which of their steps faults have struck
+     * @param recordsRaftSteps whether the diagram also shows votes and commits
+     * @param coverage counts the nodes' decisions, and the steps at which faults hit them
      */
     FaultInjector(
-            SimulatedCluster cluster, Consumer<NodeId> starter, Story story, boolean isAboutRaft, Coverage coverage) {
+            SimulatedCluster cluster,
+            Consumer<NodeId> starter,
+            Story story,
+            boolean recordsRaftSteps,
+            Coverage coverage) {
         this.world = cluster.world();
         this.cluster = cluster;
         this.nodes = cluster.nodes();
         this.starter = starter;
         this.story = story;
-        this.isAboutRaft = isAboutRaft;
+        this.recordsRaftSteps = recordsRaftSteps;
         this.coverage = coverage;
         this.clocksAreTrusted = cluster.goesByLeases();
         this.losses = new DiskLosses(cluster);
-        this.dooms = new PendingCrashes(world);
-        this.fates = node -> (moment, isYoungLeader, chance) -> dooms.due(node, moment, chance);
+        this.pendingCrashes = new PendingCrashes(world);
+        this.crashPolicies =
+                node -> (point, isYoungLeader, crashPointNumber) -> pendingCrashes.due(node, point, crashPointNumber);
     }
 
-    /** Has nodes that start from now on die in the midst of what they do when {@code drawn} says so, and not as planned. */
-    void leaveTo(Function<NodeId, Fate> drawn) {
-        fates = drawn;
+    /** Makes nodes that start from now on crash according to {@code policies}, instead of the plan. */
+    void useCrashPolicies(Function<NodeId, CrashPolicy> policies) {
+        crashPolicies = policies;
     }
 
-    /** How often each fault has struck. */
+    /** Returns how often each fault was injected. */
     Map<Fault, Integer> counts() {
         return counts;
     }
@@ -72,62 +82,66 @@ final class FaultInjector {
         return losses;
     }
 
-    boolean areAtWork() {
-        return atWork;
+    boolean isActive() {
+        return active;
     }
 
-    long nextChance() {
-        return ++chanceCount;
+    long nextCrashPoint() {
+        return ++crashPointCount;
     }
 
-    /** From now on faults strike. {@code isRough} makes networks, disks and clocks what this run has drawn; else they are calm. */
-    void begin(boolean isRough, UnaryOperator<NetworkConditions> tempered) {
-        atWork = true;
-        world.network().beforeEach(this::perhapsDieBeforeSending);
+    /**
+     * Enables faults. If {@code isRough}, the network, disks and clocks get random conditions; otherwise they are
+     * healthy.
+     */
+    void activate(boolean isRough, UnaryOperator<NetworkConditions> adjustment) {
+        active = true;
+        world.network().beforeEach(this::maybeCrashBeforeSend);
         nodes.forEach(node -> world.disks()
                 .of(node)
-                .beforeEachWrite(() -> haunted(node)
-                        .perhapsDie(Fault.CRASH_AT_WRITE, false, haunted(node).role())));
+                .beforeEachWrite(() -> observerOf(node)
+                        .maybeCrash(
+                                Fault.CRASH_AT_WRITE, false, observerOf(node).role())));
         if (isRough) {
-            world.network().conditions(tempered.apply(NetworkConditions.drawn(world.random("network conditions"))));
+            world.network().conditions(adjustment.apply(NetworkConditions.drawn(world.random("network conditions"))));
             for (NodeId node : nodes) {
                 DiskConditions conditions = DiskConditions.drawn(world.random("disk conditions " + node));
-                usualDisks.put(node, conditions);
+                normalDisks.put(node, conditions);
                 world.disks().of(node).conditions(conditions);
                 world.node(node).clock().drift(world.random("drift " + node).between(-20_000, 20_000));
             }
         }
     }
 
-    private void perhapsDieBeforeSending(NodeId from, Object message) {
-        CrashableNode sender = haunted.get(from);
+    private void maybeCrashBeforeSend(NodeId from, Object message) {
+        CrashableNode sender = observers.get(from);
         if (sender != null && message instanceof PeerEnvelope envelope) {
-            losses.speaks(from, envelope.start());
-            sender.perhapsDie(
+            losses.onSend(from, envelope.start());
+            sender.maybeCrash(
                     Fault.CRASH_AT_SEND, false, envelope.message().getClass().getSimpleName());
         }
     }
 
-    private CrashableNode haunted(NodeId node) {
-        CrashableNode known = haunted.get(node);
-        return known == null ? haunting(node, InjectedBug.NONE) : known;
+    private CrashableNode observerOf(NodeId node) {
+        CrashableNode known = observers.get(node);
+        return known == null ? observeNextIncarnation(node, InjectedBug.NONE) : known;
     }
 
-    /** What watches the next life of {@code node}, breaks its rules as {@code sabotage} says, and may end it. */
-    CrashableNode haunting(NodeId node, InjectedBug sabotage) {
-        CrashableNode next = new CrashableNode(node, sabotage, coverage, fates.apply(node), this);
-        haunted.put(node, next);
+    /** Returns the observer of the next incarnation of {@code node}, which injects {@code bug} and may crash it. */
+    CrashableNode observeNextIncarnation(NodeId node, InjectedBug bug) {
+        CrashableNode next = new CrashableNode(node, bug, coverage, crashPolicies.apply(node), this);
+        observers.put(node, next);
         return next;
     }
 
-    /** {@code node} has begun to lead. */
-    void leads(NodeId node) {
+    /** Records that {@code node} has become leader. */
+    void onLeader(NodeId node) {
         latestLeader = Optional.of(node);
     }
 
-    /** Has {@code fault} strike in the midst of what {@code node} does. */
-    void strikeInMidst(NodeId node, PlannedFault fault, String at) {
-        if (fault.kind() != Fault.CRASH) { // That was counted when it was announced.
+    /** Crashes {@code node} in the middle of a step. */
+    void crashMidStep(NodeId node, PlannedFault fault, String at) {
+        if (fault.kind() != Fault.CRASH) { // A plain crash was counted when it was scheduled.
             count(fault.kind(), at);
         }
         crash(node, fault.lasting());
@@ -138,106 +152,106 @@ final class FaultInjector {
         coverage.count(Coverage.Kind.FAULT, fault.at(at));
     }
 
-    /** Has {@code fault} strike once its moment comes. */
-    void announce(PlannedFault fault) {
-        dooms.add(nodes.get(fault.node()), fault);
+    /** Schedules {@code fault} for when its crash point is reached. */
+    void schedule(PlannedFault fault) {
+        pendingCrashes.add(nodes.get(fault.node()), fault);
     }
 
-    /** Has {@code fault} strike now; ends it again after a while if it is of that kind. */
-    void strike(PlannedFault fault) {
-        if (!atWork) {
+    /** Injects {@code fault} now, and heals it after its duration if it has one. */
+    void inject(PlannedFault fault) {
+        if (!active) {
             return;
         }
         NodeId drawn = nodes.get(fault.node());
         NodeId node = fault.isAtLeader() ? latestLeader.orElse(drawn) : drawn;
         Link link = new Link(node, nodes.get(fault.other()));
-        Duration lasting = fault.lasting();
+        Duration duration = fault.lasting();
         SimulatedDisk disk = world.disks().of(node);
-        count(fault.kind(), haunted(node).role());
+        count(fault.kind(), observerOf(node).role());
         switch (fault.kind()) {
             case CRASH -> {
                 if (fault.extent() > 0) {
-                    dooms.add(node, fault.withExtent(chanceCount + fault.extent()));
+                    pendingCrashes.add(node, fault.withExtent(crashPointCount + fault.extent()));
                 } else {
-                    crash(node, lasting);
+                    crash(node, duration);
                 }
             }
-            case PAUSE -> during(lasting, () -> pause(node), () -> resume(node));
-            case STALLED_DISK -> during(lasting, () -> stallDisk(node), () -> releaseDisk(node));
+            case PAUSE -> during(duration, () -> pause(node), () -> resume(node));
+            case STALLED_DISK -> during(duration, () -> stallDisk(node), () -> releaseDisk(node));
             case SLOW_DISK -> {
-                DiskConditions usual = usualDisks.getOrDefault(node, DiskConditions.calm());
-                disk.conditions(usual);
+                DiskConditions normal = normalDisks.getOrDefault(node, DiskConditions.calm());
+                disk.conditions(normal);
                 slowDisk(node, (int) fault.extent());
-                world.after(lasting, () -> disk.conditions(atWork ? usual : DiskConditions.calm()));
+                world.after(duration, () -> disk.conditions(active ? normal : DiskConditions.calm()));
             }
-            case FAILING_DISK -> fails(node, lasting, "refuses to write", disk::failWrites);
-            case FULL_DISK -> fails(node, lasting, "has no room left", disk::fill);
+            case FAILING_DISK -> failDisk(node, duration, "fails writes", disk::failWrites);
+            case FULL_DISK -> failDisk(node, duration, "is full", disk::fill);
             case PARTITION -> {
                 int size = (int) fault.extent();
                 partition(nodes.subList(0, size), nodes.subList(size, nodes.size()));
-                world.after(lasting, this::heal);
+                world.after(duration, this::heal);
             }
             case PARTIAL_PARTITION ->
-                onLink(link, lasting, () -> partition(List.of(node), List.of(link.to())), () -> {
+                onLink(link, duration, () -> partition(List.of(node), List.of(link.to())), () -> {
                     world.network().restore(link);
                     world.network().restore(link.reversed());
                 });
-            case ISOLATION -> during(lasting, () -> isolate(node), this::heal);
+            case ISOLATION -> during(duration, () -> isolate(node), this::heal);
             case ONE_WAY_CUT ->
                 onLink(
                         link,
-                        lasting,
+                        duration,
                         () -> cut(node, link.to()),
                         () -> world.network().restore(link));
             case SLOW_LINK ->
                 onLink(
                         link,
-                        lasting,
+                        duration,
                         () -> slowLink(node, link.to(), Duration.ofMillis(fault.extent())),
                         () -> world.network().slow(link, Duration.ZERO));
-            case LOST_DISK -> lose(node, lasting, "has lost its disk", disk::wipe);
-            case DAMAGED_LOG -> lose(node, lasting, "has a damaged log", disk::damageEvents);
-            case DAMAGED_SNAPSHOT -> lose(node, lasting, "has damaged snapshots", disk::damageSnapshots);
+            case LOST_DISK -> lose(node, duration, "has lost its disk", disk::wipe);
+            case DAMAGED_LOG -> lose(node, duration, "has a corrupt log", disk::damageEvents);
+            case DAMAGED_SNAPSHOT -> lose(node, duration, "has corrupt snapshots", disk::damageSnapshots);
             case MISDIRECTED_WRITE -> misdirect(node);
-            case SET_BACK_DISK -> losses.copyOf(node).ifPresent(copy -> setBack(node, copy));
+            case SET_BACK_DISK -> losses.copyOf(node).ifPresent(copy -> rollBack(node, copy));
             case CLOCK_JUMP -> {
                 if (!clocksAreTrusted) {
                     jump(node, Duration.ofNanos(fault.extent()));
                 }
             }
             case HAND_OVER -> handOver();
-            default -> throw new IllegalArgumentException("This does not strike at a time of its own: " + fault);
+            default -> throw new IllegalArgumentException("This fault cannot be injected at a given time: " + fault);
         }
     }
 
-    private void during(Duration lasting, Runnable begins, Runnable ends) {
-        begins.run();
-        world.after(lasting, ends);
+    private void during(Duration duration, Runnable onset, Runnable recovery) {
+        onset.run();
+        world.after(duration, recovery);
     }
 
-    private void onLink(Link link, Duration lasting, Runnable begins, Runnable ends) {
+    private void onLink(Link link, Duration duration, Runnable onset, Runnable recovery) {
         if (!link.from().equals(link.to())) {
-            during(lasting, begins, ends);
+            during(duration, onset, recovery);
         }
     }
 
-    /** The log latches shut at the first failure; an operator brings the node back. */
-    private void fails(NodeId node, Duration lasting, String how, Consumer<Boolean> failing) {
-        if (!losses.mayStartAnew()) {
+    /** The log is fail-stop after the first failure, so the node is restarted afterwards, as an operator would. */
+    private void failDisk(NodeId node, Duration duration, String how, Consumer<Boolean> failing) {
+        if (!losses.mayRestart()) {
             return;
         }
         note(node, "has a disk that " + how);
         failingDisks++;
         failing.accept(true);
-        world.after(lasting, () -> {
+        world.after(duration, () -> {
             failingDisks--;
             failing.accept(false);
-            crash(node, SHORTLY);
+            crash(node, QUICK_RESTART);
         });
     }
 
     private void lose(NodeId node, Duration downFor, String what, Runnable loss) {
-        if (losses.isBearable(node)) {
+        if (losses.isTolerable(node)) {
             crash(node, downFor);
             lose(node, what, loss);
         }
@@ -250,19 +264,19 @@ final class FaultInjector {
     }
 
     private void misdirect(NodeId node) {
-        if (!haunted(node).role().isEmpty() && losses.misdirect(node)) {
+        if (!observerOf(node).role().isEmpty() && losses.misdirect(node)) {
             note(node, "has a disk that will write to the wrong place once");
         }
     }
 
-    private void setBack(NodeId node, SimulatedDisk.DiskCopy copy) {
-        if (failingDisks == 0) { // Whoever has such a disk is started anew before long.
-            lose(node, SHORTLY, "has an old copy in place of its disk", () -> losses.putBack(node, copy));
+    private void rollBack(NodeId node, SimulatedDisk.DiskCopy copy) {
+        if (failingDisks == 0) { // A node with a failing disk will soon be restarted.
+            lose(node, QUICK_RESTART, "has its disk rolled back to an old copy", () -> losses.rollBack(node, copy));
         }
     }
 
     private void crash(NodeId node, Duration downFor) {
-        if (world.node(node).isUp() && losses.mayStartAnew()) {
+        if (world.node(node).isUp() && losses.mayRestart()) {
             crash(node);
             world.after(downFor, () -> start(node));
         }
@@ -272,7 +286,7 @@ final class FaultInjector {
         if (world.node(node).isUp()) {
             note(node, "crashes");
             world.node(node).kill();
-            losses.died(node);
+            losses.onCrash(node);
         }
     }
 
@@ -292,7 +306,7 @@ final class FaultInjector {
 
     void resume(NodeId node) {
         if (world.node(node).isPaused()) {
-            note(node, "goes on");
+            note(node, "resumes");
             world.node(node).resume();
         }
     }
@@ -303,22 +317,22 @@ final class FaultInjector {
     }
 
     void isolate(NodeId node) {
-        note(node, "is cut off from all, clients included");
+        note(node, "is isolated from all nodes and clients");
         world.network().isolate(node);
     }
 
     void cut(NodeId from, NodeId to) {
-        note(from, "is not heard by " + to + " any more");
+        note(from, "can no longer reach " + to);
         world.network().cut(new Link(from, to));
     }
 
     void slowLink(NodeId from, NodeId to, Duration extra) {
-        note(from, "is heard by " + to + " " + extra.toMillis() + " ms later");
+        note(from, "reaches " + to + " with a delay of " + extra.toMillis() + " ms");
         world.network().slow(new Link(from, to), extra);
     }
 
     void heal() {
-        story.toAll(world.nowNanos(), "the network is whole again");
+        story.toAll(world.nowNanos(), "the network is healed");
         world.network().healAll();
     }
 
@@ -338,7 +352,7 @@ final class FaultInjector {
         world.disks().of(node).release();
     }
 
-    /** The node dies and its disk is empty. */
+    /** Crashes the node and wipes its disk. */
     void loseDisk(NodeId node) {
         crash(node);
         lose(node, "has lost its disk", world.disks().of(node)::wipe);
@@ -354,9 +368,9 @@ final class FaultInjector {
                 node, Optional.empty(), cluster.system().system().ignoreRef()));
     }
 
-    /** Ends all faults: everything that is broken works again and whoever is down comes back. */
-    void mendAll() {
-        atWork = false;
+    /** Heals all faults, and restarts all nodes that are down. */
+    void healAll() {
+        active = false;
         world.network().healAll();
         world.network().conditions(NetworkConditions.calm());
         for (NodeId node : nodes) {
@@ -369,16 +383,16 @@ final class FaultInjector {
     }
 
     private void note(NodeId node, String text) {
-        tell(Story.Kind.FAULT, node, text);
+        recordStep(Story.Kind.FAULT, node, text);
     }
 
-    void tell(Story.Kind kind, NodeId node, String text) {
+    void recordStep(Story.Kind kind, NodeId node, String text) {
         story.note(world.nowNanos(), kind, node.value(), text);
     }
 
-    void tellOfRaft(NodeId node, String text) {
-        if (isAboutRaft) {
-            tell(Story.Kind.NOTE, node, text);
+    void recordRaftStep(NodeId node, String text) {
+        if (recordsRaftSteps) {
+            recordStep(Story.Kind.NOTE, node, text);
         }
     }
 }

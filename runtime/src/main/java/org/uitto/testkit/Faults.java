@@ -5,10 +5,10 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** What may go wrong while a {@link ReplicatedTestKit} runs an actor. Immutable. */
+/** The faults that a {@link ReplicatedTestKit} may inject while it runs an actor. Immutable. */
 public final class Faults {
-    /** How many nodes there are beyond those that the actor lives on at first, if its replicas move. */
-    private static final int FURTHER_NODES = 2;
+    /** The number of spare nodes, in addition to the actor's initial ones, if replicas may move. */
+    private static final int SPARE_NODES = 2;
 
     private final Set<Kind> kinds;
 
@@ -16,83 +16,87 @@ public final class Faults {
         this.kinds = Collections.unmodifiableSet(kinds);
     }
 
-    /** A kind of fault. Each strikes one node, now and then the one that leads, and lasts for up to three seconds. */
+    /** A kind of fault. Each affects one node, which is sometimes the leader, and lasts for up to three seconds. */
     public enum Kind {
-        /** The node dies, between two steps or in the midst of one, and starts again. */
+        /** The node crashes, between two steps or in the middle of one, and restarts. */
         CRASH,
-        /** The node stands still, as in a long garbage collection, and goes on. */
+        /** The node is paused, as in a long garbage collection, and then resumes. */
         PAUSE,
-        /** Nodes are split into two sides that don't hear each other. */
+        /** The network is partitioned into two sides. */
         PARTITION,
-        /** The node hears nobody and is heard by nobody, clients included. */
+        /** The node is isolated from all other nodes and from clients. */
         ISOLATION,
-        /** Another node doesn't hear the node any more, but is heard by it. */
+        /** Messages from the node to one other node are lost; the opposite direction works. */
         ONE_WAY_CUT,
-        /** What the node tells another takes long. */
+        /** Messages from the node to one other node are delayed. */
         SLOW_LINK,
-        /** The node's disk takes 5 to 50 times as long. */
+        /** The node's disk is 5 to 50 times slower. */
         SLOW_DISK,
         /** The node's disk hangs. */
         STALLED_DISK,
-        /** The node's disk refuses to write; the node is started again when that is over. */
+        /** Writes to the node's disk fail; the node is restarted afterwards. */
         FAILING_DISK,
-        /** The node dies and starts again with an empty disk. At most a minority has lost its disk at a time. */
+        /** The node crashes and restarts with an empty disk. At most a minority has lost its disk at any time. */
         LOST_DISK,
-        /** The node's clock goes ahead at once by up to two seconds. */
+        /** The node's clock jumps ahead by up to two seconds. */
         CLOCK_JUMP,
-        /** The leader is asked to hand leadership over. */
+        /** The leader is asked to transfer leadership. */
         HAND_OVER,
         /**
-         * One or two nodes give up their replicas to others, as when {@link org.uitto.balance.Balancing} empties them: two further nodes stand
-         * ready for that. Nothing breaks by it; what is counted is the moves that were made. The actor must begin on at least three nodes.
+         * One or two nodes are drained, as by {@link org.uitto.balance.Balancing}, and their replicas move to two spare
+         * nodes. This breaks nothing; only completed moves are counted. The actor must start on at least three nodes.
          */
         MOVE
     }
 
-    /** All kinds that break something, and {@link Kind#HAND_OVER}, of which each seed draws its own mix: all at once hide what a few would show. */
+    /**
+     * Returns all kinds except {@link Kind#MOVE}. Each seed chooses its own subset, because all faults at once hide
+     * bugs that a few would expose.
+     */
     public static Faults random() {
         return new Faults(EnumSet.complementOf(EnumSet.of(Kind.MOVE)));
     }
 
-    /** These kinds, of which each seed draws its own mix. */
+    /** Returns the given kinds. Each seed chooses its own subset. */
     public static Faults of(Kind first, Kind... more) {
         Set<Kind> kinds = EnumSet.of(first);
         kinds.addAll(Arrays.asList(more));
         return new Faults(kinds);
     }
 
-    /** Nothing goes wrong, but for what a script does. */
+    /** Returns no faults; only a script can inject any. */
     public static Faults none() {
         return new Faults(EnumSet.noneOf(Kind.class));
     }
 
-    /** These and {@code more}. Each seed draws its own mix, of which {@link Kind#MOVE} is always a part. */
+    /** Returns these kinds and {@code more}. Each seed chooses its own subset, which always keeps {@link Kind#MOVE}. */
     public Faults and(Kind more) {
         Set<Kind> all = EnumSet.of(more);
         all.addAll(kinds);
         return new Faults(all);
     }
 
-    /** How many nodes stand ready to get a replica. */
-    int furtherNodes() {
-        return kinds.contains(Kind.MOVE) ? FURTHER_NODES : 0;
+    /** Returns the number of spare nodes. */
+    int spareNodes() {
+        return kinds.contains(Kind.MOVE) ? SPARE_NODES : 0;
     }
 
     boolean isNone() {
         return kinds.isEmpty();
     }
 
-    /** Those of one run, which {@code random} draws. */
+    /** Returns a random mix of these kinds for one run. */
     FaultMix mix(SeededRandom random, int nodeCount) {
         FaultMix mix = new FaultMix(random, nodeCount);
         for (Kind kind : kinds) {
             boolean isMove = kind == Kind.MOVE;
             if (random.chance(kinds.size() == 1 || isMove ? 1 : 0.5)) {
-                int least = isMove ? 100 : 1; // Many come to nothing, since nobody leads or another is under way.
-                mix.add(Fault.valueOf(kind.name()), least + random.below(100));
+                int minWeight =
+                        isMove ? 100 : 1; // Many moves fail, because there is no leader or another move is in progress.
+                mix.add(Fault.valueOf(kind.name()), minWeight + random.below(100));
             }
         }
-        mix.aim();
+        mix.chooseLeaderBias();
         return mix;
     }
 }

@@ -1,10 +1,10 @@
 package org.uitto.testkit;
 
-/** What is wrong with a replicated actor, in words for whoever wrote it. */
+/** A bug found in a replicated actor, with a message for its author. */
 final class Finding extends AssertionError {
     private static final long serialVersionUID = 1L;
 
-    /** Kinds of wrong. A shrunk run has to show the same kind. */
+    /** The kind of bug. A shrunk run must show the same kind. */
     enum Kind {
         EVENT_HANDLER_NOT_DETERMINISTIC,
         STATE_CHANGED,
@@ -17,7 +17,7 @@ final class Finding extends AssertionError {
         SCRIPT_FAILED,
         OTHER;
 
-        /** Whether it may come or not with the order of what happens at about the same time. */
+        /** Returns whether the bug may depend on the order of concurrent events. */
         boolean dependsOnOrder() {
             return this == NOT_LINEARIZABLE || this == NO_AGREEMENT || this == SCRIPT_FAILED || this == OTHER;
         }
@@ -40,50 +40,54 @@ final class Finding extends AssertionError {
     }
 
     /**
-     * Whether the history of the clients of {@code name} was too hard to judge.
+     * Returns whether the linearizability check of the actor {@code name} reached its step limit.
      *
-     * @throws Finding if it is not linearizable
+     * @throws Finding if the history is not linearizable
      */
     static boolean isUndecided(String name, LinearizabilityVerdict verdict) {
         if (verdict instanceof LinearizabilityVerdict.Violation violation) {
-            String part = violation.part().equals("") ? "" : " about " + violation.part();
+            String part = violation.part().equals("") ? "" : " for " + violation.part();
             throw new Finding(
                     Kind.NOT_LINEARIZABLE,
-                    "What clients of " + name + " saw" + part + " can't be explained by any order of their"
-                            + " commands: a reply was given that does not hold, or an acknowledged command was lost."
-                            + " The longest order that explains replies:\n    "
-                            + String.join("\n    ", violation.explained())
-                            + "\n  and then none of these fits:\n    "
+                    "The client history of " + name + part
+                            + " is not linearizable: no order of the commands explains the replies. A reply was wrong, or an acknowledged command was lost. The longest order that explains replies:\n    "
+                            + String.join("\n    ", violation.explained()) + "\n  and then none of these fits:\n    "
                             + String.join("\n    ", violation.stuck()));
         }
         return verdict instanceof LinearizabilityVerdict.Undecided;
     }
 
-    /** Whether {@code other} says the same of another run: of what has no kind of its own, whether it begins with the same words. */
-    boolean isLike(Finding other) {
-        return kind == other.kind && (kind != Kind.OTHER || words().equals(other.words()));
+    /**
+     * Returns whether {@code other}, from another run, is the same bug. Findings of kind {@code OTHER} are compared by
+     * the start of their messages.
+     */
+    boolean isSameBug(Finding other) {
+        return kind == other.kind && (kind != Kind.OTHER || messagePrefix().equals(other.messagePrefix()));
     }
 
-    private String words() {
+    private String messagePrefix() {
         return String.valueOf(getMessage()).split(": ", 2)[0].replaceAll("[0-9]+", "");
     }
 
-    /** What an {@code assert} without words says is where it stands. */
-    private static String said(Throwable failure) {
+    /** Returns the message, or the location of an {@code assert} that has none. */
+    private static String messageOf(Throwable failure) {
         if (failure.getMessage() != null) {
             return failure.getMessage();
         }
-        StackTraceElement[] places = failure.getStackTrace();
-        return places.length == 0 ? failure.toString() : failure + " at " + places[0];
+        StackTraceElement[] frames = failure.getStackTrace();
+        return frames.length == 0 ? failure.toString() : failure + " at " + frames[0];
     }
 
-    /** The finding that ended a run. An {@link AssertionError} of a handler says what is wrong, wherever it was thrown. */
+    /**
+     * Returns the finding that ended a run. An {@link AssertionError} from a handler is a finding, wherever it was
+     * thrown.
+     */
     static Finding in(Throwable failure) {
         for (Throwable each = failure; each != null; each = each.getCause()) {
             if (each instanceof Finding finding) {
                 return finding;
             } else if (each instanceof AssertionError) {
-                return new Finding(Kind.OTHER, said(each), each);
+                return new Finding(Kind.OTHER, messageOf(each), each);
             }
         }
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();

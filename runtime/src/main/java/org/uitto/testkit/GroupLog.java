@@ -17,98 +17,108 @@ import org.uitto.log.StorageId;
 import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.LogView;
 import org.uitto.log.internal.StoredSnapshot;
-import org.uitto.testkit.ChangeInvariants.Judge;
+import org.uitto.testkit.ChangeInvariants.InvariantSink;
 
 /**
- * What a group has written and committed, known from all its nodes: more than any of them knows. The promises of Raft that are about logs are
- * checked here (paper Figure 3: Log Matching, Leader Completeness, State Machine Safety).
+ * The global view of what a group has written and committed, collected from all nodes. Checks Raft's safety properties
+ * for logs (paper Figure 3: Log Matching, Leader Completeness, State Machine Safety).
  */
 final class GroupLog {
-    /** An entry of some log: what it holds and what it follows. By induction equal positions name equal prefixes. */
-    private record Seen(long previousTerm, int contents) {}
+    /**
+     * An entry of some log: the term of its predecessor, and a hash of its contents. By induction, equal positions
+     * imply equal prefixes.
+     */
+    private record EntryDigest(long previousTerm, int contents) {}
 
     /** A committed entry, and the term of the leader that committed it. */
     private record Commitment(LogPosition position, long inTerm) {}
 
     private final Configuration initial;
-    private final Judge judge;
-    private final BiPredicate<NodeId, LogPosition> vouches;
-    private final Map<LogPosition, Seen> entries = new HashMap<>();
+    private final InvariantSink sink;
+    private final BiPredicate<NodeId, LogPosition> isStored;
+    private final Map<LogPosition, EntryDigest> entries = new HashMap<>();
     private final List<Commitment> committed = new ArrayList<>();
-    private final Set<StorageId> namedStorages = new HashSet<>(); // By any configuration that was committed.
+    private final Set<StorageId> namedStorages = new HashSet<>(); // Named by any committed configuration.
     private Configuration configuration;
     private int reconfigurationCount;
 
     /**
-     * Of a group that has written nothing.
+     * Creates the view of an empty group.
      *
-     * @param vouches whether a node has an entry on a disk that counts
+     * @param isStored whether a node has an entry on a disk that counts towards a quorum
      */
-    GroupLog(Configuration initial, Judge judge, BiPredicate<NodeId, LogPosition> vouches) {
+    GroupLog(Configuration initial, InvariantSink sink, BiPredicate<NodeId, LogPosition> isStored) {
         this.initial = initial;
         this.configuration = initial;
-        this.judge = judge;
-        this.vouches = vouches;
+        this.sink = sink;
+        this.isStored = isStored;
     }
 
-    /** Who takes part as long as no log says. */
+    /** Returns the configuration that applies until the log has one. */
     Configuration initial() {
         return initial;
     }
 
-    /** Who takes part by the newest configuration that is known to be committed. */
+    /** Returns the newest configuration that is known to be committed. */
     Configuration configuration() {
         return configuration;
     }
 
-    /** How many configurations were committed. */
+    /** Returns the number of committed configurations. */
     int reconfigurationCount() {
         return reconfigurationCount;
     }
 
-    /** How many entries are known to be committed. */
+    /** Returns the number of entries known to be committed. */
     int committedCount() {
         return committed.size();
     }
 
-    /** Whether a committed configuration has named {@code storage}. */
+    /** Returns whether a committed configuration has named {@code storage}. */
     boolean hasNamed(StorageId storage) {
         return namedStorages.contains(storage);
     }
 
-    /** {@code node} has appended entries. Equal positions have equal entries, whoever has them. */
-    void appended(NodeId node, EntriesAppended appended) {
-        long[] previousTerm = {appended.prev().term()};
-        for (EntryBatch batch : appended.batches()) {
+    /**
+     * Checks Log Matching for entries that {@code node} has appended: equal positions hold equal entries on all nodes.
+     */
+    void checkAppend(NodeId node, EntriesAppended checkAppend) {
+        long[] previousTerm = {checkAppend.prev().term()};
+        for (EntryBatch batch : checkAppend.batches()) {
             long[] index = {batch.firstIndex()};
             batch.payloads().forEach((kind, array, offset, length) -> {
                 int contents = ByteBuffer.wrap(array, offset, length).hashCode() * 31 + kind.code();
-                Seen seen = new Seen(previousTerm[0], contents);
-                Seen known = entries.putIfAbsent(new LogPosition(batch.term(), index[0]), seen);
-                judge.require(known == null || known.equals(seen), "Log Matching", node, batch, index[0]);
+                EntryDigest seen = new EntryDigest(previousTerm[0], contents);
+                EntryDigest known = entries.putIfAbsent(new LogPosition(batch.term(), index[0]), seen);
+                sink.require(known == null || known.equals(seen), "Log Matching", node, batch, index[0]);
                 previousTerm[0] = batch.term();
                 index[0]++;
             });
         }
     }
 
-    /** {@code node}, which leads {@code term} from now on, has all that was committed before. */
-    void isCompleteOn(NodeId node, long term, LogView log) {
-        for (Commitment known : committed) { // Leaders of earlier terms may still be elected, for nothing.
+    /**
+     * Checks Leader Completeness: {@code node}, the new leader of {@code term}, has everything that was committed
+     * before.
+     */
+    void checkLeaderCompleteness(NodeId node, long term, LogView log) {
+        for (Commitment known :
+                committed) { // A leader of an earlier term can still be elected, but can commit nothing.
             boolean holds = known.inTerm() >= term || isIn(log, known.position());
-            judge.require(holds, "Leader Completeness", node, term, known, log.last());
+            sink.require(holds, "Leader Completeness", node, term, known, log.last());
         }
     }
 
     /**
-     * {@code node} knows an entry to be committed. Nobody knows of another at its index; and a quorum vouches for it.
+     * Checks an entry that {@code node} considers committed: no other entry is committed at its index, and a quorum
+     * stores it.
      *
-     * @param lastIndex where the log ended when that was decided
+     * @param lastIndex the end of the log when the commit was decided
      */
-    void commits(NodeId node, LogPosition position, RoleState state, LogView now, long lastIndex) {
+    void checkCommit(NodeId node, LogPosition position, RoleState state, LogView now, long lastIndex) {
         int at = Math.toIntExact(position.index() - 1);
         if (at < committed.size()) {
-            judge.require(
+            sink.require(
                     committed.get(at).position().equals(position),
                     "State Machine Safety",
                     node,
@@ -116,20 +126,20 @@ final class GroupLog {
                     committed.get(at));
             return;
         }
-        // Of a joint configuration it takes both majorities (paper §6).
+        // A joint configuration needs both majorities (paper §6).
         Configuration deciding = now.configurationAt(lastIndex).orElse(initial);
         Set<NodeId> holders = new HashSet<>();
         for (NodeId member : deciding.members().keySet()) {
-            if (vouches.test(member, position)) {
+            if (isStored.test(member, position)) {
                 holders.add(member);
             }
         }
-        judge.require(deciding.isQuorum(holders), "Committed on a quorum", node, position, deciding, holders, state);
+        sink.require(deciding.isQuorum(holders), "Committed on a quorum", node, position, deciding, holders, state);
         committed.add(new Commitment(position, state.term()));
         Configuration known = now.configurationAt(position.index()).orElse(initial);
-        judge.require(
+        sink.require(
                 known.version() >= configuration.version(),
-                "What was agreed on is never taken back",
+                "The agreed protocol version never decreases",
                 node,
                 position,
                 known.version(),
@@ -141,20 +151,23 @@ final class GroupLog {
         }
     }
 
-    /** What {@code node} has compacted was committed, is in its snapshot, and the snapshot is of what was committed there. */
-    void compacted(NodeId node, RoleState next, LogView now) {
+    /**
+     * Checks that the entries that {@code node} has compacted are committed and covered by its snapshot, and that the
+     * snapshot is at a committed position.
+     */
+    void checkCompaction(NodeId node, RoleState next, LogView now) {
         LogPosition snapshot = now.snapshot().map(StoredSnapshot::position).orElse(LogPosition.ZERO);
-        judge.require(
+        sink.require(
                 now.base().index() <= snapshot.index() && snapshot.index() <= next.commitIndex(),
-                "Compacted up to a snapshot of what is committed",
+                "A log is compacted only up to a committed snapshot",
                 node,
                 now.base(),
                 snapshot,
                 next);
         for (LogPosition position : List.of(now.base(), snapshot)) {
-            judge.require(
+            sink.require(
                     position.index() == 0 || isCommitted(position),
-                    "A snapshot is of what was committed",
+                    "A snapshot is at a committed position",
                     node,
                     position);
         }
@@ -165,7 +178,7 @@ final class GroupLog {
                 && committed.get((int) position.index() - 1).position().equals(position);
     }
 
-    /** Whether a log holds an entry, or has compacted it: then it is the one that was committed there. */
+    /** Returns whether a log contains an entry, or has compacted it and it is the committed one. */
     boolean isIn(LogView log, LogPosition position) {
         return position.index() < log.base().index() ? isCommitted(position) : log.contains(position);
     }

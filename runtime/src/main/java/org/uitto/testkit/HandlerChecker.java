@@ -18,47 +18,49 @@ import org.uitto.testkit.Finding.Kind;
 import org.uitto.testkit.UserValues.Print;
 
 /**
- * Looks at every call of a behavior's handlers, in one run, for what handlers must not do: change a state that they were
- * given, give two results for one event, or act on the world before their effect is committed.
+ * Checks every call of a behavior's handlers in one run. Handlers must not mutate the state that they are given, give
+ * different results for the same event, or have side effects before their events are committed.
  */
 final class HandlerChecker<Command, Event, State> implements WatchedBehavior.Watch<Command, Event, State> {
-    private static final int REMEMBERED = 256;
-    private static final int APPLIED_AGAIN = 100;
+    private static final int MAX_TRACKED_STATES = 256;
+    private static final int MAX_REPLAYED_EVENTS = 100;
 
     private final String name;
     private final UserValues values;
     private final Consumer<Finding> report;
-    private final Supplier<List<String>> answered;
+    private final Supplier<List<String>> replied;
     private final IntSupplier scheduledCount;
-    private final IdentityHashMap<Object, Known> known = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, TrackedState> known = new IdentityHashMap<>();
     private final Deque<Object> remembered = new ArrayDeque<>();
     private final List<Applied<Event, State>> applied = new ArrayList<>();
 
-    /** A state that was seen, and as what. */
-    private record Known(Print print, String source) {}
+    /** A state's fingerprint when it was first seen, and where that was. */
+    private record TrackedState(Print print, String source) {}
 
-    /** An event that was applied, and what came of it. */
+    /** An event, with the states before and after it. */
     record Applied<Event, State>(State before, Event event, State after) {}
 
     /**
-     * @param name of the behavior, for the words of a finding
-     * @param answered the commands whose clients have their replies by now
-     * @param scheduledCount how many tasks of actors could run now
+     * Creates a checker.
+     *
+     * @param name the behavior's name, for messages
+     * @param replied the commands whose clients have received a reply so far
+     * @param scheduledCount the number of actor tasks that are ready to run
      */
     HandlerChecker(
             String name,
             UserValues values,
             Consumer<Finding> report,
-            Supplier<List<String>> answered,
+            Supplier<List<String>> replied,
             IntSupplier scheduledCount) {
         this.name = name;
         this.values = values;
         this.report = report;
-        this.answered = answered;
+        this.replied = replied;
         this.scheduledCount = scheduledCount;
     }
 
-    /** The first events that were applied, to be applied again later. */
+    /** Returns the first events that were applied, to be replayed later. */
     List<Applied<Event, State>> applied() {
         return applied;
     }
@@ -94,26 +96,26 @@ final class HandlerChecker<Command, Event, State> implements WatchedBehavior.Wat
 
     @Override
     public Effect<Event, State> command(State state, Command command, CommandHandler<Command, Event, State> handler) {
-        String what = ValueFormatter.text(command);
-        Print before = seen(state, "it was given to the command handler for " + what);
-        List<String> answeredBefore = answered.get();
+        String description = ValueFormatter.text(command);
+        Print before = track(state, "it was given to the command handler for " + description);
+        List<String> repliedBefore = replied.get();
         int scheduledBefore = scheduledCount.getAsInt();
         try {
             return handler.apply(state, command);
         } finally {
-            requireUnchanged(state, before, "The command handler of " + name + " changes the state, on " + what);
-            requireNoReply(what, answeredBefore);
-            requireNothingTold(what, scheduledBefore);
+            requireUnchanged(state, before, "The command handler of " + name + " changes the state, on " + description);
+            requireNoReply(description, repliedBefore);
+            requireNoSideEffect(description, scheduledBefore);
         }
     }
 
     @Override
     public State event(State state, Event event, EventHandler<State, Event> handler) {
-        String what = ValueFormatter.text(event);
-        Print stateBefore = seen(state, "it was given to the event handler for " + what);
+        String description = ValueFormatter.text(event);
+        Print stateBefore = track(state, "it was given to the event handler for " + description);
         Print eventBefore = values.print(event);
         State after = handler.apply(state, event);
-        requireUnchanged(state, stateBefore, "The event handler of " + name + " changes the state, on " + what);
+        requireUnchanged(state, stateBefore, "The event handler of " + name + " changes the state, on " + description);
         if (!values.print(event).matches(eventBefore)) {
             report.accept(new Finding(
                     Kind.STATE_CHANGED,
@@ -121,30 +123,30 @@ final class HandlerChecker<Command, Event, State> implements WatchedBehavior.Wat
                             + ValueFormatter.text(event)
                             + ". Other replicas apply the event as it was. Copy what is to change."));
         }
-        requireSame(new Applied<>(state, event, after), handler.apply(state, event), "at once");
-        if (applied.size() < APPLIED_AGAIN) {
+        requireSame(new Applied<>(state, event, after), handler.apply(state, event), "immediately");
+        if (applied.size() < MAX_REPLAYED_EVENTS) {
             applied.add(new Applied<>(state, event, after));
         }
-        remember(after, "the event handler returned it for " + what);
+        remember(after, "the event handler returned it for " + description);
         return after;
     }
 
-    /** Complains if an event came to something else when it was applied again. */
+    /** Reports a finding if replaying an event gave a different state. */
     void requireSame(Applied<Event, State> first, State again, String when) {
         if (!values.same(first.after(), again)) {
-            report.accept(new Finding(
-                    Kind.EVENT_HANDLER_NOT_DETERMINISTIC,
-                    "The event handler of " + name + " is not deterministic: " + ValueFormatter.text(first.event())
-                            + " applied to " + ValueFormatter.text(first.before()) + " gave "
-                            + ValueFormatter.text(first.after())
-                            + " and, applied again " + when + ", " + ValueFormatter.text(again)
-                            + ". Every replica applies every event for itself, so replicas would come to differ. What"
-                            + " depends on the clock, on chance or on anything but the state and the event belongs into"
-                            + " the command handler, which puts it into the event."));
+            report.accept(
+                    new Finding(
+                            Kind.EVENT_HANDLER_NOT_DETERMINISTIC,
+                            "The event handler of " + name + " is not deterministic: "
+                                    + ValueFormatter.text(first.event()) + " applied to "
+                                    + ValueFormatter.text(first.before()) + " gave "
+                                    + ValueFormatter.text(first.after()) + " and, applied again " + when + ", "
+                                    + ValueFormatter.text(again)
+                                    + ". Every replica applies every event itself, so the replicas would diverge. Anything that depends on the clock, on randomness or on more than the state and the event belongs in the command handler, which stores the result in the event."));
         }
     }
 
-    /** A state that was changed since it was seen, if any of the latest was. */
+    /** Returns a finding if any recent state was mutated after it was first seen. */
     Optional<Finding> changedState() {
         return remembered.stream()
                 .flatMap(state -> changedState(state, values.print(state)).stream())
@@ -158,7 +160,7 @@ final class HandlerChecker<Command, Event, State> implements WatchedBehavior.Wat
                         "A state of " + name + " was changed after it had been handed out", earlier, now.text()));
     }
 
-    private Print seen(State state, String as) {
+    private Print track(State state, String as) {
         Print now = values.print(state);
         changedState(state, now).ifPresent(report);
         if (!known.containsKey(state)) {
@@ -167,49 +169,47 @@ final class HandlerChecker<Command, Event, State> implements WatchedBehavior.Wat
         return now;
     }
 
-    private void requireUnchanged(State state, Print before, String accusation) {
+    private void requireUnchanged(State state, Print before, String problem) {
         Print now = values.print(state);
         if (!now.matches(before)) {
-            report.accept(changed(accusation, new Known(before, "it was given to the handler"), now.text()));
+            report.accept(changed(problem, new TrackedState(before, "it was given to the handler"), now.text()));
         }
     }
 
-    private static Finding changed(String accusation, Known earlier, String now) {
+    private static Finding changed(String problem, TrackedState earlier, String now) {
         return new Finding(
                 Kind.STATE_CHANGED,
-                accusation + ": it was " + earlier.print().text() + " when " + earlier.source() + " and is now " + now
+                problem + ": it was " + earlier.print().text() + " when " + earlier.source() + " and is now " + now
                         + ". Replicas keep several versions of a state. Do not change one that is declared @Immutable, or one"
                         + " that an event handler has returned.");
     }
 
-    private void requireNoReply(String command, List<String> answeredBefore) {
-        answered.get().stream()
-                .filter(each -> !answeredBefore.contains(each))
+    private void requireNoReply(String command, List<String> repliedBefore) {
+        replied.get().stream()
+                .filter(each -> !repliedBefore.contains(each))
                 .findFirst()
-                .ifPresent(each -> report.accept(new Finding(
-                        Kind.SIDE_EFFECT_BEFORE_COMMIT,
-                        "The command handler of " + name + " replies too early: the reply to " + command
-                                + " left while the handler ran, before its event was committed on a majority. If this"
-                                + " leader is lost now, its client holds an answer to something that never happened."
-                                + " Leave the reply to the effect: Effect().persist(...).thenReply(replyTo, state ->"
-                                + " ...), or Effect().reply(replyTo, ...) if nothing is persisted.")));
+                .ifPresent(
+                        each -> report.accept(
+                                new Finding(
+                                        Kind.SIDE_EFFECT_BEFORE_COMMIT,
+                                        "The command handler of " + name + " replies too early: the reply to " + command
+                                                + " was sent while the handler ran, before its event was committed on a majority. If this leader fails now, the client has a reply to a command that never took effect. Leave the reply to the effect: Effect().persist(...).thenReply(replyTo, state -> ...), or Effect().reply(replyTo, ...) if nothing is persisted.")));
     }
 
-    private void requireNothingTold(String command, int scheduledBefore) {
+    private void requireNoSideEffect(String command, int scheduledBefore) {
         if (scheduledCount.getAsInt() > scheduledBefore) {
-            report.accept(new Finding(
-                    Kind.SIDE_EFFECT_BEFORE_COMMIT,
-                    "The command handler of " + name + " acts too early: on " + command
-                            + " it told an actor something, or started a task, while it ran, before its event was"
-                            + " committed on a majority. If this leader is lost now, that was about something that never"
-                            + " happened. Leave it to the effect: Effect().persist(...).thenRun(state -> ...)."));
+            report.accept(
+                    new Finding(
+                            Kind.SIDE_EFFECT_BEFORE_COMMIT,
+                            "The command handler of " + name + " acts too early: on " + command
+                                    + " it sent a message or started a task while it ran, before its event was committed on a majority. If this leader fails now, that side effect belongs to a command that never took effect. Leave it to the effect: Effect().persist(...).thenRun(state -> ...)."));
         }
     }
 
     private void remember(Object state, String source) {
-        if (state != null && known.put(state, new Known(values.print(state), source)) == null) {
+        if (state != null && known.put(state, new TrackedState(values.print(state), source)) == null) {
             remembered.add(state);
-            if (remembered.size() > REMEMBERED) {
+            if (remembered.size() > MAX_TRACKED_STATES) {
                 known.remove(remembered.remove());
             }
         }

@@ -8,10 +8,10 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * What the clients of a run did and saw, recorded as it happens; for the one thread of a world.
+ * Records the operations of a run's clients as they happen. Not thread-safe.
  *
- * @param <I> what is asked for
- * @param <R> what is answered
+ * @param <I> the input of an operation
+ * @param <R> the result of an operation
  */
 @InternalApi
 public final class History<I, R> {
@@ -19,12 +19,12 @@ public final class History<I, R> {
     private final List<Operation<I, R>> complete = new ArrayList<>();
     private final Set<Call> open = new LinkedHashSet<>();
 
-    /** A history whose times come from {@code clock}, such as {@code world::nowNanos}: one clock for all clients. */
+    /** Creates a history that takes all clients' times from {@code clock}, such as {@code world::nowNanos}. */
     public History(LongSupplier clock) {
         this.clock = clock;
     }
 
-    /** An operation that a client has called and that has not come back. It is completed at most once. */
+    /** A pending operation. It is completed at most once. */
     public final class Call {
         private final String client;
         private final I input;
@@ -36,7 +36,7 @@ public final class History<I, R> {
             this.callNanos = clock.getAsLong();
         }
 
-        /** It took effect and this is its result. */
+        /** Records that the operation took effect with {@code result}. */
         public void ok(R result) {
             if (open.remove(this)) {
                 long now = clock.getAsLong();
@@ -44,7 +44,7 @@ public final class History<I, R> {
             }
         }
 
-        /** It had no effect and never will. */
+        /** Records that the operation had no effect and never will. */
         public void fail() {
             if (open.remove(this)) {
                 long now = clock.getAsLong();
@@ -52,7 +52,7 @@ public final class History<I, R> {
             }
         }
 
-        /** The client gave up on it; it may take effect or not. */
+        /** Records that the client gave up; the operation may or may not take effect. */
         public void unknown() {
             if (open.remove(this)) {
                 complete.add(unknownOperation());
@@ -71,12 +71,12 @@ public final class History<I, R> {
         return call;
     }
 
-    /** How many operations have come to an end, known or not. */
+    /** Returns the number of completed operations, including those with an unknown outcome. */
     public int endedCount() {
         return complete.size();
     }
 
-    /** Everything so far; what has not come back is of unknown outcome. */
+    /** Returns all operations so far. Pending ones have an unknown outcome. */
     public List<Operation<I, R>> operations() {
         List<Operation<I, R>> all = new ArrayList<>(complete);
         open.forEach(call -> all.add(call.unknownOperation()));

@@ -3,7 +3,7 @@ package org.uitto.testkit;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One life of a node, from its start to its death: what its actors, timers and tasks belong to. */
+/** One run of a node, from its start to its crash. It owns the node's actors, timers and tasks. */
 final class Incarnation {
     private final SimulatedNode node;
     private final int number;
@@ -23,7 +23,7 @@ final class Incarnation {
         return number;
     }
 
-    /** The name of the top actor of this life. */
+    /** Returns the name of this incarnation's root actor. */
     String actorName() {
         return node.id() + "-" + number;
     }
@@ -40,12 +40,12 @@ final class Incarnation {
         dead = true;
     }
 
-    /** Keeps a run of a mailbox or a timer back until the node goes on. */
+    /** Defers a mailbox run or a timer until the node resumes. */
     void hold(Runnable task) {
         held.add(task);
     }
 
-    /** What was kept back, oldest first; it is kept no longer. */
+    /** Removes and returns the deferred tasks, oldest first. */
     List<Runnable> release() {
         List<Runnable> released = List.copyOf(held);
         held.clear();

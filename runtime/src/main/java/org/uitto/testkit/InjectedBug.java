@@ -4,12 +4,15 @@ import org.uitto.core.RoleState;
 import org.uitto.core.Transition;
 import org.uitto.log.internal.LogView;
 
-/** Has nodes do something else than their rules decided, so that it can be seen whether the checks notice. */
+/** Replaces the decisions of the Raft rules, to test that the invariant checks detect a bug. */
 @FunctionalInterface
 interface InjectedBug {
-    /** Obeys the rules. */
+    /** No bug. */
     InjectedBug NONE = (before, decision, log) -> decision;
 
-    /** What to do instead of {@code decision}; {@code log} does not yet have what it writes. */
-    Transition instead(RoleState before, Transition decision, LogView log);
+    /**
+     * Returns the transition to use instead of {@code decision}. {@code log} does not contain the decision's writes
+     * yet.
+     */
+    Transition replace(RoleState before, Transition decision, LogView log);
 }

@@ -6,7 +6,7 @@ import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.role.internal.RaftInput;
 
-/** Shows everything that reaches a node to its observer, just before the node handles it. */
+/** Passes each input of a node to its observer, just before the node handles it. */
 final class InputTap extends BehaviorInterceptor<RaftInput, RaftInput> {
     private final NodeObserver observer;
 
@@ -15,7 +15,7 @@ final class InputTap extends BehaviorInterceptor<RaftInput, RaftInput> {
         this.observer = observer;
     }
 
-    /** {@code node}, watched by {@code observer}. */
+    /** Returns {@code node} with this interceptor. */
     static Behavior<RaftInput> watched(Behavior<RaftInput> node, NodeObserver observer) {
         return Behaviors.intercept(() -> new InputTap(observer), node);
     }
@@ -23,7 +23,7 @@ final class InputTap extends BehaviorInterceptor<RaftInput, RaftInput> {
     @Override
     public Behavior<RaftInput> aroundStart(TypedActorContext<RaftInput> context, PreStartTarget<RaftInput> target) {
         Behavior<RaftInput> started = target.start(context);
-        LogSilencer.hush(context.asJava()); // Nodes name their logger as they start, and have one again.
+        LogSilencer.hush(context.asJava()); // A node sets its logger name at startup, which recreates the logger.
         return started;
     }
 

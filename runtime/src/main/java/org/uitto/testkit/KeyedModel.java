@@ -3,25 +3,25 @@ package org.uitto.testkit;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Many of what another model describes, each under its own key and independent of the others.
+ * A model of many independent instances of another model, one per key.
  *
- * @param <S> the state under one key
- * @param <I> what is asked for under one key
- * @param <R> what is answered
+ * @param <S> the state of one key
+ * @param <I> the input for one key
+ * @param <R> the result
  */
 @InternalApi
 public final class KeyedModel<S, I, R> implements SequentialModel<S, KeyedModel.Keyed<I>, R> {
     private final SequentialModel<S, I, R> ofEach;
 
-    /** Many of {@code ofEach}. */
+    /** Creates a model with one instance of {@code ofEach} per key. */
     public KeyedModel(SequentialModel<S, I, R> ofEach) {
         this.ofEach = ofEach;
     }
 
     /**
-     * What is asked for, and of which.
+     * An input and the key that it is for.
      *
-     * @param <I> what is asked for under one key
+     * @param <I> the input for one key
      */
     public record Keyed<I>(String key, I input) {}
 

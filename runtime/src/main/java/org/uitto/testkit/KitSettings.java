@@ -7,14 +7,14 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /**
- * What a {@link ReplicatedTestKit} was told.
+ * The settings of a {@link ReplicatedTestKit}.
  *
- * @param factory makes the behavior anew for each replica, given the system that it runs in
- * @param commandsEach how many commands each client sends
- * @param generator draws what clients send; empty if only the script does
- * @param examination which calls of the handlers are findings
- * @param script what happens first in each run
- * @param ending what happens last
+ * @param factory creates the behavior for each replica, given its actor system
+ * @param commandsEach the number of commands that each client sends
+ * @param generator generates the clients' commands; empty if only the script sends any
+ * @param checks the checks of the handlers
+ * @param script runs first in each run
+ * @param ending runs last in each run
  */
 record KitSettings<Command, Event, State>(
         String name,
@@ -24,69 +24,49 @@ record KitSettings<Command, Event, State>(
         int commandsEach,
         Optional<CommandGenerator<Command>> generator,
         Faults faults,
-        Examination examination,
+        HandlerChecks checks,
         Optional<Consumer<ScriptedRun<Command>>> script,
         Optional<Consumer<ScriptedRun<Command>>> ending,
         SimulationConfig config) {
-    enum Examination {
+    enum HandlerChecks {
         FULL,
         /** Event handlers may change the state in place. */
         MUTABLE_STATE_ALLOWED,
         NONE
     }
 
-    boolean examines() {
-        return examination != Examination.NONE;
+    boolean checksHandlers() {
+        return checks != HandlerChecks.NONE;
     }
 
     KitSettings<Command, Event, State> withNodeCount(int count) {
         return new KitSettings<>(
-                name,
-                factory,
-                count,
-                clientCount,
-                commandsEach,
-                generator,
-                faults,
-                examination,
-                script,
-                ending,
-                config);
+                name, factory, count, clientCount, commandsEach, generator, faults, checks, script, ending, config);
     }
 
     KitSettings<Command, Event, State> withClientCount(int count) {
         return new KitSettings<>(
-                name, factory, nodeCount, count, commandsEach, generator, faults, examination, script, ending, config);
+                name, factory, nodeCount, count, commandsEach, generator, faults, checks, script, ending, config);
     }
 
-    KitSettings<Command, Event, State> withCommands(int countEach, CommandGenerator<Command> drawn) {
+    KitSettings<Command, Event, State> withCommands(int countEach, CommandGenerator<Command> newGenerator) {
         return new KitSettings<>(
                 name,
                 factory,
                 nodeCount,
                 clientCount,
                 countEach,
-                Optional.of(drawn),
+                Optional.of(newGenerator),
                 faults,
-                examination,
+                checks,
                 script,
                 ending,
                 config);
     }
 
-    KitSettings<Command, Event, State> withFaults(Faults wanted) {
+    KitSettings<Command, Event, State> withFaults(Faults value) {
         return new KitSettings<>(
-                name,
-                factory,
-                nodeCount,
-                clientCount,
-                commandsEach,
-                generator,
-                wanted,
-                examination,
-                script,
-                ending,
-                config);
+                name, factory, nodeCount, clientCount, commandsEach, generator, value, checks, script, ending, config);
     }
 
     KitSettings<Command, Event, State> withScript(Consumer<ScriptedRun<Command>> steps) {
@@ -98,7 +78,7 @@ record KitSettings<Command, Event, State>(
                 commandsEach,
                 generator,
                 faults,
-                examination,
+                checks,
                 Optional.of(steps),
                 ending,
                 config);
@@ -113,7 +93,7 @@ record KitSettings<Command, Event, State>(
                 commandsEach,
                 generator,
                 faults,
-                examination,
+                checks,
                 script,
                 Optional.of(steps),
                 config);
@@ -121,29 +101,19 @@ record KitSettings<Command, Event, State>(
 
     KitSettings<Command, Event, State> withConfig(SimulationConfig read) {
         return new KitSettings<>(
-                name,
-                factory,
-                nodeCount,
-                clientCount,
-                commandsEach,
-                generator,
-                faults,
-                examination,
-                script,
-                ending,
-                read);
+                name, factory, nodeCount, clientCount, commandsEach, generator, faults, checks, script, ending, read);
     }
 
-    KitSettings<Command, Event, State> with(Examination wanted) {
+    KitSettings<Command, Event, State> with(HandlerChecks value) {
         return new KitSettings<>(
-                name, factory, nodeCount, clientCount, commandsEach, generator, faults, wanted, script, ending, config);
+                name, factory, nodeCount, clientCount, commandsEach, generator, faults, value, script, ending, config);
     }
 
-    /** All that {@code seed} draws. */
+    /** Returns the random plan of {@code seed}. */
     RunPlan plan(long seed) {
-        if (nodeCount < 3 && faults.furtherNodes() > 0) {
-            throw new IllegalStateException("The replicas of " + name + " can't move if it begins on " + nodeCount
-                    + " nodes: balancing gives each group three. Say nodes(3) or more, or leave out Kind.MOVE.");
+        if (nodeCount < 3 && faults.spareNodes() > 0) {
+            throw new IllegalStateException("The replicas of " + name + " can't move if it starts on " + nodeCount
+                    + " nodes: balancing gives each group three. Use nodes(3) or more, or leave out Kind.MOVE.");
         }
         return RunPlan.drawn(seed, nodeCount, generator.isPresent() ? clientCount : 0, commandsEach, faults);
     }

@@ -9,43 +9,43 @@ import org.uitto.core.RoleState.Leader;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LogView;
-import org.uitto.testkit.ChangeInvariants.Judge;
+import org.uitto.testkit.ChangeInvariants.InvariantSink;
 
-/** What must hold of whoever leads (paper Figure 3: Election Safety), and of what it believes its followers to have. */
+/** The invariants of leaders (paper Figure 3: Election Safety), and of their view of their followers. */
 final class LeaderInvariants {
     private final RaftInvariants group;
     private final GroupLog groupLog;
-    private final Judge judge;
+    private final InvariantSink sink;
     private final Map<Long, NodeId> leaders = new HashMap<>();
 
-    LeaderInvariants(RaftInvariants group, GroupLog groupLog, Judge judge) {
+    LeaderInvariants(RaftInvariants group, GroupLog groupLog, InvariantSink sink) {
         this.group = group;
         this.groupLog = groupLog;
-        this.judge = judge;
+        this.sink = sink;
     }
 
-    /** How many terms have had a leader. */
+    /** Returns the number of terms that have had a leader. */
     int leaderCount() {
         return leaders.size();
     }
 
-    /** The leader of {@code term}, if it had one. */
+    /** Returns the leader of {@code term}, if it had one. */
     Optional<NodeId> leaderOf(long term) {
         return Optional.ofNullable(leaders.get(term));
     }
 
-    /** {@code node} leads after a decision; {@code now} is its log. */
-    void leads(NodeInvariants node, Leader leader, RoleState before, LogView now) {
+    /** Checks a node that is leader after a transition; {@code now} is its log. */
+    void checkLeader(NodeInvariants node, Leader leader, RoleState before, LogView now) {
         boolean isNew = !(before instanceof Leader);
-        reconfigures(node.node(), leader, now);
-        judge.require(
+        checkSingleChange(node.node(), leader, now);
+        sink.require(
                 !isNew || mayBeElected(node, now, leader.commitIndex()),
                 "Only a voter is elected",
                 node.node(),
                 leader);
         NodeId other = leaders.putIfAbsent(leader.term(), node.node());
-        // Paper §5.4.2 and Figure 8: what an older term's leader has left is committed with what comes behind it.
-        judge.require(
+        // Paper §5.4.2 and Figure 8: entries of earlier terms are committed only together with a later entry.
+        sink.require(
                 isNew
                         || leader.commitIndex() == before.commitIndex()
                         || now.termAt(leader.commitIndex()) == leader.term(),
@@ -53,27 +53,27 @@ final class LeaderInvariants {
                 node.node(),
                 before,
                 leader);
-        judge.require(
+        sink.require(
                 other == null || other.equals(node.node()),
                 "Election Safety",
                 leader.term(),
                 node.node(),
                 String.valueOf(other));
         if (isNew) {
-            groupLog.isCompleteOn(node.node(), leader.term(), now);
+            groupLog.checkLeaderCompleteness(node.node(), leader.term(), now);
         }
         leader.progress().forEach((peer, progress) -> {
-            if (progress.counts()) { // What a newcomer stores only tells the leader what to send next.
-                believes(node.node(), leader, peer, progress, now);
+            if (progress.counts()) { // The progress of a rejoining node only tells the leader what to send next.
+                checkMatchIndex(node.node(), leader, peer, progress, now);
             }
         });
     }
 
-    private void believes(NodeId node, Leader leader, NodeId peer, Progress progress, LogView now) {
+    private void checkMatchIndex(NodeId node, Leader leader, NodeId peer, Progress progress, LogView now) {
         LogPosition matched = progress.matchIndex() < now.base().index()
-                ? LogPosition.ZERO // Of what is compacted nobody can say more than that it was committed.
+                ? LogPosition.ZERO // All that is known of compacted entries is that they were committed.
                 : now.positionAt(progress.matchIndex());
-        judge.require(
+        sink.require(
                 matched.index() == 0 || group.hasGoneOnFrom(leader.term(), peer) || group.hasOnDisk(peer, matched),
                 "matchIndex is durable at the follower",
                 node,
@@ -84,8 +84,8 @@ final class LeaderInvariants {
                 group.durableLastOf(peer));
     }
 
-    /** One change at a time (paper §6), and whoever leads is, or was before, one of those who decide. */
-    private void reconfigures(NodeId node, Leader leader, LogView now) {
+    /** Checks that there is one membership change at a time (paper §6). */
+    private void checkSingleChange(NodeId node, Leader leader, LogView now) {
         long uncommitted = 0;
         for (long index = leader.commitIndex() + 1; index <= now.configurationIndex(); index++) {
             uncommitted += now.configurationIndex() == index
@@ -94,7 +94,7 @@ final class LeaderInvariants {
                     : 0;
         }
         boolean ofThisTerm = now.configurationIndex() >= leader.noOpIndex();
-        judge.require(
+        sink.require(
                 uncommitted <= 1 || !ofThisTerm,
                 "At most one configuration is uncommitted",
                 node,
@@ -104,8 +104,8 @@ final class LeaderInvariants {
     }
 
     /**
-     * A voter by the newest configuration, or by the one before as long as the newest is not known to be committed, or one that
-     * is to become a voter.
+     * Returns whether the node is a voter in the newest configuration, is about to become one, or is a voter in the
+     * previous configuration while the newest is not known to be committed.
      */
     private boolean mayBeElected(NodeInvariants node, LogView now, long commitIndex) {
         long newest = now.configurationIndex();

@@ -7,16 +7,17 @@ import java.util.Map;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Decides whether a history is linearizable: whether each operation can be given one instant between its call and its
- * return at which it took effect, such that the results are those of the model.
+ * Decides whether a history is linearizable: whether each operation can be assigned an instant between its call and its
+ * return such that the results match the model.
  *
- * <p>Each part of the model, such as a key, is decided for itself (Herlihy and Wing 1990, locality). The search is that of
- * Wing and Gong with the memory that Lowe added ("Testing for linearizability", 2017): a set of operations together with
- * the state they lead to is tried once. Operations that certainly failed are left out, as are reads of unknown outcome.
+ * <p>Each independent part of the model, such as a key, is checked separately (Herlihy and Wing 1990, locality). The
+ * algorithm is Wing and Gong's, with Lowe's memoization ("Testing for linearizability", 2017): each set of operations
+ * and resulting state is tried once. Operations that certainly failed are ignored, as are reads with an unknown
+ * outcome.
  *
  * @param <S> a state of the model
- * @param <I> what is asked for
- * @param <R> what is answered
+ * @param <I> the input of an operation
+ * @param <R> the result of an operation
  */
 @InternalApi
 public final class LinearizabilityChecker<S, I, R> {
@@ -25,18 +26,21 @@ public final class LinearizabilityChecker<S, I, R> {
     private final SequentialModel<S, I, R> model;
     private final long stepLimit;
 
-    /** A checker that gives up after 20 million steps. */
+    /** Creates a checker that gives up a part after 20 million steps. */
     public LinearizabilityChecker(SequentialModel<S, I, R> model) {
         this(model, DEFAULT_STEP_LIMIT);
     }
 
-    /** A checker that gives up a part after {@code stepLimit} steps. */
+    /** Creates a checker that gives up a part after {@code stepLimit} steps. */
     public LinearizabilityChecker(SequentialModel<S, I, R> model, long stepLimit) {
         this.model = model;
         this.stepLimit = stepLimit;
     }
 
-    /** Decides about {@code history}, whose operations may be in any order. A violation wins over a search given up. */
+    /**
+     * Checks {@code history}, whose operations may be in any order. A violation in any part takes precedence over an
+     * undecided part.
+     */
     public LinearizabilityVerdict check(List<Operation<I, R>> history) {
         Map<Object, List<Operation<I, R>>> parts = new LinkedHashMap<>();
         for (Operation<I, R> operation : history) {

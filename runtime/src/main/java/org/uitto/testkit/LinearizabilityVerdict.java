@@ -3,18 +3,18 @@ package org.uitto.testkit;
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
-/** What a {@link LinearizabilityChecker} found out about a history. */
+/** The result of a {@link LinearizabilityChecker}. */
 @InternalApi
 public sealed interface LinearizabilityVerdict {
-    /** There is an order of the operations that explains all results. */
+    /** Some order of the operations explains all results. */
     record Linearizable() implements LinearizabilityVerdict {}
 
     /**
-     * There is none.
+     * No order of the operations explains all results.
      *
-     * @param part the part of the model that has none, such as a key
-     * @param explained the longest order that could be found, each operation with its result
-     * @param stuck the operations of which one had to be next, none of them possible
+     * @param part the part of the model that is not linearizable, such as a key
+     * @param explained the longest valid order that was found, each operation with its result
+     * @param stuck the candidates for the next operation, none of which is possible
      */
     record Violation(Object part, List<String> explained, List<String> stuck) implements LinearizabilityVerdict {
         public Violation {
@@ -24,14 +24,14 @@ public sealed interface LinearizabilityVerdict {
     }
 
     /**
-     * The search was given up.
+     * The search reached its step limit.
      *
-     * @param part the part of the model it was given up on
-     * @param stepCount after how many steps
+     * @param part the part of the model that is undecided
+     * @param stepCount the number of steps taken
      */
     record Undecided(Object part, long stepCount) implements LinearizabilityVerdict {}
 
-    /** True if the history is known to be linearizable. */
+    /** Returns whether the history is known to be linearizable. */
     default boolean isLinearizable() {
         return this instanceof Linearizable;
     }

@@ -29,13 +29,13 @@ import org.uitto.log.internal.TermAndVote;
 import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
-import org.uitto.testkit.ChangeInvariants.Judge;
+import org.uitto.testkit.ChangeInvariants.InvariantSink;
 
 /** Checks what one node does, from one start to its end, and what it says before its disk knows it. */
 final class NodeInvariants implements NodeObserver {
     private final RaftInvariants group;
     private final GroupLog groupLog;
-    private final Judge judge;
+    private final InvariantSink judge;
     private final NodeId node;
     private final Set<NodeIncarnation> heard = new HashSet<>();
     private TermAndVote durable = TermAndVote.INITIAL;
@@ -50,7 +50,7 @@ final class NodeInvariants implements NodeObserver {
     private @Nullable PeerMessage arrived;
     private @Nullable LogView log;
 
-    NodeInvariants(RaftInvariants group, GroupLog groupLog, Judge judge, NodeId node) {
+    NodeInvariants(RaftInvariants group, GroupLog groupLog, InvariantSink judge, NodeId node) {
         this.group = group;
         this.groupLog = groupLog;
         this.judge = judge;
@@ -212,17 +212,17 @@ final class NodeInvariants implements NodeObserver {
                 before,
                 next);
         transition.writes().forEach(this::appended);
-        groupLog.compacted(node, next, now);
+        groupLog.checkCompaction(node, next, now);
         if (before instanceof Leader leading) {
-            group.changes().leads(node, leading, transition, now);
+            group.changes().checkLeaderStep(node, leading, transition, now);
         }
         if (next instanceof Leader leader) {
             ledTerm = leader.term();
-            group.leaders().leads(this, leader, before, now);
+            group.leaders().checkLeader(this, leader, before, now);
         }
         long known = Math.max(before.commitIndex(), now.base().index()); // The rest came with a snapshot.
         for (long index = known + 1; index <= next.commitIndex(); index++) {
-            groupLog.commits(node, now.positionAt(index), next, now, lastBefore(transition, now));
+            groupLog.checkCommit(node, now.positionAt(index), next, now, lastBefore(transition, now));
         }
     }
 
@@ -239,7 +239,7 @@ final class NodeInvariants implements NodeObserver {
 
     private void appended(LogMutation mutation) {
         if (mutation instanceof EntriesAppended appended) {
-            groupLog.appended(node, appended);
+            groupLog.checkAppend(node, appended);
         } else if (mutation instanceof PrefixCompacted) {
             group.hasCompacted();
         } else if (mutation instanceof SnapshotInstalled) {

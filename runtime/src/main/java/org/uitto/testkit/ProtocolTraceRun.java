@@ -157,7 +157,7 @@ public final class ProtocolTraceRun {
 
             @Override
             public Transition onDecision(RoleState before, Transition decision, LogView log) {
-                return sabotage.instead(before, decision, log);
+                return sabotage.replace(before, decision, log);
             }
 
             @Override

@@ -119,7 +119,7 @@ public final class RaftSimulation {
             @Nullable Report report) implements Shrinker.Run {}
 
     private RaftSimulation(
-            RandomPlan plan, InjectedBug sabotage, Function<World, Swarm> shape, FaultGenerator.Temper temper) {
+            RandomPlan plan, InjectedBug sabotage, Function<World, Swarm> shape, FaultGenerator.Intensity temper) {
         this.plan = plan;
         this.world = plan.world();
         this.swarm = shape.apply(world);
@@ -155,7 +155,7 @@ public final class RaftSimulation {
     }
 
     private static RaftSimulation drawn(long seed, InjectedBug sabotage) {
-        return new RaftSimulation(RandomPlan.of(seed), sabotage, Swarm::drawn, FaultGenerator.Temper.FIERCE);
+        return new RaftSimulation(RandomPlan.of(seed), sabotage, Swarm::drawn, FaultGenerator.Intensity.FIERCE);
     }
 
     /**
@@ -205,7 +205,7 @@ public final class RaftSimulation {
 
     /** The run of {@code plan}, which another run has drawn, or of a part of it. */
     private static RaftSimulation again(RunPlan plan, InjectedBug sabotage) {
-        return new RaftSimulation(RandomPlan.again(plan), sabotage, Swarm::drawn, FaultGenerator.Temper.FIERCE);
+        return new RaftSimulation(RandomPlan.again(plan), sabotage, Swarm::drawn, FaultGenerator.Intensity.FIERCE);
     }
 
     /** Runs a seed, and then once more what it has drawn. */
@@ -222,7 +222,7 @@ public final class RaftSimulation {
      */
     static Recorded record(long seed, int operations, Function<World, Swarm> shape) {
         RaftSimulation simulation =
-                new RaftSimulation(RandomPlan.of(seed), InjectedBug.NONE, shape, FaultGenerator.Temper.MILD);
+                new RaftSimulation(RandomPlan.of(seed), InjectedBug.NONE, shape, FaultGenerator.Intensity.MILD);
         Report report = simulation.run(operations);
         return new Recorded(report, simulation.history.operations());
     }
@@ -236,7 +236,7 @@ public final class RaftSimulation {
     }
 
     private RoleObserver watching(NodeId node) {
-        return faults.haunting(node, sabotage);
+        return faults.observeNextIncarnation(node, sabotage);
     }
 
     private void start(NodeId node) {
@@ -274,14 +274,14 @@ public final class RaftSimulation {
         for (IntFunction<Workload> workload : swarm.workloads()) {
             startClient(++number, workload);
         }
-        nemesis.begin();
+        nemesis.start();
         AdminOperations orders = new AdminOperations(cluster, plan, story, () -> clientsGoOn);
         // Orderly changes of leader make the disorderly ones rarer, in which a broken rule shows.
         if (sabotage == InjectedBug.NONE && swarm.handingOver()) {
-            orders.beginHandOvers();
+            orders.startLeadershipTransfers();
         }
         if (sabotage == InjectedBug.NONE && !swarm.others().isEmpty()) {
-            orders.beginChangesOfMembers(faults.losses());
+            orders.startMembershipChanges(faults.losses());
         }
         if (operations > 0) {
             awaitOperations(operations - operations / 10);
@@ -289,7 +289,7 @@ public final class RaftSimulation {
             world.runFor(plan.trouble(TROUBLE));
         }
 
-        faults.mendAll();
+        faults.healAll();
         if (operations > 0) {
             awaitOperations(operations);
         } else {

@@ -79,7 +79,7 @@ final class RandomPlan {
     /** The faults of a moment that are to strike again; empty if they are drawn. */
     Optional<List<PlannedFault>> ofMoments() {
         return repeated.map(plan -> plan.faults().stream()
-                .filter(fault -> Fault.OF_A_MOMENT.contains(fault.kind()))
+                .filter(fault -> Fault.CRASH_POINTS.contains(fault.kind()))
                 .toList());
     }
 

@@ -129,11 +129,11 @@ final class RebalanceDriver implements Balancing.Access {
             outcome.complete(MembershipOutcome.of(MembershipOutcome.Result.DONE, ""));
         } else if (!isUnderWay && !votersIn(present).equals(planned)) {
             outcome.complete(MembershipOutcome.of(MembershipOutcome.Result.REFUSED, "Others decide by now."));
-        } else if (!faults.areAtWork() || world.nowNanos() >= untilNanos) {
+        } else if (!faults.isActive() || world.nowNanos() >= untilNanos) {
             outcome.complete(MembershipOutcome.of(MembershipOutcome.Result.UNDER_WAY, "It is left to the group."));
         } else {
             // Who would rely on a node whose disk is lost, which no leader can know yet, may wait for it for ever.
-            if (!isUnderWay && !faults.losses().isAnyOpen()) {
+            if (!isUnderWay && !faults.losses().hasUnrepairedLoss()) {
                 cluster.nodes()
                         .forEach(node -> cluster.changeMembers(
                                 node, change, cluster.system().system().ignoreRef()));
@@ -145,7 +145,7 @@ final class RebalanceDriver implements Balancing.Access {
     @Override
     public CompletionStage<TransferOutcome> transferLeadership(
             String group, Optional<NodeId> target, Duration timeout) {
-        if (faults.areAtWork()) {
+        if (faults.isActive()) {
             cluster.nodes()
                     .forEach(node -> cluster.handOver(
                             node, target, cluster.system().system().ignoreRef()));

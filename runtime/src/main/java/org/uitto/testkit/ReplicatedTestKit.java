@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.testkit.KitSettings.Examination;
+import org.uitto.testkit.KitSettings.HandlerChecks;
 
 /**
  * Runs a replicated actor of yours on a simulated cluster, again and again, and finds out whether it keeps its word: real
@@ -95,7 +95,7 @@ public final class ReplicatedTestKit<Command, Event, State> {
                 20,
                 Optional.empty(),
                 Faults.none(),
-                Examination.FULL,
+                HandlerChecks.FULL,
                 Optional.empty(),
                 Optional.empty(),
                 SimulationConfig.of(serialization()));
@@ -178,7 +178,7 @@ public final class ReplicatedTestKit<Command, Event, State> {
 
     /** Leaves the calls of handlers unexamined; only what clients see and what replicas come to counts. */
     public ReplicatedTestKit<Command, Event, State> withoutExamination() {
-        return with(settings.with(Examination.NONE));
+        return with(settings.with(HandlerChecks.NONE));
     }
 
     /**
@@ -186,7 +186,7 @@ public final class ReplicatedTestKit<Command, Event, State> {
      * command, so the kit reports them unless this is called. All other checks remain.
      */
     public ReplicatedTestKit<Command, Event, State> allowingMutableState() {
-        return with(settings.with(Examination.MUTABLE_STATE_ALLOWED));
+        return with(settings.with(HandlerChecks.MUTABLE_STATE_ALLOWED));
     }
 
     /** Has the diagrams of a failure written to {@code folder}, as {@code <name>-<seed>.txt} and {@code .svg}. */
@@ -215,7 +215,7 @@ public final class ReplicatedTestKit<Command, Event, State> {
             earliest = seed == firstSeed ? outcome.applied() : earliest;
         }
         requireReplies(tally);
-        if (settings.examines()) {
+        if (settings.checksHandlers()) {
             applyAgain(earliest);
         }
         TestKitReport report = tally.report();

@@ -38,7 +38,7 @@ record RunPlan(
                 !faults.isNone(),
                 nodeCount,
                 drawCommands(seed, clientCount, commandsEach),
-                drawFaults(SeededRandom.named(seed, "faults"), nodeCount + faults.furtherNodes(), faults));
+                drawFaults(SeededRandom.named(seed, "faults"), nodeCount + faults.spareNodes(), faults));
     }
 
     private static List<PlannedCommand> drawCommands(long seed, int clientCount, int commandsEach) {
@@ -62,7 +62,7 @@ record RunPlan(
         long longestPause = random.between(50, 2_000);
         List<PlannedFault> planned = new ArrayList<>();
         for (long at = random.between(200, 1_500); !mix.isEmpty() && at < TROUBLE_MILLIS; ) {
-            PlannedFault fault = mix.drawn(MILLISECOND * at).numbered(planned.size() + 1);
+            PlannedFault fault = mix.nextFault(MILLISECOND * at).numbered(planned.size() + 1);
             planned.add(fault.kind() == Fault.CRASH ? fault.withExtent(random.below(50)) : fault);
             at += random.between(1, longestPause);
         }

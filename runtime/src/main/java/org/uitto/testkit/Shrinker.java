@@ -49,7 +49,7 @@ final class Shrinker<R> {
                 finding.kind().dependsOnOrder() ? ORDERS : 1,
                 MOST_RUNS,
                 plan -> Optional.of(runs.apply(plan))
-                        .filter(run -> run.finding().filter(finding::isLike).isPresent()));
+                        .filter(run -> run.finding().filter(finding::isSameBug).isPresent()));
         shrinker.shrink();
         return shrinker.result();
     }

@@ -229,7 +229,7 @@ public final class SimulatedDisk {
             beforeEachWrite.run();
         }
         if (up && !world.node(node).isUp()) {
-            request.refuse(new SimulatedFault("Node " + node + " died before it wrote this"));
+            request.fail(new SimulatedFault("Node " + node + " died before it wrote this"));
             return;
         }
         gathering.add(request);
@@ -251,7 +251,7 @@ public final class SimulatedDisk {
         gathering = new ArrayList<>();
         keepPrefix(unanswered);
         SimulatedFault death = new SimulatedFault("Node " + node + " died before this was durable");
-        unanswered.forEach(request -> request.refuse(death));
+        unanswered.forEach(request -> request.fail(death));
     }
 
     private void beginSync() {
@@ -306,7 +306,7 @@ public final class SimulatedDisk {
                 "The simulated disk of node " + node + (full ? " has no room left" : " failed to sync"));
         for (DiskRequest<?> request : due) {
             if (request.isWrite()) {
-                request.refuse(fault);
+                request.fail(fault);
             } else {
                 request.serve();
             }

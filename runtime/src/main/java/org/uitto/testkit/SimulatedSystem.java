@@ -65,7 +65,7 @@ public final class SimulatedSystem {
             ActorSystem<Spawn<?>> system = BlockContext.withBlockContext(
                     new DrainingBlockContext(world),
                     () -> ActorSystem.create(LogSilencer.behavior(guardian()), "simulation", setup));
-            Adapter.toClassic(system).eventStream().subscribe(new FailedActors(world), Logging.Error.class);
+            Adapter.toClassic(system).eventStream().subscribe(new ActorFailureDetector(world), Logging.Error.class);
             world.drain();
             return new SimulatedSystem(system);
         } finally {
@@ -76,7 +76,7 @@ public final class SimulatedSystem {
     /** Takes away the actors of {@code dead} that are in this system. */
     void bury(Incarnation dead) {
         if (Adapter.toClassic(system) instanceof ExtendedActorSystem classic) {
-            ActorKiller.buryChild(classic.guardian(), dead.actorName());
+            ActorKiller.killChild(classic.guardian(), dead.actorName());
         }
     }
 

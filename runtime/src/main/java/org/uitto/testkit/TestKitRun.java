@@ -24,7 +24,7 @@ import org.uitto.replicated.internal.behavior.StateGuard;
 import org.uitto.replicated.internal.behavior.WatchedBehavior;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.Finding.Kind;
-import org.uitto.testkit.KitSettings.Examination;
+import org.uitto.testkit.KitSettings.HandlerChecks;
 
 /** One run of a user's replicated actor by a plan: trouble, then its end, then agreement, then judgment. */
 final class TestKitRun<Command, Event, State> {
@@ -78,7 +78,7 @@ final class TestKitRun<Command, Event, State> {
         this.semantics = semantics;
         this.world = World.ofSeed(plan.seed(), plan.lot());
         this.nodes = IntStream.rangeClosed(
-                        1, plan.nodeCount() + settings.faults().furtherNodes())
+                        1, plan.nodeCount() + settings.faults().spareNodes())
                 .mapToObj(number -> new NodeId("n" + number))
                 .toList();
         this.story = new Story(nodes.stream().map(NodeId::value).toList());
@@ -111,7 +111,7 @@ final class TestKitRun<Command, Event, State> {
     }
 
     private RoleObserver watching(NodeId node) {
-        return faults.haunting(node, InjectedBug.NONE);
+        return faults.observeNextIncarnation(node, InjectedBug.NONE);
     }
 
     private ReplicatedBehavior<Command, Event, State> newBehavior() {
@@ -171,7 +171,7 @@ final class TestKitRun<Command, Event, State> {
     private boolean live() {
         world.trace().keepLast(20);
         requireSerializableState();
-        faults.begin(plan.isRough(), UnaryOperator.identity());
+        faults.activate(plan.isRough(), UnaryOperator.identity());
         nodes.forEach(this::start);
         replicas.begin();
         replicas.keepAsking();
@@ -194,7 +194,7 @@ final class TestKitRun<Command, Event, State> {
         if (fault.kind() == Fault.MOVE) {
             moves.begin(fault);
         } else {
-            faults.strike(fault);
+            faults.inject(fault);
         }
     }
 
@@ -216,8 +216,8 @@ final class TestKitRun<Command, Event, State> {
         ReplicatedBehavior<Command, Event, State> behavior = newBehavior();
         StateGuard guard = (behavior instanceof HostingBehavior host ? host.guard() : Optional.<StateGuard>empty())
                 .orElseGet(() -> StateGuard.exact(system.system()));
-        if (settings.examines()) {
-            guard.reportTo(examiner.listener(settings.examination() == Examination.MUTABLE_STATE_ALLOWED));
+        if (settings.checksHandlers()) {
+            guard.reportTo(examiner.listener(settings.checks() == HandlerChecks.MUTABLE_STATE_ALLOWED));
         }
         cluster.start(node, new WatchedBehavior<>(GuardedBehavior.of(behavior, guard), new NodeWatch(node)));
     }
@@ -264,7 +264,7 @@ final class TestKitRun<Command, Event, State> {
 
     private void playLast(Consumer<ScriptedRun<Command>> script) {
         play(script);
-        faults.mendAll();
+        faults.healAll();
         replicas.awaitAgreement(RECOVERY);
         if (settings.script().isEmpty() && !spoiled.spoiled().isEmpty()) {
             throw new IllegalStateException(
@@ -277,7 +277,7 @@ final class TestKitRun<Command, Event, State> {
     private void recover() {
         Duration limit = Duration.ofSeconds(30L + 6L * plan.commands().size());
         world.runUntil(() -> busyClients == 0 && openFaults == 0, limit);
-        faults.mendAll();
+        faults.healAll();
         replicas.awaitAgreement(RECOVERY);
         isAfterwards = true;
         if (!world.runUntil(() -> busyClients == 0, RECOVERY)) {
@@ -307,7 +307,7 @@ final class TestKitRun<Command, Event, State> {
         boolean isIndirect = finding.kind() == Kind.REPLICAS_DIFFER
                 || finding.kind() == Kind.NOT_LINEARIZABLE
                 || finding.kind() == Kind.NO_AGREEMENT;
-        return isIndirect && settings.examines()
+        return isIndirect && settings.checksHandlers()
                 ? examiner.changedState().or(this::notDeterministic).orElse(finding)
                 : finding;
     }
@@ -319,7 +319,7 @@ final class TestKitRun<Command, Event, State> {
     }
 
     private void applyAgain() {
-        if (settings.examines()) {
+        if (settings.checksHandlers()) {
             examiner.changedState().or(this::notDeterministic).ifPresent(finding -> {
                 throw finding;
             });
@@ -352,8 +352,9 @@ final class TestKitRun<Command, Event, State> {
         public Effect<Event, State> command(
                 State state, Command command, CommandHandler<Command, Event, State> handler) {
             clientele.handles(node, command);
-            return reportingAssertions(() ->
-                    settings.examines() ? examiner.command(state, command, handler) : handler.apply(state, command));
+            return reportingAssertions(() -> settings.checksHandlers()
+                    ? examiner.command(state, command, handler)
+                    : handler.apply(state, command));
         }
 
         /** A replica only rejects the command whose handler fails an assertion; a simulation ends. */
@@ -368,8 +369,8 @@ final class TestKitRun<Command, Event, State> {
 
         @Override
         public State event(State state, Event event, EventHandler<State, Event> handler) {
-            State applied = reportingAssertions(
-                    () -> settings.examines() ? examiner.event(state, event, handler) : handler.apply(state, event));
+            State applied = reportingAssertions(() ->
+                    settings.checksHandlers() ? examiner.event(state, event, handler) : handler.apply(state, event));
             State after = spoiled.keep(node, state, applied);
             String text = "applies " + ValueFormatter.text(event) + ": " + ValueFormatter.text(after);
             story.note(world.nowNanos(), Story.Kind.NOTE, node.value(), text);

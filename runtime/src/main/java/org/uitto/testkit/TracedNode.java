@@ -100,7 +100,7 @@ final class TracedNode implements NodeObserver {
     public void onTransition(RoleState before, Transition transition, LogView log) {
         PeerMessage message = arrived;
         boolean stale = message != null && message.term() < before.term();
-        if (message != null && !CoverageWatch.hearsOfRestart(before, transition, message)) {
+        if (message != null && !CoverageObserver.detectsRestart(before, transition, message)) {
             arrived = null;
             receive(message, before, transition);
         }

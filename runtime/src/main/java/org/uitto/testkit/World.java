@@ -275,7 +275,7 @@ public final class World {
         }
         trace.add(((long) count << 32) | index);
         if (task instanceof Mailbox mailbox) {
-            FailedActors.reportTo(this, mailbox);
+            ActorFailureDetector.reportTo(this, mailbox);
             if (failure != null) {
                 return;
             }

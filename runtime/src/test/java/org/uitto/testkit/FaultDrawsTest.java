@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class FaultDrawsTest {
     @Test
     void strikesWithEveryKindOfFault() {
-        Set<String> all = EnumSet.complementOf(EnumSet.copyOf(Fault.BY_ORDER)).stream()
+        Set<String> all = EnumSet.complementOf(EnumSet.copyOf(Fault.ADMINISTRATIVE)).stream()
                 .map(Fault::name)
                 .collect(Collectors.toSet());
         Set<String> struck = new HashSet<>();

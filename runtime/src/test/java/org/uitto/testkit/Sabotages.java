@@ -21,7 +21,7 @@ enum Sabotages implements InjectedBug {
     /** Term and vote stay in memory (scenarios A1 to A3). */
     VOTE_NOT_PERSISTED {
         @Override
-        public Transition instead(RoleState before, Transition decision, LogView log) {
+        public Transition replace(RoleState before, Transition decision, LogView log) {
             return decision.writing(decision.writes().stream()
                     .filter(write -> !(write instanceof TermAndVoteSaved))
                     .toList());
@@ -30,7 +30,7 @@ enum Sabotages implements InjectedBug {
     /** An entry of an earlier term is committed by counting its replicas (scenario C1, paper Figure 8). */
     OLDER_TERM_COMMITTED_BY_COUNTING {
         @Override
-        public Transition instead(RoleState before, Transition decision, LogView log) {
+        public Transition replace(RoleState before, Transition decision, LogView log) {
             if (!(decision.next() instanceof Leader leader)) {
                 return decision;
             }
@@ -43,7 +43,7 @@ enum Sabotages implements InjectedBug {
     /** What waits for the disk leaves at once (scenario C4). */
     ACKNOWLEDGED_BEFORE_DURABLE {
         @Override
-        public Transition instead(RoleState before, Transition decision, LogView log) {
+        public Transition replace(RoleState before, Transition decision, LogView log) {
             List<Outbound> atOnce = new ArrayList<>(decision.sendNow());
             atOnce.addAll(decision.sendOnceDurable());
             return decision.saying(atOnce, List.of());
@@ -52,7 +52,7 @@ enum Sabotages implements InjectedBug {
     /** A node that has lost its disk goes on as if nothing had been on it (scenario A15). */
     LOST_DISK_GOES_ON {
         @Override
-        public Transition instead(RoleState before, Transition decision, LogView log) {
+        public Transition replace(RoleState before, Transition decision, LogView log) {
             return decision.next() instanceof Newcomer newcomer
                     ? decision.next(new Follower(newcomer.current(), newcomer.commitIndex(), newcomer.contact()))
                     : decision;
@@ -61,7 +61,7 @@ enum Sabotages implements InjectedBug {
     /** What a newcomer has stored counts like what a follower has (scenario A15). */
     NEWCOMER_ACKNOWLEDGES {
         @Override
-        public Transition instead(RoleState before, Transition decision, LogView log) {
+        public Transition replace(RoleState before, Transition decision, LogView log) {
             return decision.saying(
                     decision.sendNow(),
                     decision.sendOnceDurable().stream().map(this::counted).toList());
@@ -78,7 +78,7 @@ enum Sabotages implements InjectedBug {
     /** A follower claims all of its log to match, whatever the request has proved of it (scenario C3). */
     CREDITED_WITH_TOO_MUCH {
         @Override
-        public Transition instead(RoleState before, Transition decision, LogView log) {
+        public Transition replace(RoleState before, Transition decision, LogView log) {
             LogPosition last = decision.writes().stream()
                     .filter(EntriesAppended.class::isInstance)
                     .map(write -> ((EntriesAppended) write).last())

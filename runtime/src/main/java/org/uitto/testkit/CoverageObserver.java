@@ -22,9 +22,9 @@ import org.uitto.role.internal.RaftInput.PeerEnvelope;
 import org.uitto.role.internal.RaftInput.SnapshotChanged;
 import org.uitto.role.internal.RaftInput.TransferLeadership;
 
-/** Counts what one node decides. */
-final class CoverageWatch implements NodeObserver {
-    private static final Map<Class<?>, String> RULES_BY_ANOTHER_NAME = Map.of(
+/** Records the decisions of one node in a {@link Coverage}. */
+final class CoverageObserver implements NodeObserver {
+    private static final Map<Class<?>, String> RULE_NAME_OVERRIDES = Map.of(
             ElectionTimerFired.class, "onElectionTimeout",
             ConfirmReads.class, "onReadRequest",
             TransferLeadership.class, "onTransfer",
@@ -34,11 +34,11 @@ final class CoverageWatch implements NodeObserver {
     private @Nullable RaftInput input;
     private String role = "";
 
-    CoverageWatch(Coverage coverage) {
+    CoverageObserver(Coverage coverage) {
         this.coverage = coverage;
     }
 
-    /** The role that the node is in; empty before it has one. */
+    /** Returns the node's role; empty before it has one. */
     String role() {
         return role;
     }
@@ -67,46 +67,49 @@ final class CoverageWatch implements NodeObserver {
         if (replicates) {
             coverage.count(Coverage.Kind.RULE, Coverage.rule(was, "replicate"));
         }
-        RaftInput about = input;
+        RaftInput cause = input;
         if (before instanceof Leader
                 && !before.isQuiescent()
                 && transition.next().isQuiescent()) {
             input = null;
             coverage.count(Coverage.Kind.RULE, Coverage.rule(was, "onQuiesce"));
-        } else if (about instanceof PeerEnvelope envelope && hearsOfRestart(before, transition, envelope.message())) {
+        } else if (cause instanceof PeerEnvelope envelope && detectsRestart(before, transition, envelope.message())) {
             coverage.count(Coverage.Kind.RULE, Coverage.rule(was, "onPeerRestarted"));
-        } else if (about != null) {
-            input = null; // What follows is decided about the same, by rules that are counted above.
-            countInput(was, before, about);
+        } else if (cause != null) {
+            input = null; // Further transitions for the same input come from rules that are counted above.
+            countInput(was, before, cause);
         }
     }
 
-    private void countInput(String was, RoleState before, RaftInput about) {
-        if (about instanceof PeerEnvelope envelope) {
+    private void countInput(String was, RoleState before, RaftInput cause) {
+        if (cause instanceof PeerEnvelope envelope) {
             PeerMessage message = envelope.message();
             coverage.count(
                     Coverage.Kind.MESSAGE,
                     Coverage.message(
                             was, message.getClass().getSimpleName(), Coverage.Term.of(message.term(), before.term())));
         } else {
-            coverage.count(Coverage.Kind.RULE, Coverage.rule(was, ruleFor(about)));
+            coverage.count(Coverage.Kind.RULE, Coverage.rule(was, ruleFor(cause)));
         }
     }
 
-    private static String ruleFor(RaftInput about) {
-        if (about instanceof LogChanged changed && changed.notice() instanceof Persisted) {
+    private static String ruleFor(RaftInput cause) {
+        if (cause instanceof LogChanged changed && changed.notice() instanceof Persisted) {
             return "onPersisted";
-        } else if (about instanceof SnapshotChanged changed && changed.notice() instanceof Saved) {
+        } else if (cause instanceof SnapshotChanged changed && changed.notice() instanceof Saved) {
             return "onSnapshotSaved";
-        } else if (about instanceof SnapshotChanged changed && changed.notice() instanceof Fetched) {
+        } else if (cause instanceof SnapshotChanged changed && changed.notice() instanceof Fetched) {
             return "onSnapshotFetched";
         }
-        String own = "on" + about.getClass().getSimpleName();
-        return RULES_BY_ANOTHER_NAME.getOrDefault(about.getClass(), own);
+        String own = "on" + cause.getClass().getSimpleName();
+        return RULE_NAME_OVERRIDES.getOrDefault(cause.getClass(), own);
     }
 
-    /** Before it decides about a message from another start of a peer a leader notes that. */
-    static boolean hearsOfRestart(RoleState before, Transition transition, PeerMessage message) {
+    /**
+     * Returns whether this is the transition in which a leader records a peer's restart, before it handles the peer's
+     * message.
+     */
+    static boolean detectsRestart(RoleState before, Transition transition, PeerMessage message) {
         if (!(before instanceof Leader was && transition.next() instanceof Leader is)) {
             return false;
         }

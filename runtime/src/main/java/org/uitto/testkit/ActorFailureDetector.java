@@ -7,14 +7,14 @@ import org.apache.pekko.dispatch.sysmsg.SystemMessage;
 import org.apache.pekko.event.Logging;
 
 /**
- * Finds out about exceptions that Pekko would deal with quietly: those of actors, by the message with which an actor
- * tells its parent, before the parent's supervision gets to see it; those of tasks, {@code postStop} and the like, by the
- * event that Pekko publishes for them.
+ * Fails the run on exceptions that Pekko would handle silently. An actor's exception is detected by the {@code Failed}
+ * message to its parent, before supervision sees it. Exceptions in tasks, {@code postStop} and the like are detected by
+ * the error event that Pekko publishes.
  */
-final class FailedActors extends Logging.StandardOutLogger {
+final class ActorFailureDetector extends Logging.StandardOutLogger {
     private final World world;
 
-    FailedActors(World world) {
+    ActorFailureDetector(World world) {
         this.world = world;
     }
 
@@ -30,7 +30,7 @@ final class FailedActors extends Logging.StandardOutLogger {
         }
     }
 
-    /** Receives what Pekko publishes as an error, on the thread and in the step where it happens. */
+    /** Receives Pekko's error events synchronously, in the step in which they occur. */
     @Override
     public void $bang(Object event, ActorRef sender) {
         if (event instanceof Logging.Error error) {

@@ -13,39 +13,39 @@ import java.util.Optional;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A folder that is to be one owner's. The file {@code identity} in it names the owner as the settings did when they were loaded,
- * for earlier versions go by that; the file {@code owner} names the true one where that is another.
+ * Checks and records the owner of a folder. The file {@code identity} names the owner according to the settings as they
+ * were loaded, because earlier releases rely on that. The file {@code owner} names the actual owner if that differs.
  */
 @InternalApi
 public final class OwnedFolder {
     private static final String IDENTITY = "identity";
     private static final String OWNER_LINE = "owner ";
-    private static final String NOTE = "owner";
-    /** What both the journal and the snapshot store remove when they open. */
-    private static final String ASIDE = NOTE + ".preparing";
+    private static final String OWNER_FILE = "owner";
+    /** A temporary file, which both the journal and the snapshot store delete when they open. */
+    private static final String TEMPORARY_FILE = OWNER_FILE + ".preparing";
 
     private static final String DEFAULT_CLUSTER = "uitto";
 
     private final Path folder;
     private final DataOwner owner;
     private final Optional<String> identity;
-    private final Optional<String> note;
+    private final Optional<String> recordedOwner;
 
-    private OwnedFolder(Path folder, DataOwner owner, Optional<String> identity, Optional<String> note) {
+    private OwnedFolder(Path folder, DataOwner owner, Optional<String> identity, Optional<String> recordedOwner) {
         this.folder = folder;
         this.owner = owner;
         this.identity = identity;
-        this.note = note;
+        this.recordedOwner = recordedOwner;
     }
 
-    /** What is noted in {@code folder}, which need not be there yet. */
+    /** Reads the recorded owner of {@code folder}, which need not exist yet. */
     public static OwnedFolder of(Path folder, DataOwner owner) throws IOException {
         Optional<String> identity = read(folder.resolve(IDENTITY))
                 .flatMap(text ->
                         text.lines().filter(line -> line.startsWith(OWNER_LINE)).findFirst())
                 .map(line -> line.substring(OWNER_LINE.length()));
         return new OwnedFolder(
-                folder, owner, identity, read(folder.resolve(NOTE)).map(String::strip));
+                folder, owner, identity, read(folder.resolve(OWNER_FILE)).map(String::strip));
     }
 
     private static Optional<String> read(Path file) throws IOException {
@@ -56,54 +56,57 @@ public final class OwnedFolder {
         }
     }
 
-    /** What the file {@code identity} says, or is to say: the owner to open the folder with, unless {@link #other} is there. */
+    /**
+     * Returns the owner that the file {@code identity} names or will name. Use it to open the folder, unless
+     * {@link #other} is present.
+     */
     public String identity() {
         return owner.name().isEmpty()
                 ? ""
                 : identity.filter(named -> !named.isEmpty()).orElse(owner.asLoaded());
     }
 
-    /** Whose the folder is, if it is another's. */
+    /** Returns the recorded owner if it is not the expected one. */
     public Optional<String> other() {
-        Optional<String> named = note.or(() -> identity).filter(name -> !name.isEmpty());
-        return owner.name().isEmpty() || isUndecided()
+        Optional<String> named = recordedOwner.or(() -> identity).filter(name -> !name.isEmpty());
+        return owner.name().isEmpty() || isAmbiguous()
                 ? Optional.empty()
                 : named.filter(name -> !name.equals(owner.name()));
     }
 
     /**
-     * Whether the settings of the one who wrote the folder were put together before a node was named, so that only what is in it
-     * can tell whose it is.
+     * Returns whether the folder was written with settings that were resolved before the node was named, so that only
+     * its contents can show the owner.
      */
-    private boolean isUndecided() {
-        return note.isEmpty()
-                && identity.filter(name -> !name.equals(owner.name())
-                                && (name.equals(owner.asLoaded()) || isOfANodeWithoutName(name)))
+    private boolean isAmbiguous() {
+        return recordedOwner.isEmpty()
+                && identity.filter(name ->
+                                !name.equals(owner.name()) && (name.equals(owner.asLoaded()) || isUnnamedNode(name)))
                         .isPresent();
     }
 
-    private boolean isOfANodeWithoutName(String name) {
+    private boolean isUnnamedNode(String name) {
         return !owner.node().isEmpty() && (name.equals(owner.cluster() + "/") || name.equals(DEFAULT_CLUSTER + "/"));
     }
 
     /**
-     * Notes whose the folder is, once it is open.
+     * Records the owner of the open folder.
      *
-     * @param persistenceIds of what is stored in it
-     * @return whose the folder is, if what is in it shows that it is another's
+     * @param persistenceIds the persistence ids stored in it
+     * @return the actual owner, if the contents show that it is not the expected one
      */
     public Optional<String> claim(Collection<String> persistenceIds) throws IOException {
-        if (note.isPresent() || identity().equals(owner.name())) {
+        if (recordedOwner.isPresent() || identity().equals(owner.name())) {
             return Optional.empty();
         }
-        Optional<String> other = isUndecided() ? otherBy(persistenceIds) : Optional.empty();
+        Optional<String> other = isAmbiguous() ? otherOwnerOf(persistenceIds) : Optional.empty();
         if (other.isEmpty()) {
             write();
         }
         return other;
     }
 
-    private Optional<String> otherBy(Collection<String> persistenceIds) {
+    private Optional<String> otherOwnerOf(Collection<String> persistenceIds) {
         if (owner.node().isEmpty() || persistenceIds.isEmpty()) {
             return Optional.empty();
         }
@@ -117,16 +120,16 @@ public final class OwnedFolder {
                 : Optional.of("node " + nodeIn(logs.iterator().next()));
     }
 
-    /** The persistence ids of Raft's logs end with the node. */
+    /** The persistence ids of Raft logs end with the node id. */
     private static String nodeIn(String persistenceId) {
         return persistenceId.substring(persistenceId.lastIndexOf('/') + 1);
     }
 
     private void write() throws IOException {
-        Path aside = folder.resolve(ASIDE);
-        Files.writeString(aside, owner.name() + "\n");
-        force(aside, StandardOpenOption.WRITE);
-        Files.move(aside, folder.resolve(NOTE), StandardCopyOption.ATOMIC_MOVE);
+        Path temporary = folder.resolve(TEMPORARY_FILE);
+        Files.writeString(temporary, owner.name() + "\n");
+        force(temporary, StandardOpenOption.WRITE);
+        Files.move(temporary, folder.resolve(OWNER_FILE), StandardCopyOption.ATOMIC_MOVE);
         force(folder, StandardOpenOption.READ);
     }
 

@@ -1,7 +1,7 @@
 /**
- * Whose data a folder holds, for plugins that must not run on another's. What a folder's file {@code identity} says is what the
- * settings said when they were loaded; where settings in code have changed it since, the file {@code owner} beside it has the
- * last word.
+ * Records the owner of a folder, so that a plugin does not run on another node's data. The file {@code identity} names
+ * the owner according to the settings as they were loaded; if code has overridden these, the file {@code owner} takes
+ * precedence.
  */
 @NullMarked
 package org.uitto.owner;

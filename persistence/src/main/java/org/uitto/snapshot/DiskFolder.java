@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.folder.FolderInUseException;
 import org.uitto.folder.FolderLock;
 
-/** A {@link Folder} on a local file system that follows POSIX. */
+/** A {@link Folder} on a local POSIX file system. */
 final class DiskFolder implements Folder {
     private final Path folder;
     private final String setting;
@@ -26,22 +26,22 @@ final class DiskFolder implements Folder {
     }
 
     /**
-     * The folder is made if it is missing, with its parents.
+     * Creates the folder and its parents if they are missing.
      *
-     * @param setting what names it, for messages
+     * @param setting the setting that names the folder, for messages
      */
     DiskFolder(Path folder, String setting) throws IOException {
         this.folder = folder.toAbsolutePath().normalize();
         this.setting = setting;
-        makeDurably(this.folder);
+        createDurably(this.folder);
     }
 
-    private static void makeDurably(Path folder) throws IOException {
+    private static void createDurably(Path folder) throws IOException {
         Path parent = folder.getParent();
         if (Files.isDirectory(folder) || parent == null) {
             return;
         }
-        makeDurably(parent);
+        createDurably(parent);
         Files.createDirectories(folder);
         forceFolder(parent);
     }
@@ -112,7 +112,7 @@ final class DiskFolder implements Folder {
 
     @Override
     public long usableBytes() throws IOException {
-        // A FileStore is found by its mount point, which a process need not see. Where nobody counts, nothing is short.
+        // A FileStore is found by its mount point, which a process may not see. Unknown free space counts as unlimited.
         File file = folder.toFile();
         return file.getTotalSpace() == 0 ? Long.MAX_VALUE : file.getUsableSpace();
     }
@@ -155,8 +155,7 @@ final class DiskFolder implements Folder {
         public void read(ByteBuffer target) throws IOException {
             while (target.hasRemaining()) {
                 if (channel.read(target) < 0) {
-                    throw new EOFException(
-                            name + " ends " + target.remaining() + " bytes before what was to be read from it");
+                    throw new EOFException(name + " ends " + target.remaining() + " bytes before the end of a read");
                 }
             }
         }

@@ -10,21 +10,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The names of files. That of a snapshot is what can be read of its persistence id, the SHA-256 of the persistence id,
- * sequence number, timestamp and save number: {@code counter_1-9f86...-42-1700000000000-7.snapshot}. It is of lower-case
- * letters, digits, {@code _}, {@code -} and {@code .} only and at most 167 characters long, whatever the persistence id is.
+ * The file names of the snapshot store. A snapshot's name consists of a readable prefix of its persistence id, the
+ * SHA-256 of the persistence id, the sequence number, the timestamp and the save number:
+ * {@code counter_1-9f86...-42-1700000000000-7.snapshot}. For any persistence id, it has only lower-case letters,
+ * digits, {@code _}, {@code -} and {@code .}, and at most 167 characters.
  */
 final class FileNames {
     static final String IDENTITY = "identity";
     static final String SNAPSHOT = ".snapshot";
     static final String WRITING = ".writing";
     private static final int READABLE_CHARS = 32;
-    private static final Pattern FORM =
+    private static final Pattern PATTERN =
             Pattern.compile("[a-z0-9_]{0,32}-([0-9a-f]{64})-(\\d{1,19})-(\\d{1,19})-(\\d{1,19})\\.snapshot");
 
     private FileNames() {}
 
-    /** What the names of all snapshots of a persistence id begin with, but for the dash. */
+    /** Returns the prefix that all snapshot files of a persistence id share, without the dash. */
     static String stem(String persistenceId) {
         String start = persistenceId.substring(0, Math.min(READABLE_CHARS, persistenceId.length()));
         String readable = start.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "_");
@@ -35,11 +36,11 @@ final class FileNames {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(chars(persistenceId)));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every Java has SHA-256.", e);
+            throw new IllegalStateException("Every JVM must support SHA-256.", e);
         }
     }
 
-    /** Every char as it is: unlike UTF-8 this tells ids with unpaired surrogates from each other. */
+    /** Returns the UTF-16 code units, which unlike UTF-8 distinguish ids with unpaired surrogates. */
     static byte[] chars(String text) {
         ByteBuffer bytes = ByteBuffer.allocate(Character.BYTES * text.length());
         bytes.asCharBuffer().put(text);
@@ -50,16 +51,16 @@ final class FileNames {
         return stem + "-" + key.sequenceNr() + "-" + key.timestampMillis() + "-" + key.saveNumber() + SNAPSHOT;
     }
 
-    /** What a name says, or empty if it is not that of a snapshot. */
-    static Optional<Named> parse(String name) {
-        Matcher form = FORM.matcher(name);
+    /** Parses a file name; empty if it is not the name of a snapshot. */
+    static Optional<ParsedName> parse(String name) {
+        Matcher form = PATTERN.matcher(name);
         if (!form.matches()) {
             return Optional.empty();
         }
         try {
             SnapshotKey key = new SnapshotKey(
                     Long.parseLong(form.group(2)), Long.parseLong(form.group(3)), Long.parseLong(form.group(4)));
-            Named named = new Named(name.substring(0, form.end(1)), key);
+            ParsedName named = new ParsedName(name.substring(0, form.end(1)), key);
             return Optional.of(named)
                     .filter(found -> snapshot(found.stem(), key).equals(name));
         } catch (IllegalArgumentException e) {
@@ -67,6 +68,6 @@ final class FileNames {
         }
     }
 
-    /** What the name of a file says of it. */
-    record Named(String stem, SnapshotKey key) {}
+    /** The parts of a snapshot's file name. */
+    record ParsedName(String stem, SnapshotKey key) {}
 }

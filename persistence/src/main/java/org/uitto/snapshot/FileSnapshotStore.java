@@ -29,29 +29,29 @@ import scala.jdk.javaapi.FutureConverters;
 import scala.runtime.BoxedUnit;
 
 /**
- * A Pekko Persistence snapshot store in files on a local disk. What it answers as saved survives a loss of power; what it
- * loads is what was saved, or it says what is damaged.
+ * A Pekko Persistence snapshot store that uses files on a local disk. A snapshot reported as saved survives a power
+ * loss. Loading returns exactly what was saved, or reports the corruption.
  *
- * <p>Chosen with {@code pekko.persistence.snapshot-store.plugin = "uitto.snapshot-store"}; its settings are explained in
- * this module's {@code reference.conf}. Each snapshot is a file of its own; the package documentation tells how it is
- * written and verified, {@code SnapshotFormat} what is in it.
+ * <p>Select it with {@code pekko.persistence.snapshot-store.plugin = "uitto.snapshot-store"}; this module's
+ * {@code reference.conf} explains its settings. Each snapshot is a separate file. The package documentation describes
+ * how it is written and verified, and {@code SnapshotFormat} its layout.
  *
- * <p>Snapshots stay until Pekko asks for their deletion, be it a persistent actor or the retention criteria of an {@code
- * EventSourcedBehavior}; only one with the same sequence number replaces another. What is asked for one persistence id is
- * done in that order; persistence ids do not wait for each other.
+ * <p>Snapshots are kept until a persistent actor or the retention criteria of an {@code EventSourcedBehavior} delete
+ * them, or one with the same sequence number replaces them. The operations of one persistence id run in order;
+ * different persistence ids do not wait for each other.
  */
 public final class FileSnapshotStore extends SnapshotStore {
     private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);
-    private static final long CLOSE_SECONDS = 60;
+    private static final long CLOSE_TIMEOUT_SECONDS = 60;
 
-    private static final long TRY_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long REOPEN_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final String place;
-    private final Opening opening;
+    private final String location;
+    private final StoreOpener opener;
     private final SnapshotCodec codec;
     private final Executor ioDispatcher;
 
-    /** What was last asked for each persistence id and is not done. */
+    /** The last pending operation of each persistence id. */
     private final Map<String, CompletableFuture<?>> lastByPersistenceId = new HashMap<>();
 
     private CompletableFuture<SnapshotFiles> opened = new CompletableFuture<>();
@@ -61,31 +61,32 @@ public final class FileSnapshotStore extends SnapshotStore {
 
     /** Opens the store. */
     @FunctionalInterface
-    private interface Opening {
+    private interface StoreOpener {
         SnapshotFiles open() throws IOException;
     }
 
     /**
-     * Made by Pekko.
+     * Creates the plugin; called by Pekko.
      *
-     * @param config what is set under {@code uitto.snapshot-store}, with Pekko's defaults for snapshot stores
+     * @param config the configuration under {@code uitto.snapshot-store}, with Pekko's defaults for snapshot stores
      */
     public FileSnapshotStore(Config config) {
         this(config, SnapshotSettings.PLUGIN);
     }
 
     /**
-     * Made by Pekko.
+     * Creates the plugin; called by Pekko.
      *
-     * @param config what is set under {@code plugin}, with Pekko's defaults for snapshot stores
+     * @param config the configuration under {@code plugin}, with Pekko's defaults for snapshot stores
      * @param plugin the id of the plugin, such as {@code uitto.snapshot-store}
      */
     public FileSnapshotStore(Config config, String plugin) {
         codec = new SnapshotCodec((ExtendedActorSystem) context().system());
-        // A plugin that fails to start answers nobody, so wrong settings are the answer to whatever is asked.
+        // A plugin that fails to start never replies, so it starts anyway and fails every request with the
+        // configuration error.
         String where = plugin;
         Executor io = context().dispatcher();
-        Opening how;
+        StoreOpener how;
         try {
             SnapshotSettings settings = SnapshotSettings.of(
                     config, plugin, context().system().settings().config());
@@ -97,20 +98,20 @@ public final class FileSnapshotStore extends SnapshotStore {
                 throw new IllegalArgumentException(e.getMessage(), e);
             };
         }
-        place = where;
+        location = where;
         ioDispatcher = io;
-        opening = how;
+        opener = how;
     }
 
     /**
-     * Takes the folder that these settings name, so that nobody else can, and makes it if it is missing. Nothing else is changed.
+     * Locks the configured folder, creating it if it is missing. Changes nothing else.
      *
-     * @param system all settings of the actor system
+     * @param system the configuration of the actor system
      * @param plugin the id of the plugin, such as {@code uitto.snapshot-store}
-     * @return gives the folder free again
-     * @throws IllegalArgumentException if a setting is wrong
-     * @throws IOException if the folder can't be made or written to
-     * @throws SnapshotRefusedException if it is in use, or not for this store
+     * @return a handle that releases the lock
+     * @throws IllegalArgumentException if a setting is invalid
+     * @throws IOException if the folder cannot be created or written
+     * @throws SnapshotRefusedException if the folder is in use or does not belong to this store
      */
     public static Closeable hold(Config system, String plugin) throws IOException {
         return SnapshotSettings.of(system.getConfig(plugin), plugin, system).hold();
@@ -126,32 +127,32 @@ public final class FileSnapshotStore extends SnapshotStore {
         openedAtNanos = System.nanoTime();
         ioDispatcher.execute(() -> {
             try {
-                result.complete(opening.open());
+                result.complete(opener.open());
             } catch (Throwable e) {
-                // Whatever it is, nobody must wait for the store in vain.
+                // Catch everything, so that no caller waits for the store forever.
                 report(e);
                 result.completeExceptionally(e);
             }
         });
     }
 
-    private synchronized void report(Throwable trouble) {
-        if (!reported.equals(trouble.toString())) {
-            reported = trouble.toString();
-            LOG.error("The snapshot store in {} cannot be opened.", place, trouble);
+    private synchronized void report(Throwable failure) {
+        if (!reported.equals(failure.toString())) {
+            reported = failure.toString();
+            LOG.error("The snapshot store in {} cannot be opened.", location, failure);
         }
     }
 
-    /** The store. One that could not be opened is tried again, after a while: what kept it from that may be over. */
+    /** Returns the open store. If opening failed, it is retried after a delay, since the cause may be temporary. */
     private CompletableFuture<SnapshotFiles> opened() {
-        if (opened.isCompletedExceptionally() && System.nanoTime() - openedAtNanos > TRY_AGAIN_NANOS) {
+        if (opened.isCompletedExceptionally() && System.nanoTime() - openedAtNanos > REOPEN_DELAY_NANOS) {
             opened = new CompletableFuture<>();
             open();
         }
         return opened;
     }
 
-    /** Waits for what is under way, so that nobody else has the folder before that is done. */
+    /** Waits for the operations in progress before it releases the folder. */
     @Override
     public void postStop() throws InterruptedException {
         CompletableFuture<?>[] pending;
@@ -162,21 +163,21 @@ public final class FileSnapshotStore extends SnapshotStore {
             CompletableFuture.allOf(pending)
                     .handle((done, failure) -> true)
                     .thenCombine(opened, (isDone, store) -> store)
-                    .get(CLOSE_SECONDS, TimeUnit.SECONDS)
+                    .get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .close();
         } catch (ExecutionException e) {
             LOG.debug("The snapshot store was not open.", e);
         } catch (TimeoutException | IOException e) {
             LOG.warn(
-                    "The snapshot store in {} could not be closed; the process holds its lock until it ends.",
-                    place,
+                    "The snapshot store in {} could not be closed; the process holds its lock until it exits.",
+                    location,
                     e);
         }
     }
 
     /**
-     * After a failed save Pekko asks for the deletion of what it may have left, by sequence number alone. That could
-     * delete an earlier, good snapshot of the same sequence number. This store leaves nothing, so there is nothing to do.
+     * Ignores the deletion that Pekko requests after a failed save. It selects by sequence number alone, and could
+     * delete an earlier, valid snapshot with the same number. A failed save leaves nothing behind in this store.
      */
     @Override
     public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
@@ -242,14 +243,14 @@ public final class FileSnapshotStore extends SnapshotStore {
                 && key.timestampMillis() >= criteria.minTimestamp();
     }
 
-    /** Does {@code task} when all that was asked for the same persistence id before is done. */
+    /** Runs {@code task} after all earlier operations of the same persistence id. */
     private <T> Future<T> inOrder(String persistenceId, FileTask<T> task) {
         CompletableFuture<T> done;
         CompletableFuture<SnapshotFiles> files = opened();
         synchronized (lastByPersistenceId) {
             CompletableFuture<?> before = lastByPersistenceId.getOrDefault(persistenceId, files);
             done = before.handle((result, failure) -> true)
-                    .thenCombine(files, (isTurn, store) -> store)
+                    .thenCombine(files, (ignored, store) -> store)
                     .thenApplyAsync(store -> perform(store, task), ioDispatcher);
             lastByPersistenceId.put(persistenceId, done);
         }
@@ -270,7 +271,7 @@ public final class FileSnapshotStore extends SnapshotStore {
         }
     }
 
-    /** What is done with files. */
+    /** A blocking operation on the files. */
     @FunctionalInterface
     private interface FileTask<T> {
         T on(SnapshotFiles store) throws IOException;

@@ -5,66 +5,66 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** The one folder that snapshots are in: the seam between the store and a disk, real or simulated. Safe for threads. */
+/** The folder of a snapshot store: the interface between the store and a real or simulated disk. Thread-safe. */
 interface Folder extends Closeable {
-    /** Where the folder is, for messages. */
+    /** Returns the path of the folder, for messages. */
     String path();
 
     /**
-     * Takes the folder for this store until {@link #close}.
+     * Locks the folder for this store until {@link #close}.
      *
-     * @throws SnapshotRefusedException if another store, here or in another process, has it
+     * @throws SnapshotRefusedException if another store, in this or another process, holds the lock
      */
     void lock() throws IOException;
 
-    /** Throws if somebody else has taken the folder meanwhile, whatever became of the lock. */
+    /** Throws if another process has taken over the folder despite the lock. */
     default void checkHeld() throws IOException {}
 
-    /** The names of all files in the folder, in no order. */
+    /** Returns the names of all files in the folder, in no particular order. */
     List<String> list() throws IOException;
 
-    /** Makes an empty file, in place of one of that name if there is one. */
+    /** Creates an empty file, replacing any file of that name. */
     NewFile create(String name) throws IOException;
 
     /**
-     * Opens a file to read. It remains readable when it is removed meanwhile.
+     * Opens a file for reading. It remains readable if it is deleted meanwhile.
      *
-     * @throws java.nio.file.NoSuchFileException if there is none of that name
+     * @throws java.nio.file.NoSuchFileException if it does not exist
      */
     StoredFile open(String name) throws IOException;
 
-    /** Gives a file another name, in one step, replacing the file that had it. Durable after {@link #force}. */
+    /** Renames a file atomically, replacing any file named {@code to}. Durable after {@link #force}. */
     void rename(String from, String to) throws IOException;
 
-    /** Removes a file if it is there. Durable after {@link #force}. */
+    /** Deletes a file if it exists. Durable after {@link #force}. */
     void delete(String name) throws IOException;
 
-    /** Makes names made, changed and removed so far durable. */
+    /** Makes all file creations, renames and deletions so far durable. */
     void force() throws IOException;
 
-    /** How many bytes more this process could write to the disk. */
+    /** Returns the free space on the disk that this process can use. */
     long usableBytes() throws IOException;
 
-    /** Gives the folder free again. */
+    /** Releases the lock. */
     @Override
     void close() throws IOException;
 
-    /** A file that is being written, from its beginning to its end. */
+    /** A file that is written sequentially. */
     interface NewFile extends Closeable {
-        /** Writes all of {@code source} behind what was written before. Durable only after {@link #force}. */
+        /** Appends all of {@code source}. Durable only after {@link #force}. */
         void write(ByteBuffer source) throws IOException;
 
-        /** Makes what was written durable. After a failure nothing is known of it. */
+        /** Makes the written data durable (fsync). After a failure its state is unknown. */
         void force() throws IOException;
     }
 
-    /** A file that is being read, from its beginning to its end. */
+    /** A file that is read sequentially. */
     interface StoredFile extends Closeable {
         /** The length of the file in bytes. */
         long sizeBytes() throws IOException;
 
         /**
-         * Fills {@code target} with what follows.
+         * Fills {@code target} with the next bytes.
          *
          * @throws java.io.EOFException if the file ends before the buffer is full
          */

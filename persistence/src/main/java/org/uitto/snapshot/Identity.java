@@ -10,20 +10,20 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * Whose snapshots a folder holds, as the file {@code identity} says it: four lines of text, the last one a checksum of the
- * others.
+ * The contents of the file {@code identity}, which identifies the snapshot store in a folder: four lines of text, the
+ * last a checksum of the others.
  *
- * @param storeId made at the first start; every snapshot carries it
- * @param owner what {@code uitto.snapshot-store.owner} was when one was first given; may be empty
+ * @param storeId generated at the first start; every snapshot carries it
+ * @param owner the first non-empty value of {@code uitto.snapshot-store.owner}; may be empty
  */
 record Identity(UUID storeId, String owner) {
     private static final String FORMAT = "uitto-snapshots ";
-    private static final int MOST_BYTES = 1 << 16;
+    private static final int MAX_BYTES = 1 << 16;
 
-    /** What the folder says, or empty at the first start. */
+    /** Reads the identity of the folder; empty at the first start. */
     static Optional<Identity> read(Folder folder) throws IOException {
         try (Folder.StoredFile file = folder.open(FileNames.IDENTITY)) {
-            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.sizeBytes(), MOST_BYTES));
+            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.sizeBytes(), MAX_BYTES));
             file.read(bytes);
             return Optional.of(
                     parse(folder, StandardCharsets.UTF_8.decode(bytes.flip()).toString()));
@@ -36,23 +36,23 @@ record Identity(UUID storeId, String owner) {
         String[] lines = text.split("\n", -1);
         String file = folder.path() + "/" + FileNames.IDENTITY;
         if (lines[0].startsWith("uitto-journal ")) {
-            throw new SnapshotRefusedException(folder.path() + " holds a journal and no snapshots. Mend"
-                    + " `uitto.snapshot-store.directory`: journal and snapshots have a folder each.");
+            throw new SnapshotRefusedException(folder.path() + " holds a journal, not snapshots. Correct"
+                    + " `uitto.snapshot-store.directory`: the journal and the snapshots need separate folders.");
         }
-        boolean isSealed = text.equals(sealed(text.substring(0, text.lastIndexOf("\ncrc ") + 1)));
-        if (isSealed && lines[0].startsWith(FORMAT) && !lines[0].equals(FORMAT + SnapshotFormat.VERSION)) {
-            throw new SnapshotRefusedException(file + " says \"" + lines[0] + "\", and this version reads \"" + FORMAT
-                    + SnapshotFormat.VERSION + "\" only. A newer version of Uitto wrote the snapshots: update this"
+        boolean hasValidChecksum = text.equals(withChecksum(text.substring(0, text.lastIndexOf("\ncrc ") + 1)));
+        if (hasValidChecksum && lines[0].startsWith(FORMAT) && !lines[0].equals(FORMAT + SnapshotFormat.VERSION)) {
+            throw new SnapshotRefusedException(file + " has format \"" + lines[0] + "\", but this version reads only \""
+                    + FORMAT + SnapshotFormat.VERSION + "\". A newer version of Uitto wrote the snapshots: update this"
                     + " node.");
         }
         Optional<Identity> identity =
-                isSealed && lines.length == 5 && lines[1].startsWith("id ") && lines[2].startsWith("owner ")
+                hasValidChecksum && lines.length == 5 && lines[1].startsWith("id ") && lines[2].startsWith("owner ")
                         ? fromLines(lines)
                         : Optional.empty();
         return identity.filter(candidate -> candidate.text().equals(text))
-                .orElseThrow(() -> new SnapshotDamagedException(file
-                        + " is damaged: it does not say whose snapshots these are. Nothing was changed. Restore it from"
-                        + " a copy of the whole directory."));
+                .orElseThrow(() -> new SnapshotDamagedException(
+                        file + " is corrupt: it is not a valid identity file. Nothing was changed. Restore it from"
+                                + " a copy of the whole directory."));
     }
 
     private static Optional<Identity> fromLines(String[] lines) {
@@ -63,20 +63,20 @@ record Identity(UUID storeId, String owner) {
         }
     }
 
-    /** Makes this the folder's identity, durably and in one step. */
+    /** Writes the identity file atomically and durably. */
     void write(Folder folder) throws IOException {
-        String aside = FileNames.IDENTITY + FileNames.WRITING;
-        try (Folder.NewFile file = folder.create(aside)) {
+        String temporary = FileNames.IDENTITY + FileNames.WRITING;
+        try (Folder.NewFile file = folder.create(temporary)) {
             file.write(StandardCharsets.UTF_8.encode(text()));
             file.force();
         }
-        folder.rename(aside, FileNames.IDENTITY);
+        folder.rename(temporary, FileNames.IDENTITY);
         folder.force();
     }
 
     /**
-     * Refuses a folder of another owner. An empty {@code expected} accepts any; a store that has no named owner yet becomes
-     * the expected one's.
+     * Throws if the folder has another owner. An empty {@code expected} accepts any owner, and a store without an owner
+     * is assigned to {@code expected}.
      */
     Identity claimedBy(Folder folder, String expected) throws IOException {
         if (expected.isEmpty() || expected.equals(owner)) {
@@ -84,8 +84,8 @@ record Identity(UUID storeId, String owner) {
         }
         if (!owner.isEmpty()) {
             throw new SnapshotRefusedException("The snapshots in " + folder.path() + " belong to \"" + owner
-                    + "\", not to \"" + expected + "\". If it is the right directory, mend"
-                    + " `uitto.snapshot-store.owner`; if not, mend `uitto.snapshot-store.directory`.");
+                    + "\", not to \"" + expected + "\". If it is the right directory, correct"
+                    + " `uitto.snapshot-store.owner`; if not, correct `uitto.snapshot-store.directory`.");
         }
         Identity claimed = new Identity(storeId, expected);
         claimed.write(folder);
@@ -93,10 +93,10 @@ record Identity(UUID storeId, String owner) {
     }
 
     private String text() {
-        return sealed(FORMAT + SnapshotFormat.VERSION + "\nid " + storeId + "\nowner " + owner + "\n");
+        return withChecksum(FORMAT + SnapshotFormat.VERSION + "\nid " + storeId + "\nowner " + owner + "\n");
     }
 
-    private static String sealed(String lines) {
+    private static String withChecksum(String lines) {
         CRC32C crc = new CRC32C();
         crc.update(StandardCharsets.UTF_8.encode(lines));
         return lines + String.format(Locale.ROOT, "crc %08x\n", crc.getValue());

@@ -13,11 +13,11 @@ import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns snapshots into bytes and back through Pekko Serialization. Safe for threads.
+ * Encodes and decodes snapshots with Pekko Serialization. Thread-safe.
  *
  * <p>Layout of the descriptor: version (1 byte), the id of the snapshot's serializer (4), its manifest (text); then, if
- * there is metadata: the id of its serializer (4), its manifest (text), its bytes to the end. A text is its length in bytes
- * (4) and UTF-8. Big endian. The body is what the serializer made of the snapshot.
+ * there is metadata: the id of its serializer (4), its manifest (text), and its bytes up to the end. A text is its
+ * length in bytes (4) and UTF-8. Big endian. The body is the serialized snapshot.
  */
 final class SnapshotCodec {
     private static final byte VERSION = 1;
@@ -30,7 +30,7 @@ final class SnapshotCodec {
         this.serialization = SerializationExtension.get(system);
     }
 
-    /** Encodes a snapshot and the metadata of its writer; throws what their serializers throw. */
+    /** Encodes a snapshot and its metadata. Exceptions of their serializers propagate. */
     SnapshotContent encode(SnapshotMetadata metadata, Object snapshot) {
         return Serialization$.MODULE$.withTransportInformation(system, () -> {
             Serialized body = serialized(snapshot);
@@ -59,7 +59,7 @@ final class SnapshotCodec {
         return bytes.array();
     }
 
-    /** What was encoded; throws what the serializers throw. */
+    /** Decodes a snapshot and its metadata. Exceptions of their serializers propagate. */
     Decoded decode(SnapshotContent content) {
         ByteBuffer descriptor = ByteBuffer.wrap(content.descriptor());
         byte version = descriptor.get();
@@ -89,7 +89,7 @@ final class SnapshotCodec {
         return new String(text, StandardCharsets.UTF_8);
     }
 
-    /** A snapshot and the metadata of its writer, if there was any. */
+    /** A snapshot and its metadata, which may be null. */
     record Decoded(Object snapshot, @Nullable Object metadata) {}
 
     @SuppressWarnings("ArrayRecordComponent") // It carries bytes and is never compared.

@@ -1,10 +1,10 @@
 package org.uitto.snapshot;
 
 /**
- * A snapshot as bytes. Nobody changes them.
+ * A serialized snapshot. The arrays must not be modified.
  *
- * @param descriptor what is needed to make an object of the body; small
- * @param body what the serializer of the object made
+ * @param descriptor the small amount of data that is needed to deserialize the body
+ * @param body the output of the snapshot's serializer
  */
 @SuppressWarnings("ArrayRecordComponent") // It carries bytes and is never compared.
 record SnapshotContent(byte[] descriptor, byte[] body) {}

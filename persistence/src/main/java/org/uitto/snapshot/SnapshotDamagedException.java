@@ -2,7 +2,7 @@ package org.uitto.snapshot;
 
 import org.uitto.damage.DamagedSnapshot;
 
-/** What is stored is not what was written, and there is nothing sound to use instead. */
+/** Thrown when a stored snapshot is corrupt and there is no intact one to use instead. */
 public final class SnapshotDamagedException extends SnapshotException implements DamagedSnapshot {
     private static final long serialVersionUID = 1L;
 

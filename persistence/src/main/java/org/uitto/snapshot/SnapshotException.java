@@ -3,7 +3,7 @@ package org.uitto.snapshot;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Something that a snapshot store cannot or will not do; the message says what, where and how to go on. */
+/** The base class of snapshot store failures. The message states what happened, where, and what to do. */
 public abstract sealed class SnapshotException extends RuntimeException
         permits SnapshotDamagedException, SnapshotFullException, SnapshotRefusedException, SnapshotNotSavedException {
     private static final long serialVersionUID = 1L;

@@ -11,10 +11,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Snapshots in the files of one folder. A file is written aside, forced, renamed, and the folder forced, before it counts;
- * its checksums and all that it is bound to are verified whenever it is read. See the package documentation for the rules.
+ * Stores snapshots in the files of one folder. A snapshot counts only after it has been written to a temporary file,
+ * synced and renamed, and the folder has been synced. Its checksums and identity are verified on every read. The
+ * package documentation has the rules.
  *
- * <p>Safe for threads. All methods block. Of one persistence id, a caller who wants an order keeps it.
+ * <p>Thread-safe. All methods block. The caller must order the operations of one persistence id.
  */
 final class SnapshotFiles implements Closeable {
     private final Folder folder;
@@ -37,11 +38,11 @@ final class SnapshotFiles implements Closeable {
     }
 
     /**
-     * Takes the folder, checks whose it is, and removes what was being written when the process ended.
+     * Locks the folder, checks its owner, and deletes the temporary files of an earlier process.
      *
-     * @param warnings told of damage that is worked around
-     * @throws SnapshotRefusedException if the folder is in use, another owner's or of a newer format
-     * @throws SnapshotDamagedException if it cannot be told whose it is
+     * @param warnings receives messages about corruption that was tolerated
+     * @throws SnapshotRefusedException if the folder is in use, belongs to another owner or has a newer format
+     * @throws SnapshotDamagedException if the identity file is corrupt or missing
      */
     static SnapshotFiles open(Folder folder, StoreSettings settings, Consumer<String> warnings) throws IOException {
         folder.lock();
@@ -69,14 +70,14 @@ final class SnapshotFiles implements Closeable {
                         .ifPresentOrElse(
                                 named -> index.add(named.stem(), named.key()),
                                 () -> warnings.accept(folder.path() + "/" + name
-                                        + " is not used: its name is not one that this store gives. If it was renamed,"
-                                        + " give it its name back."));
+                                        + " is ignored: it does not have a valid snapshot file name. If it was renamed,"
+                                        + " restore its name."));
             }
         }
         Optional<Identity> found = Identity.read(folder);
         if (found.isEmpty() && !index.isEmpty()) {
             throw new SnapshotDamagedException(folder.path() + "/" + FileNames.IDENTITY
-                    + " is missing, so it cannot be told whose snapshots are in the folder. Nothing was changed."
+                    + " is missing, so the owner of the snapshots in the folder is unknown. Nothing was changed."
                     + " Restore it from a copy of the whole directory.");
         }
         for (String name : leftovers) {
@@ -95,32 +96,33 @@ final class SnapshotFiles implements Closeable {
     }
 
     /**
-     * Saves a snapshot durably. Others with the same sequence number are removed once it is.
+     * Saves a snapshot durably, and then deletes others with the same sequence number.
      *
-     * @throws SnapshotFullException if it would take from the reserve
-     * @throws SnapshotNotSavedException after an I/O error; the snapshot is not used then, and others are as they were
+     * @throws SnapshotFullException if it would use the reserved disk space
+     * @throws SnapshotNotSavedException after an I/O error; the snapshot is then never used, and the others are
+     *     unchanged
      */
     void save(String persistenceId, long sequenceNr, long timestampMillis, SnapshotContent content) {
         String stem = FileNames.stem(persistenceId);
         SnapshotKey key = new SnapshotKey(sequenceNr, timestampMillis, index.nextSaveNumber());
         String name = FileNames.snapshot(stem, key);
-        String aside = key.saveNumber() + FileNames.WRITING;
+        String temporary = key.saveNumber() + FileNames.WRITING;
         try {
-            requireRoom(persistenceId, key, SnapshotFormat.sizeBytes(persistenceId, content));
+            requireFreeSpace(persistenceId, key, SnapshotFormat.sizeBytes(persistenceId, content));
             folder.checkHeld();
-            try (Folder.NewFile file = folder.create(aside)) {
+            try (Folder.NewFile file = folder.create(temporary)) {
                 format.write(file, persistenceId, key, content);
                 file.force();
             }
-            folder.rename(aside, name);
+            folder.rename(temporary, name);
             folder.force();
             folder.checkHeld();
         } catch (IOException e) {
-            discard(aside);
+            discard(temporary);
             discard(name);
             throw new SnapshotNotSavedException(
                     describe(persistenceId, key) + " could not be saved in " + folder.path() + " (" + e
-                            + "). It is not used; what was saved before is as it was. Check the disk and its free"
+                            + "). It is not used; earlier snapshots are unchanged. Check the disk and its free"
                             + " space.",
                     e);
         }
@@ -128,18 +130,18 @@ final class SnapshotFiles implements Closeable {
         removeReplaced(persistenceId, stem, key);
     }
 
-    private void requireRoom(String persistenceId, SnapshotKey key, long sizeBytes) throws IOException {
+    private void requireFreeSpace(String persistenceId, SnapshotKey key, long sizeBytes) throws IOException {
         long usableBytes = folder.usableBytes();
         if (usableBytes - sizeBytes < settings.reserveBytes()) {
             throw new SnapshotFullException(describe(persistenceId, key) + " takes " + sizeBytes
-                    + " bytes, and the disk"
-                    + " of " + folder.path() + " has " + usableBytes + " left, of which `uitto.snapshot-store.reserve`"
-                    + " keeps " + settings.reserveBytes() + " free. Nothing was written. Make room, or set"
+                    + " bytes, and the disk" + " of " + folder.path() + " has " + usableBytes
+                    + " left, of which `uitto.snapshot-store.reserve`" + " keeps " + settings.reserveBytes()
+                    + " free. Nothing was written. Free some disk space, or set"
                     + " `uitto.snapshot-store.directory` to a larger disk.");
         }
     }
 
-    /** Removes a file of a save that failed. */
+    /** Deletes a file of a failed save. */
     private void discard(String name) {
         try {
             folder.delete(name);
@@ -148,7 +150,7 @@ final class SnapshotFiles implements Closeable {
         }
     }
 
-    /** The save is done, whatever becomes of these: if they come back, the newer one is still preferred. */
+    /** Deletes the replaced snapshots, best effort: if they reappear, the newer one is still preferred. */
     private void removeReplaced(String persistenceId, String stem, SnapshotKey saved) {
         List<SnapshotKey> replaced = index.select(
                 stem, key -> key.sequenceNr() == saved.sequenceNr() && key.saveNumber() < saved.saveNumber());
@@ -165,10 +167,10 @@ final class SnapshotFiles implements Closeable {
     }
 
     /**
-     * The newest sound one of the snapshots that are wanted, or empty if there are none, sound or not.
+     * Loads the newest intact snapshot that matches; empty if none matches at all.
      *
-     * @throws SnapshotDamagedException if there are some and none is sound, or the newest is not and none may be skipped
-     * @throws SnapshotRefusedException if the newest sound one is of a newer format
+     * @throws SnapshotDamagedException if all matching snapshots are corrupt, or the newest is and skipping is disabled
+     * @throws SnapshotRefusedException if the newest intact one has a newer format
      */
     Optional<StoredSnapshot> load(String persistenceId, Predicate<SnapshotKey> wanted) throws IOException {
         String stem = FileNames.stem(persistenceId);
@@ -182,7 +184,7 @@ final class SnapshotFiles implements Closeable {
         }
     }
 
-    /** Empty if one was deleted under our hands, so that the choice is no longer what it was. */
+    /** Returns empty if a candidate was deleted concurrently, so that the selection must be repeated. */
     private Optional<SnapshotSearch> search(String persistenceId, String stem, List<SnapshotKey> newestFirst)
             throws IOException {
         SnapshotSearch search = new SnapshotSearch();
@@ -191,15 +193,15 @@ final class SnapshotFiles implements Closeable {
             String path = folder.path() + "/" + name;
             try (Folder.StoredFile file = folder.open(name)) {
                 return Optional.of(
-                        search.finding(path, new StoredSnapshot(key, format.read(file, persistenceId, key))));
+                        search.withFound(path, new StoredSnapshot(key, format.read(file, persistenceId, key))));
             } catch (NoSuchFileException e) {
                 if (!index.contains(stem, key)) {
                     return Optional.empty();
                 }
-                search = search.skipping(path, "it is gone, though nobody asked this store to delete it");
-            } catch (SnapshotFormat.Damage e) {
-                search = search.skipping(path, SnapshotSearch.message(e));
-            } catch (SnapshotFormat.NewerFormat e) {
+                search = search.withSkipped(path, "it is missing, although this store did not delete it");
+            } catch (SnapshotFormat.CorruptFileException e) {
+                search = search.withSkipped(path, SnapshotSearch.message(e));
+            } catch (SnapshotFormat.NewerFormatException e) {
                 throw new SnapshotRefusedException(path + " cannot be loaded: " + SnapshotSearch.message(e)
                         + ". A newer version of Uitto wrote it: update this node.");
             }
@@ -210,13 +212,13 @@ final class SnapshotFiles implements Closeable {
         return Optional.of(search.orThrowIfDamaged(persistenceId));
     }
 
-    /** Deletes durably what is wanted to be deleted, sound or not. */
+    /** Durably deletes the matching snapshots, whether intact or not. */
     void delete(String persistenceId, Predicate<SnapshotKey> unwanted) throws IOException {
         String stem = FileNames.stem(persistenceId);
-        List<SnapshotKey> doomed = new ArrayList<>(index.select(stem, unwanted));
+        List<SnapshotKey> toDelete = new ArrayList<>(index.select(stem, unwanted));
         folder.checkHeld();
-        for (int i = doomed.size() - 1; i >= 0; i--) {
-            SnapshotKey key = doomed.get(i);
+        for (int i = toDelete.size() - 1; i >= 0; i--) {
+            SnapshotKey key = toDelete.get(i);
             index.remove(stem, key);
             try {
                 folder.delete(FileNames.snapshot(stem, key));
@@ -226,12 +228,12 @@ final class SnapshotFiles implements Closeable {
                         describe(persistenceId, key) + " could not be deleted from " + folder.path() + ": " + e, e);
             }
         }
-        if (!doomed.isEmpty()) {
+        if (!toDelete.isEmpty()) {
             folder.force();
         }
     }
 
-    /** What the names of the snapshots begin with, once for each persistence id: see {@link FileNames}. */
+    /** Returns the file name prefix of each persistence id that has snapshots, see {@link FileNames}. */
     Set<String> stems() {
         return index.stems();
     }

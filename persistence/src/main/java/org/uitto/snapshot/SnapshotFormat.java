@@ -36,8 +36,8 @@ final class SnapshotFormat {
     private static final long MAGIC = 0x554954544F534E50L; // "UITTOSNP"
     private static final int PRELUDE_BYTES = 16;
     private static final int FIXED_BYTES = 76;
-    /** The JDK copies an array to a buffer of this size outside of the heap, which each thread keeps. */
-    private static final int PIECE_BYTES = 128 << 10;
+    /** The JDK copies an array to a direct buffer of the same size, which each thread caches. */
+    private static final int CHUNK_BYTES = 128 << 10;
 
     private final UUID storeId;
 
@@ -45,7 +45,7 @@ final class SnapshotFormat {
         this.storeId = storeId;
     }
 
-    /** How long the file of a snapshot is. */
+    /** Returns the size of a snapshot's file. */
     static long sizeBytes(String persistenceId, SnapshotContent content) {
         return FIXED_BYTES
                 + (long) Character.BYTES * persistenceId.length()
@@ -67,14 +67,14 @@ final class SnapshotFormat {
         CRC32C crc = new CRC32C();
         for (byte[] part : new byte[][] {head, id, content.descriptor(), content.body()}) {
             crc.update(part);
-            for (int from = 0; from < part.length; from += PIECE_BYTES) {
-                file.write(ByteBuffer.wrap(part, from, Math.min(PIECE_BYTES, part.length - from)));
+            for (int from = 0; from < part.length; from += CHUNK_BYTES) {
+                file.write(ByteBuffer.wrap(part, from, Math.min(CHUNK_BYTES, part.length - from)));
             }
         }
         file.write(ByteBuffer.allocate(Integer.BYTES).putInt(0, (int) crc.getValue()));
     }
 
-    /** The checksum of what was put into {@code bytes} so far. */
+    /** Returns the checksum of {@code bytes} up to its position. */
     private static int crcOf(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.slice(0, bytes.position()));
@@ -82,23 +82,24 @@ final class SnapshotFormat {
     }
 
     /**
-     * Reads a whole snapshot and checks that it is that one.
+     * Reads a whole snapshot and verifies that it is the requested one.
      *
-     * @throws Damage if it is not
-     * @throws NewerFormat if a later version of Uitto wrote the file
+     * @throws CorruptFileException if it is not
+     * @throws NewerFormatException if a later version of Uitto wrote the file
      */
-    SnapshotContent read(Folder.StoredFile file, String persistenceId, SnapshotKey key) throws Damage, NewerFormat {
+    SnapshotContent read(Folder.StoredFile file, String persistenceId, SnapshotKey key)
+            throws CorruptFileException, NewerFormatException {
         try {
-            return readWithin(file, persistenceId, key);
+            return readAndVerify(file, persistenceId, key);
         } catch (EOFException e) {
-            throw new Damage("it became shorter while it was read", e);
+            throw new CorruptFileException("it was truncated while it was read", e);
         } catch (IOException e) {
-            throw new Damage("it cannot be read: " + e, e);
+            throw new CorruptFileException("it cannot be read: " + e, e);
         }
     }
 
-    private SnapshotContent readWithin(Folder.StoredFile file, String persistenceId, SnapshotKey key)
-            throws IOException, Damage, NewerFormat {
+    private SnapshotContent readAndVerify(Folder.StoredFile file, String persistenceId, SnapshotKey key)
+            throws IOException, CorruptFileException, NewerFormatException {
         long size = file.sizeBytes();
         CRC32C crc = new CRC32C();
         ByteBuffer fixed = readHeader(file, size, crc);
@@ -109,47 +110,50 @@ final class SnapshotFormat {
         require(
                 expectedSize == size,
                 "it is " + size + " bytes long and should be " + expectedSize
-                        + (size < expectedSize ? ": its end is missing" : ": something follows its end"));
+                        + (size < expectedSize ? ": it is truncated" : ": it has trailing bytes"));
         byte[] id = readPart(file, idBytes, crc);
         byte[] descriptor = readPart(file, descriptorBytes, crc);
         byte[] body = readPart(file, Math.toIntExact(bodyBytes), crc);
         int checksum =
                 ByteBuffer.wrap(readPart(file, Integer.BYTES, new CRC32C())).getInt();
-        require(checksum == (int) crc.getValue(), "its checksum is wrong: bytes of it have changed");
+        require(checksum == (int) crc.getValue(), "its checksum does not match");
         requireIdentity(fixed, id, persistenceId, key);
         return new SnapshotContent(descriptor, body);
     }
 
     private static ByteBuffer readHeader(Folder.StoredFile file, long size, CRC32C crc)
-            throws IOException, Damage, NewerFormat {
-        require(size >= PRELUDE_BYTES, "it is only " + size + " bytes long: its end is missing");
+            throws IOException, CorruptFileException, NewerFormatException {
+        require(size >= PRELUDE_BYTES, "it is only " + size + " bytes long: it is truncated");
         ByteBuffer prelude = ByteBuffer.wrap(readPart(file, PRELUDE_BYTES, crc));
         require(
                 prelude.getLong() == MAGIC && prelude.getInt() >= VERSION && crcOf(prelude) == prelude.getInt(),
                 "its first bytes are not those of a snapshot");
         int version = prelude.getInt(Long.BYTES);
         if (version > VERSION) {
-            throw new NewerFormat(version);
+            throw new NewerFormatException(version);
         }
-        require(size >= FIXED_BYTES + Integer.BYTES, "it is only " + size + " bytes long: its end is missing");
+        require(size >= FIXED_BYTES + Integer.BYTES, "it is only " + size + " bytes long: it is truncated");
         ByteBuffer fixed = ByteBuffer.allocate(FIXED_BYTES).put(prelude.rewind());
         fixed.put(readPart(file, FIXED_BYTES - PRELUDE_BYTES, crc)).position(FIXED_BYTES - Integer.BYTES);
-        require(crcOf(fixed) == fixed.getInt(), "the checksum of its header is wrong: bytes of it have changed");
+        require(crcOf(fixed) == fixed.getInt(), "the checksum of its header does not match");
         return fixed;
     }
 
     private static byte[] readPart(Folder.StoredFile file, int length, CRC32C crc) throws IOException {
         byte[] part = new byte[length];
-        for (int from = 0; from < length; from += PIECE_BYTES) {
-            file.read(ByteBuffer.wrap(part, from, Math.min(PIECE_BYTES, length - from)));
+        for (int from = 0; from < length; from += CHUNK_BYTES) {
+            file.read(ByteBuffer.wrap(part, from, Math.min(CHUNK_BYTES, length - from)));
         }
         crc.update(part);
         return part;
     }
 
-    private void requireIdentity(ByteBuffer fixed, byte[] id, String persistenceId, SnapshotKey key) throws Damage {
+    private void requireIdentity(ByteBuffer fixed, byte[] id, String persistenceId, SnapshotKey key)
+            throws CorruptFileException {
         UUID store = new UUID(fixed.getLong(16), fixed.getLong(24));
-        require(store.equals(storeId), "it is another store's, whose id is " + store + "; this one's is " + storeId);
+        require(
+                store.equals(storeId),
+                "it belongs to another store, whose id is " + store + "; this store's id is " + storeId);
         String owner = ByteBuffer.wrap(id).asCharBuffer().toString();
         require(
                 Arrays.equals(id, FileNames.chars(persistenceId)),
@@ -161,35 +165,35 @@ final class SnapshotFormat {
                 sequenceNr == key.sequenceNr()
                         && timestampMillis == key.timestampMillis()
                         && saveNumber == key.saveNumber(),
-                "its name is not its own: it has sequence number " + sequenceNr + ", timestamp " + timestampMillis
-                        + " and save number " + saveNumber);
+                "its name does not match its contents: it has sequence number " + sequenceNr + ", timestamp "
+                        + timestampMillis + " and save number " + saveNumber);
     }
 
-    private static void require(boolean holds, String damage) throws Damage {
+    private static void require(boolean holds, String damage) throws CorruptFileException {
         if (!holds) {
-            throw new Damage(damage);
+            throw new CorruptFileException(damage);
         }
     }
 
-    /** A file does not hold the snapshot that it should; the message goes on from the name of the file. */
-    static final class Damage extends Exception {
+    /** Thrown when a file does not hold the expected snapshot. The message is meant to follow the name of the file. */
+    static final class CorruptFileException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        Damage(String what) {
+        CorruptFileException(String what) {
             super(what);
         }
 
-        Damage(String what, IOException cause) {
+        CorruptFileException(String what, IOException cause) {
             super(what, cause);
         }
     }
 
-    /** A file was written by a later version of Uitto. */
-    static final class NewerFormat extends Exception {
+    /** Thrown when a later version of Uitto wrote a file. */
+    static final class NewerFormatException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        NewerFormat(int version) {
-            super("it is of format " + version + ", and this version reads format " + VERSION + " only");
+        NewerFormatException(int version) {
+            super("it has format " + version + ", but this version reads only format " + VERSION);
         }
     }
 }

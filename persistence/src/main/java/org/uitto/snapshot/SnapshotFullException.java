@@ -1,6 +1,9 @@
 package org.uitto.snapshot;
 
-/** There is no room for the snapshot. Nothing was written; the same one is saved once there is room. */
+/**
+ * Thrown when the disk has no space for a snapshot. Nothing was written; the same save succeeds once there is free
+ * space.
+ */
 public final class SnapshotFullException extends SnapshotException {
     private static final long serialVersionUID = 1L;
 

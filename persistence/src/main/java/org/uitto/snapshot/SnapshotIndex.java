@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Which snapshots there are, by the stems of their names. Safe for threads. */
+/** The in-memory index of the stored snapshots, by file name prefix. Thread-safe. */
 final class SnapshotIndex {
     private final Map<String, NavigableSet<SnapshotKey>> keysByStem = new HashMap<>();
     private long highestSaveNumber;
@@ -32,7 +32,7 @@ final class SnapshotIndex {
         return keys != null && keys.contains(key);
     }
 
-    /** Those that are wanted, the newest first. */
+    /** Returns the matching keys, newest first. */
     synchronized List<SnapshotKey> select(String stem, Predicate<SnapshotKey> wanted) {
         NavigableSet<SnapshotKey> keys = keysByStem.get(stem);
         return keys == null
@@ -40,7 +40,7 @@ final class SnapshotIndex {
                 : keys.descendingSet().stream().filter(wanted).toList();
     }
 
-    /** A number higher than that of every snapshot there is or was begun since the store was opened. */
+    /** Returns a number higher than that of every stored snapshot and of every save since the store was opened. */
     synchronized long nextSaveNumber() {
         return ++highestSaveNumber;
     }

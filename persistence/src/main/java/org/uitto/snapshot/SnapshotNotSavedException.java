@@ -1,6 +1,6 @@
 package org.uitto.snapshot;
 
-/** An I/O error kept a snapshot from being saved. It is never used; what was saved before is as it was. */
+/** Thrown when an I/O error prevents saving a snapshot. That snapshot is never used, and earlier ones are unchanged. */
 public final class SnapshotNotSavedException extends SnapshotException {
     private static final long serialVersionUID = 1L;
 

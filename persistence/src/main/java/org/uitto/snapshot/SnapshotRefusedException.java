@@ -1,6 +1,9 @@
 package org.uitto.snapshot;
 
-/** The directory, or a file in it, is not for this store to use: in use, another owner's, or of a newer format. */
+/**
+ * Thrown when the directory or a file in it cannot be used because it is in use, belongs to another owner or has a
+ * newer format.
+ */
 public final class SnapshotRefusedException extends SnapshotException {
     private static final long serialVersionUID = 1L;
 

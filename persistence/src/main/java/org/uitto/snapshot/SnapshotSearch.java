@@ -8,17 +8,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A search for a sound snapshot, from the newest to older ones.
+ * The state of a search for an intact snapshot, from the newest to the oldest.
  *
- * @param skipped those that are not sound, the newest first
- * @param found the first that is
+ * @param skipped the corrupt snapshots, newest first
+ * @param found the first intact one
  */
 record SnapshotSearch(List<Skipped> skipped, Optional<StoredSnapshot> found, String foundPath) {
     SnapshotSearch() {
         this(List.of(), Optional.empty(), "");
     }
 
-    /** A file that cannot be used, and why; the reason goes on from the path. */
+    /** An unusable file, with a reason that is meant to follow its path. */
     record Skipped(String path, String damage) {
         @Override
         public String toString() {
@@ -26,7 +26,7 @@ record SnapshotSearch(List<Skipped> skipped, Optional<StoredSnapshot> found, Str
         }
     }
 
-    SnapshotSearch skipping(String path, String damage) {
+    SnapshotSearch withSkipped(String path, String damage) {
         return new SnapshotSearch(
                 Stream.concat(skipped.stream(), Stream.of(new Skipped(path, damage)))
                         .toList(),
@@ -34,25 +34,26 @@ record SnapshotSearch(List<Skipped> skipped, Optional<StoredSnapshot> found, Str
                 foundPath);
     }
 
-    SnapshotSearch finding(String path, StoredSnapshot snapshot) {
+    SnapshotSearch withFound(String path, StoredSnapshot snapshot) {
         return new SnapshotSearch(skipped, Optional.of(snapshot), path);
     }
 
-    /** A search that found damage only is not one that found nothing. */
+    /** Throws if the search found only corrupt snapshots, which must not be mistaken for having none. */
     SnapshotSearch orThrowIfDamaged(String persistenceId) {
         if (!skipped.isEmpty()) {
-            throw new SnapshotDamagedException("Persistence id \"" + persistenceId + "\" has snapshots and none that"
-                    + " can be used is sound: " + list() + ". The events before them may be deleted, so they are not"
-                    + " passed over. Restore the files from a copy. Only if the journal still has all events of this"
+            throw new SnapshotDamagedException("Persistence id \"" + persistenceId + "\" has snapshots, but all that"
+                    + " could be used are corrupt: " + list()
+                    + ". They are not ignored, because the events before them may have been"
+                    + " deleted. Restore the files from a copy. Only if the journal still has all events of this"
                     + " persistence id, move the files away and restart.");
         }
         return this;
     }
 
-    /** What is to be told of what was skipped, if anything was. */
+    /** Returns the warning about skipped snapshots, if there are any. */
     Optional<String> warning(String persistenceId) {
         return found.filter(used -> !skipped.isEmpty())
-                .map(used -> "Skipped damaged snapshots of persistence id \"" + persistenceId + "\": " + list()
+                .map(used -> "Skipped corrupt snapshots of persistence id \"" + persistenceId + "\": " + list()
                         + ". Used instead: " + foundPath + ", sequence number "
                         + used.key().sequenceNr() + ", saved at "
                         + Instant.ofEpochMilli(used.key().timestampMillis())

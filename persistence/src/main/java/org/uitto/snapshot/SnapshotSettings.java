@@ -15,24 +15,24 @@ import org.uitto.owner.DataOwner;
 import org.uitto.owner.OwnedFolder;
 
 /**
- * What is set for a snapshot store plugin.
+ * The settings of a snapshot store plugin.
  *
- * @param plugin the id of the plugin: where its settings are
+ * @param plugin the id of the plugin, which is the path of its settings
  * @param directory the folder of the snapshots
- * @param ioDispatcher the id of the dispatcher on which files are read and written
- * @param owner whose snapshots they are to be
- * @param store what concerns the files, for the owner as the settings were loaded
+ * @param ioDispatcher the id of the dispatcher for file I/O
+ * @param owner the expected owner of the snapshots
+ * @param store the settings of the files, with the owner as configured
  */
 record SnapshotSettings(String plugin, Path directory, String ioDispatcher, DataOwner owner, StoreSettings store) {
-    /** The id that the plugin has by default. */
+    /** The default id of the plugin. */
     static final String PLUGIN = "uitto.snapshot-store";
 
     /**
-     * The settings of a plugin.
+     * Reads the settings of a plugin.
      *
-     * @param config what is set under {@code plugin}
-     * @param system all settings of the actor system
-     * @throws IllegalArgumentException if a setting is wrong; the message names it
+     * @param config the configuration under {@code plugin}
+     * @param system the configuration of the actor system
+     * @throws IllegalArgumentException if a setting is invalid; the message names it
      */
     static SnapshotSettings of(Config config, String plugin, Config system) {
         try {
@@ -47,7 +47,7 @@ record SnapshotSettings(String plugin, Path directory, String ioDispatcher, Data
                             config.getBytes("reserve"),
                             config.getBoolean("skip-damaged")));
         } catch (ConfigException e) {
-            throw new IllegalArgumentException("A setting under `" + plugin + "` is wrong: " + e.getMessage(), e);
+            throw new IllegalArgumentException("A setting under `" + plugin + "` is invalid: " + e.getMessage(), e);
         } catch (IllegalArgumentException e) {
             String message = String.valueOf(e.getMessage()).replace("`" + PLUGIN + ".", "`" + plugin + ".");
             throw new IllegalArgumentException(message, e);
@@ -59,33 +59,35 @@ record SnapshotSettings(String plugin, Path directory, String ioDispatcher, Data
             return Path.of(name);
         } catch (InvalidPathException e) {
             throw new IllegalArgumentException(
-                    "`" + plugin + ".directory` is \"" + name + "\", which can't be the name of a folder here: "
+                    "`" + plugin + ".directory` is \"" + name + "\", which is not a valid folder name here: "
                             + e.getReason()
-                            + ". If it has letters beyond a to z, start the process in a locale that has"
-                            + " them, such as with LC_ALL=C.UTF-8.",
+                            + ". If it has non-ASCII characters, start the process in a locale that supports"
+                            + " them, for example with LC_ALL=C.UTF-8.",
                     e);
         }
     }
 
-    /** The folder, made if it is missing. */
+    /** Returns the folder, creating it if it is missing. */
     DiskFolder folder() throws IOException {
         try {
             return new DiskFolder(directory, plugin + ".directory");
         } catch (IOException e) {
             throw new IOException(
-                    "`" + plugin + ".directory` is " + directory.toAbsolutePath() + ", and that folder can't be made: "
-                            + e,
+                    "`" + plugin + ".directory` is " + directory.toAbsolutePath()
+                            + ", and that folder cannot be created: " + e,
                     e);
         }
     }
 
-    /** Takes the folder until what is returned is closed; as it is, if this process has it by the same setting. */
+    /**
+     * Locks the folder until the result is closed. Does nothing if this process already holds it for the same setting.
+     */
     Closeable hold() throws IOException {
         DiskFolder folder = folder();
         if (FolderLock.isTakenBy(directory, plugin + ".directory")) {
             return () -> {};
         }
-        refuse(OwnedFolder.of(directory, owner).other());
+        failIfOwnedBy(OwnedFolder.of(directory, owner).other());
         folder.lock();
         try {
             Identity.read(folder);
@@ -96,14 +98,14 @@ record SnapshotSettings(String plugin, Path directory, String ioDispatcher, Data
         }
     }
 
-    /** Opens the store, or makes it. */
+    /** Opens or creates the store. */
     SnapshotFiles open(Consumer<String> warnings) throws IOException {
         DiskFolder disk = folder();
         OwnedFolder folder = OwnedFolder.of(directory, owner);
-        refuse(folder.other());
+        failIfOwnedBy(folder.other());
         SnapshotFiles opened = SnapshotFiles.open(disk, store.ownedBy(folder.identity()), warnings);
         try {
-            refuse(folder.claim(strangers(opened.stems())));
+            failIfOwnedBy(folder.claim(applicationStems(opened.stems())));
             return opened;
         } catch (IOException | RuntimeException e) {
             opened.close();
@@ -111,17 +113,16 @@ record SnapshotSettings(String plugin, Path directory, String ioDispatcher, Data
         }
     }
 
-    /** All that is there, if nothing of it is of a replicated actor. */
-    private static Set<String> strangers(Set<String> stems) {
+    /** Returns all {@code stems} if none belongs to a replicated actor, and otherwise none. */
+    private static Set<String> applicationStems(Set<String> stems) {
         return stems.stream().anyMatch(stem -> stem.startsWith("uitto_")) ? Set.of() : stems;
     }
 
-    private void refuse(Optional<String> otherOwner) {
+    private void failIfOwnedBy(Optional<String> otherOwner) {
         if (otherOwner.isPresent()) {
             throw new SnapshotRefusedException("The snapshots in " + directory.toAbsolutePath() + " belong to \""
-                    + otherOwner.get() + "\", not to \"" + owner.name() + "\". If it is the right directory, mend `"
-                    + plugin
-                    + ".owner`; if not, mend `" + plugin + ".directory`.");
+                    + otherOwner.get() + "\", not to \"" + owner.name() + "\". If it is the right directory, correct `"
+                    + plugin + ".owner`; if not, correct `" + plugin + ".directory`.");
         }
     }
 }

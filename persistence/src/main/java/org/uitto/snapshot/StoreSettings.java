@@ -3,24 +3,25 @@ package org.uitto.snapshot;
 import java.util.UUID;
 
 /**
- * How a {@link SnapshotFiles} is to be opened.
+ * The settings of {@link SnapshotFiles}.
  *
- * @param owner whose snapshots they must be; empty for anyone's. No line breaks
- * @param newStoreId the id that a store made at this start gets
- * @param reserveBytes how much of the disk stays free: a snapshot is written only if at least this remains after it
- * @param isDamageSkipped whether an older snapshot is used instead of a damaged one
+ * @param owner the required owner of the snapshots, without line breaks; empty to accept any
+ * @param newStoreId the id of the store if it has to be created
+ * @param reserveBytes the disk space to keep free: a snapshot is written only if at least this much remains
+ * @param isDamageSkipped whether an older snapshot is used instead of a corrupt one
  */
 record StoreSettings(String owner, UUID newStoreId, long reserveBytes, boolean isDamageSkipped) {
     StoreSettings {
         if (owner.indexOf('\n') >= 0 || owner.indexOf('\r') >= 0) {
-            throw new IllegalArgumentException("`uitto.snapshot-store.owner` is one line, not \"" + owner + "\"");
+            throw new IllegalArgumentException(
+                    "`uitto.snapshot-store.owner` must be a single line, not \"" + owner + "\"");
         }
         if (reserveBytes < 0) {
-            throw new IllegalArgumentException("`uitto.snapshot-store.reserve` is not negative: " + reserveBytes);
+            throw new IllegalArgumentException("`uitto.snapshot-store.reserve` must not be negative: " + reserveBytes);
         }
     }
 
-    /** The same for snapshots of {@code other}. */
+    /** Returns a copy with the owner {@code other}. */
     StoreSettings ownedBy(String other) {
         return new StoreSettings(other, newStoreId, reserveBytes, isDamageSkipped);
     }

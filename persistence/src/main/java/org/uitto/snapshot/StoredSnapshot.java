@@ -1,4 +1,4 @@
 package org.uitto.snapshot;
 
-/** A snapshot that was found, whole and sound. */
+/** A snapshot that has been loaded and verified. */
 record StoredSnapshot(SnapshotKey key, SnapshotContent content) {}

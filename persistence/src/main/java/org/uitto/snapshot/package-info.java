@@ -1,35 +1,29 @@
 /**
- * A durable Pekko Persistence snapshot store for one machine's disk, for use with or without the rest of Uitto. {@link
- * org.uitto.snapshot.FileSnapshotStore} is the plugin; {@code SnapshotFiles} is the engine it drives, over {@code Folder}.
- *
+ * A durable Pekko Persistence snapshot store on a local disk, usable with or without the rest of Uitto.
+ * {@link org.uitto.snapshot.FileSnapshotStore} is the plugin, and {@code SnapshotFiles} is its storage engine, on top
+ * of {@code Folder}.
  * <h2>Files</h2>
- *
  * <ul>
- *   <li>{@code *.snapshot}: one snapshot each; the layout is documented at {@code SnapshotFormat}, the name at {@code
- *       FileNames}.
- *   <li>{@code *.writing}: a file that is being written. Those that a crash leaves are removed at the next start.
- *   <li>{@code identity}: id, owner and format version of the store.
- *   <li>{@code lock}: held by the process that has the store open, and says who that is: {@link org.uitto.folder.FolderLock}.
+ * <li>{@code *.snapshot}: one snapshot each. {@code SnapshotFormat} documents the layout, and {@code FileNames} the
+ *     name.
+ * <li>{@code *.writing}: a temporary file. Those that a crash leaves are deleted at the next start.
+ * <li>{@code identity}: the id, owner and format version of the store.
+ * <li>{@code lock}: held by the process that has the store open, and names it: {@link org.uitto.folder.FolderLock}.
  * </ul>
- *
  * <h2>Saving</h2>
- *
- * A snapshot is written aside, forced, renamed, and the folder forced. Only then is it answered as saved and preferred to
- * older ones, and only then are others of the same sequence number removed. If any of this fails, the save fails, its file
- * is removed, and what was there is as it was. Nothing is tried again: a new save writes a new file.
- *
+ * A snapshot is written to a temporary file, which is synced and renamed, and then the folder is synced. Only then is
+ * the snapshot reported as saved and preferred to older ones, and others with the same sequence number are deleted. If
+ * any step fails, the save fails, its file is deleted, and the existing snapshots are unchanged. Nothing is retried: a
+ * new save writes a new file.
  * <h2>Loading</h2>
- *
- * The newest snapshot that is wanted is read whole and verified: that no byte changed, none is missing and none more, and
- * that it is this store's, this persistence id's, and the one that its name says. If not, it is skipped with a warning,
- * and an older one is used. If there are snapshots and none of those wanted is sound, loading fails: an empty answer would
- * have Pekko replay events that may be deleted. A file of a newer format is not skipped: loading fails. Nor is one that is
- * sound and cannot be made an object of, for then it is the class or serializer that is amiss.
- *
+ * The newest matching snapshot is read completely. Its checksums and length are verified, and that it belongs to this
+ * store and this persistence id and matches its file name. If verification fails, it is skipped with a warning and an
+ * older one is used. If all matching snapshots are corrupt, loading fails, because an empty result would make Pekko
+ * replay events that may have been deleted. A file of a newer format is not skipped: loading fails. The same holds for
+ * an intact file that cannot be deserialized, since the fault is then in the class or serializer.
  * <h2>Memory</h2>
- *
- * The names of all snapshots, some 300 bytes for a persistence id and 100 for a snapshot. A snapshot is on the heap once as
- * bytes while it is saved or loaded, as many as the {@code io-dispatcher} has threads at a time.
+ * The index takes about 300 bytes per persistence id and 100 per snapshot. A snapshot is on the heap once as bytes
+ * while it is saved or loaded, and the {@code io-dispatcher} handles as many at a time as it has threads.
  */
 @NullMarked
 package org.uitto.snapshot;

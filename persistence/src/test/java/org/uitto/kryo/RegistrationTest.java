@@ -43,7 +43,7 @@ final class RegistrationTest {
                 refused("\"org.uitto.kryo.Messages$Small\" = many", "\"many\"", "not an int"),
                 refused(
                         "\"org.uitto.kryo.Messages$Event\" = 1000",
-                        "no object is of exactly this class",
+                        "the class has no direct instances",
                         "\"org.uitto.kryo.Messages$Event\" { Incremented = 1000, Reset = 1001 }"),
                 refused(
                         "\"org.uitto.kryo.Messages$Event\" { Incremented = 1000 }",

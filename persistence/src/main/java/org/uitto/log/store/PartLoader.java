@@ -7,49 +7,52 @@ import org.apache.pekko.persistence.SnapshotProtocol.LoadSnapshotResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads parts of snapshots from a snapshot store one after the other, since its answers do not say what was asked, and
- * keeps the last, since it is asked for chunk by chunk. Used by one actor.
+ * Loads snapshot parts from a snapshot store one at a time, because its replies do not identify the request. Caches the
+ * last part, which is read chunk by chunk. Used by one actor.
  */
 final class PartLoader {
     /**
-     * Names a part of a snapshot.
+     * Identifies a part of a snapshot.
      *
      * @param number 1-based
      */
     record Part(int slot, int number) {}
 
-    /** Takes a part: the bytes, or null for none with the reason, which is null if there is none. */
+    /**
+     * Receives a part: its bytes, or null if it is missing or failed to load. The failure is null unless loading
+     * failed.
+     */
     @FunctionalInterface
-    interface Taker {
-        void take(byte @Nullable [] bytes, @Nullable Throwable failure);
+    interface Callback {
+        void accept(byte @Nullable [] bytes, @Nullable Throwable failure);
     }
 
-    private record Waiting(Part part, Taker taker) {}
+    private record PendingRead(Part part, Callback callback) {}
 
     private final Consumer<Part> load;
-    private final Deque<Waiting> waiting = new ArrayDeque<>();
+    private final Deque<PendingRead> waiting = new ArrayDeque<>();
     private @Nullable Part cachedPart;
     private byte @Nullable [] cached;
-    /** How many of those that wait may still read what was there before. */
+    /** The number of queued reads that may still return the old contents of a slot. */
     private int staleReads;
 
     private boolean loading;
 
-    /** @param load asks the store for a part */
+    /** @param load requests a part from the store */
     PartLoader(Consumer<Part> load) {
         this.load = load;
     }
 
-    /** Has {@code taker} take the part, at once or later. */
-    void read(Part part, Taker taker) {
-        waiting.add(new Waiting(part, taker));
+    /** Passes the part to {@code callback}, immediately or later. */
+    void read(Part part, Callback callback) {
+        waiting.add(new PendingRead(part, callback));
         loadNext();
     }
 
     private void loadNext() {
-        // Also for those who ask again while a part is loaded: it is not loaded again.
+        // Also serves repeated requests that arrived while the part was loading.
         while (!loading && !waiting.isEmpty() && waiting.getFirst().part().equals(cachedPart)) {
-            waiting.remove().taker().take(cached, null);
+            waiting.remove().callback().accept(cached, null);
         }
         if (!loading && !waiting.isEmpty()) {
             loading = true;
@@ -57,35 +60,35 @@ final class PartLoader {
         }
     }
 
-    /** A slot is about to be written: what is remembered of it would be wrong. */
-    void forget() {
+    /** Invalidates the cache, because a slot is about to be overwritten. */
+    void invalidate() {
         cachedPart = null;
         cached = null;
         staleReads = waiting.size();
     }
 
-    void loaded(LoadSnapshotResult result) {
+    void onLoaded(LoadSnapshotResult result) {
         byte[] bytes = result.snapshot().isEmpty()
                 ? null
                 : result.snapshot().get().snapshot() instanceof byte[] found ? found : null;
-        answered(bytes, null);
+        complete(bytes, null);
     }
 
-    void failed(Throwable cause) {
-        answered(null, cause);
+    void onFailed(Throwable cause) {
+        complete(null, cause);
     }
 
-    private void answered(byte @Nullable [] bytes, @Nullable Throwable failure) {
+    private void complete(byte @Nullable [] bytes, @Nullable Throwable failure) {
         if (!loading) {
-            return; // The answer to the recovery, which reads nothing.
+            return; // The reply to the actor's recovery, which loads nothing.
         }
         loading = false;
-        Waiting answered = waiting.remove();
-        boolean keeps = bytes != null && staleReads == 0;
-        cachedPart = keeps ? answered.part() : null;
-        cached = keeps ? bytes : null;
+        PendingRead complete = waiting.remove();
+        boolean isCacheable = bytes != null && staleReads == 0;
+        cachedPart = isCacheable ? complete.part() : null;
+        cached = isCacheable ? bytes : null;
         staleReads = Math.max(0, staleReads - 1);
-        answered.taker().take(bytes, failure);
+        complete.callback().accept(bytes, failure);
         loadNext();
     }
 }

@@ -4,16 +4,22 @@ import java.io.InputStream;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.util.ByteString;
 
-/** The bytes of a snapshot, for whoever makes a state of them: in memory if they are few, and else read from the disk as they are needed. */
+/**
+ * The contents of a snapshot, for restoring a state: in memory if the snapshot is small, otherwise read from disk on
+ * demand.
+ */
 @InternalApi
 public interface SnapshotBytes {
-    /** How many there are. */
+    /** Returns the size of the snapshot. */
     long lengthBytes();
 
-    /** Those from {@code offset} on. To read them may wait for the disk, and fails if they are not there any more. */
+    /**
+     * Returns the bytes from {@code offset} on. Reading may block on the disk, and fails if the snapshot has been
+     * replaced.
+     */
     InputStream from(long offset);
 
-    /** All of them, in memory. */
+    /** A snapshot that is held in memory. */
     record Held(ByteString bytes) implements SnapshotBytes {
         @Override
         public long lengthBytes() {

@@ -14,37 +14,42 @@ import org.uitto.log.internal.SnapshotSum;
 import org.uitto.log.store.SnapshotTask.NumberedPart;
 
 /**
- * The bytes of a snapshot between the thread that makes them and the {@link SnapshotStorage}. Only so many are in memory: then their maker
- * waits for the disk. The front, which may say how many follow, is made last, and so the parts that hold it are stored last. Thread-safe.
+ * A bounded pipe that carries a snapshot from the thread that serializes it to the {@link SnapshotStorage}. The
+ * producer blocks while the buffer is full. The header, which may contain the length of the body, is produced last, so
+ * the parts that contain it are stored last. Thread-safe.
  */
 @InternalApi
 public final class SnapshotDraft {
     private final int bufferBytes;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
-    private final SnapshotSum behindFront = new SnapshotSum();
+    private final SnapshotSum bodySum = new SnapshotSum();
 
-    /** Until the draft is finished only its length counts. */
-    private byte[] front = {};
-    /** The first bytes behind the front, which share a part with it. */
-    private ByteString besideFront = ByteString.emptyByteString();
-    /** What is made, and not taken yet. */
-    private ByteString waiting = ByteString.emptyByteString();
+    /** Until the draft is finished, only its length is meaningful. */
+    private byte[] header = {};
+    /** The first bytes of the body, which share a part with the header. */
+    private ByteString bodyPrefix = ByteString.emptyByteString();
+    /** The bytes that have been produced but not taken. */
+    private ByteString buffered = ByteString.emptyByteString();
 
-    private int takenFrontParts;
-    private int takenLaterParts;
+    private int takenHeaderParts;
+    private int takenBodyParts;
     private boolean isFinished;
     private boolean isAbandoned;
     private @Nullable Throwable failure;
 
-    /** Tells the storage that there is news; null unless it waits for some. */
-    private @Nullable Runnable wakesStorage;
+    /** Notifies the storage of progress; null unless it is waiting. */
+    private @Nullable Runnable storageCallback;
 
-    /** @param bufferBytes about how many bytes may wait for the disk */
+    /**
+     * Creates an empty draft.
+     *
+     * @param bufferBytes the approximate number of bytes that may wait for the disk
+     */
     public SnapshotDraft(int bufferBytes) {
         this.bufferBytes = bufferBytes;
     }
 
-    /** One that is finished. */
+    /** Returns a finished draft of {@code bytes}. */
     public static SnapshotDraft of(ByteString bytes) {
         SnapshotDraft draft = new SnapshotDraft(Integer.MAX_VALUE);
         draft.add(bytes);
@@ -52,117 +57,120 @@ public final class SnapshotDraft {
         return draft;
     }
 
-    /** Done when it is time to give this to the storage: it is finished, or its maker waits. Fails if the maker does before that. */
+    /**
+     * Returns a stage that completes when the draft should be passed to the storage: it is finished, or its buffer is
+     * full. Fails if the producer fails before that.
+     */
     public CompletionStage<Void> ready() {
         return ready;
     }
 
-    /** The front will have so many bytes. Said before any are added. */
+    /** Reserves {@code frontBytes} for the header. Must be called before any bytes are added. */
     public synchronized void leaveRoom(int frontBytes) {
-        front = new byte[frontBytes];
+        header = new byte[frontBytes];
     }
 
     /**
-     * The next bytes behind the front. Waits while too many are not stored yet.
+     * Appends bytes to the body, and blocks while the buffer is full.
      *
-     * @throws CancellationException if nobody wants them any more
+     * @throws CancellationException if the snapshot has been abandoned
      */
     public synchronized void add(ByteString bytes) {
-        behindFront.add(bytes.getByteBuffers());
-        waiting = waiting.concat(bytes);
+        bodySum.add(bytes.getByteBuffers());
+        buffered = buffered.concat(bytes);
         wakeStorage();
-        // A storage that waits needs more for its next part, however small the buffer is.
-        while (waiting.length() >= bufferBytes && wakesStorage == null && !isAbandoned) {
+        // A waiting storage needs more bytes for its next part, however small the buffer is.
+        while (buffered.length() >= bufferBytes && storageCallback == null && !isAbandoned) {
             ready.complete(null);
             try {
                 wait();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new IllegalStateException("Interrupted while it waited for the disk", e);
+                throw new IllegalStateException("Interrupted while waiting for the disk", e);
             }
         }
         if (isAbandoned) {
-            waiting = ByteString.emptyByteString();
-            throw new CancellationException("The snapshot is not wanted any more");
+            buffered = ByteString.emptyByteString();
+            throw new CancellationException("The snapshot is no longer needed");
         }
     }
 
-    /** All was added, and this stands before it: as many bytes as there is {@linkplain #leaveRoom room} for. */
-    public synchronized void finish(byte[] madeFront) {
-        if (madeFront.length != front.length) {
-            throw new IllegalArgumentException("There is room for " + front.length + " bytes, not " + madeFront.length);
+    /** Completes the draft with its header, which must have the {@linkplain #leaveRoom reserved} length. */
+    public synchronized void finish(byte[] finalHeader) {
+        if (finalHeader.length != header.length) {
+            throw new IllegalArgumentException(
+                    "The header must have " + header.length + " bytes, not " + finalHeader.length);
         }
-        front = madeFront.clone();
+        header = finalHeader.clone();
         isFinished = true;
         ready.complete(null);
         wakeStorage();
     }
 
-    /** The bytes can't be made. */
+    /** Reports that the snapshot cannot be serialized. */
     public synchronized void fail(Throwable cause) {
         failure = isAbandoned ? null : cause;
         ready.completeExceptionally(cause);
         wakeStorage();
     }
 
-    /** Nobody will take what is left: its maker waits no more. */
+    /** Abandons the draft and unblocks the producer. */
     public synchronized void abandon() {
         isAbandoned = true;
         notifyAll();
     }
 
-    /** How many bytes were made so far. */
+    /** Returns the number of bytes produced so far. */
     public synchronized long lengthBytes() {
-        return front.length + behindFront.lengthBytes();
+        return header.length + bodySum.lengthBytes();
     }
 
     private void wakeStorage() {
-        if (wakesStorage != null) {
-            wakesStorage.run();
-            wakesStorage = null;
+        if (storageCallback != null) {
+            storageCallback.run();
+            storageCallback = null;
         }
     }
 
     /**
-     * The next part to be stored, if one is whole.
+     * Removes the next part to store, if one is complete.
      *
-     * @param partBytes the same each time
-     * @param onNews if there is none yet, is run on any thread when it is worth asking again
+     * @param partBytes the part size; the same in every call
+     * @param onProgress if no part is complete, runs on any thread when there may be one
      */
-    synchronized Optional<NumberedPart> take(int partBytes, Runnable onNews) {
-        int frontParts = (int) (((long) front.length + partBytes - 1) / partBytes);
-        long roomBeside = (long) frontParts * partBytes - front.length - besideFront.length();
-        besideFront = besideFront.concat(takeWaiting((int) roomBeside));
+    synchronized Optional<NumberedPart> take(int partBytes, Runnable onProgress) {
+        int headerParts = (int) (((long) header.length + partBytes - 1) / partBytes);
+        long prefixCapacity = (long) headerParts * partBytes - header.length - bodyPrefix.length();
+        bodyPrefix = bodyPrefix.concat(takeBuffered((int) prefixCapacity));
         notifyAll();
-        if (waiting.length() >= partBytes || (isFinished && !waiting.isEmpty())) {
-            takenLaterParts++;
-            return Optional.of(new NumberedPart(frontParts + takenLaterParts, takeWaiting(partBytes)));
-        } else if (isFinished && takenFrontParts < frontParts) {
-            ByteString first = ByteString.fromArrayUnsafe(front).concat(besideFront);
-            ByteString part = first.drop(takenFrontParts * partBytes).take(partBytes);
-            takenFrontParts++;
-            return Optional.of(new NumberedPart(takenFrontParts, part));
+        if (buffered.length() >= partBytes || (isFinished && !buffered.isEmpty())) {
+            takenBodyParts++;
+            return Optional.of(new NumberedPart(headerParts + takenBodyParts, takeBuffered(partBytes)));
+        } else if (isFinished && takenHeaderParts < headerParts) {
+            ByteString first = ByteString.fromArrayUnsafe(header).concat(bodyPrefix);
+            ByteString part = first.drop(takenHeaderParts * partBytes).take(partBytes);
+            takenHeaderParts++;
+            return Optional.of(new NumberedPart(takenHeaderParts, part));
         }
-        wakesStorage = onNews;
+        storageCallback = onProgress;
         return Optional.empty();
     }
 
-    private ByteString takeWaiting(int count) {
-        ByteString taken = waiting.take(count);
-        waiting = waiting.drop(count);
+    private ByteString takeBuffered(int count) {
+        ByteString taken = buffered.take(count);
+        buffered = buffered.drop(count);
         return taken;
     }
 
-    /** Why its bytes could not be made, though they were wanted. */
+    /** Returns why serialization failed, unless the draft had been abandoned. */
     public synchronized Optional<Throwable> failure() {
         return Optional.ofNullable(failure);
     }
 
-    /** The name of the snapshot that these bytes are; empty until all are made. */
-    synchronized Optional<SnapshotInfo> named(LogPosition position, Configuration configuration) {
+    /** Returns the description of the snapshot; empty until the draft is finished. */
+    synchronized Optional<SnapshotInfo> info(LogPosition position, Configuration configuration) {
         return isFinished
-                ? Optional.of(
-                        new SnapshotInfo(position, configuration, lengthBytes(), behindFront.checksumBehind(front)))
+                ? Optional.of(new SnapshotInfo(position, configuration, lengthBytes(), bodySum.checksumBehind(header)))
                 : Optional.empty();
     }
 }

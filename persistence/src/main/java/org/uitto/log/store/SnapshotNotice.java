@@ -5,27 +5,27 @@ import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.LogPosition;
 import org.uitto.log.internal.StoredSnapshot;
 
-/** What a {@link SnapshotStorage} tells the actor that owns the log. */
+/** A notice from a {@link SnapshotStorage} to the actor that owns the log. */
 @InternalApi
 public sealed interface SnapshotNotice extends NoSerializationVerificationNeeded {
     /** A snapshot of this node's own state is durable. */
     record Saved(StoredSnapshot snapshot) implements SnapshotNotice {}
 
-    /** A snapshot of another node is here and durable. */
+    /** A snapshot of another node has been fetched and is durable. */
     record Fetched(StoredSnapshot snapshot, SnapshotBytes bytes) implements SnapshotNotice {}
 
-    /** The snapshot in use was read back, and is as it was written. */
+    /** The current snapshot has been loaded and is intact. */
     record Loaded(StoredSnapshot snapshot, SnapshotBytes bytes) implements SnapshotNotice {}
 
     /**
-     * The snapshot in use can't be read back.
+     * The current snapshot cannot be loaded.
      *
-     * @param reason what failed, where, for the operator
-     * @param damaged whether it is not as it was written, or a part of it is gone: so it will never be read
+     * @param reason the failure and its location, for the operator
+     * @param damaged whether it is corrupt or incomplete, so that it can never be loaded
      */
     record Unreadable(StoredSnapshot snapshot, String reason, Throwable cause, boolean damaged)
             implements SnapshotNotice {}
 
-    /** A snapshot of this node's own state was not saved; the one before remains, and so does the log. */
+    /** A snapshot of this node's own state was not saved; the previous one and the log are kept. */
     record NotSaved(LogPosition position, String reason) implements SnapshotNotice {}
 }

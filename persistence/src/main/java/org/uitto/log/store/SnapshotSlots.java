@@ -9,8 +9,8 @@ import org.uitto.log.internal.SnapshotInfo;
 import org.uitto.log.internal.StoredSnapshot;
 
 /**
- * A node's two places for snapshots of one group: what is in them, and whether the one that is not in use may be written
- * over. Used by one actor.
+ * The two snapshot slots of one replica: their contents, and whether the spare slot may be overwritten. Used by one
+ * actor.
  */
 final class SnapshotSlots {
     private static final long PINNED_NANOS = Duration.ofSeconds(10).toNanos();
@@ -18,77 +18,77 @@ final class SnapshotSlots {
     private final LongSupplier clock;
     private final @Nullable Long[] servedAtNanos = new Long[2];
 
-    /** What the log says counts. */
+    /** The snapshot that the log refers to. */
     private @Nullable StoredSnapshot inUse;
-    /** What counted before, in the other slot, as long as nothing is written there. */
-    private @Nullable StoredSnapshot before;
-    /** What is stored in the other slot, and waits for the log to say that it counts. */
-    private @Nullable StoredSnapshot awaitingUse;
+    /** The previous snapshot, in the spare slot, until that is overwritten. */
+    private @Nullable StoredSnapshot previous;
+    /** A snapshot in the spare slot that the log does not refer to yet. */
+    private @Nullable StoredSnapshot pending;
 
     /** @param clock monotonic nanoseconds */
     SnapshotSlots(LongSupplier clock) {
         this.clock = clock;
     }
 
-    /** Where the snapshot of this name is, if it is in use, was until lately, or is about to be. */
+    /** Returns the stored snapshot for {@code info}, if it is the current, previous or pending one. */
     Optional<StoredSnapshot> find(SnapshotInfo info) {
-        return Stream.of(inUse, before, awaitingUse)
+        return Stream.of(inUse, previous, pending)
                 .filter(snapshot -> snapshot != null && snapshot.info().equals(info))
                 .findFirst();
     }
 
-    /** What the log says counts; empty if nothing does. */
+    /** Returns the snapshot that the log refers to, if any. */
     Optional<StoredSnapshot> inUse() {
         return Optional.ofNullable(inUse);
     }
 
-    /** Notes that another node is reading what is in this slot. */
-    void served(int slot) {
+    /** Records that another node is reading this slot. */
+    void onServed(int slot) {
         servedAtNanos[slot] = clock.getAsLong();
     }
 
-    /** The slot that is not in use. */
-    int free() {
+    /** Returns the spare slot. */
+    int spareSlot() {
         return inUse == null ? 0 : 1 - inUse.slot();
     }
 
-    /** Why the slot that is not in use must not be written over; empty if it may be. */
-    String occupiedBecause() {
-        if (awaitingUse != null) {
-            return "another snapshot is on its way to the disk";
+    /** Returns why the spare slot must not be overwritten; empty if it may be. */
+    String busyReason() {
+        if (pending != null) {
+            return "another snapshot is being stored";
         }
-        Long servedLast = servedAtNanos[free()];
+        Long servedLast = servedAtNanos[spareSlot()];
         boolean pinned = servedLast != null && clock.getAsLong() - servedLast < PINNED_NANOS;
-        return pinned ? "another node is just reading the snapshot that it would replace" : "";
+        return pinned ? "another node is reading the snapshot that it would replace" : "";
     }
 
-    /** What was in the slot that is not in use is given up. */
+    /** Releases the contents of the spare slot. */
     void overwrite() {
-        before = null;
-        servedAtNanos[free()] = null;
+        previous = null;
+        servedAtNanos[spareSlot()] = null;
     }
 
-    /** The slot that was not in use holds this snapshot. */
-    void stored(StoredSnapshot snapshot) {
-        awaitingUse = snapshot;
+    /** Records that the spare slot holds {@code snapshot}. */
+    void onStored(StoredSnapshot snapshot) {
+        pending = snapshot;
     }
 
-    /** This snapshot was in use when the node was last running. */
-    void recovered(StoredSnapshot snapshot) {
+    /** Records the snapshot that the recovered log refers to. */
+    void onRecovered(StoredSnapshot snapshot) {
         inUse = snapshot;
     }
 
-    /** The log says durably that this snapshot counts. */
+    /** Records that the log durably refers to {@code snapshot}. */
     void use(StoredSnapshot snapshot) {
-        before = inUse;
+        previous = inUse;
         inUse = snapshot;
-        awaitingUse = null;
+        pending = null;
     }
 
-    /** The log has no use for this snapshot. */
+    /** Records that the log will not use {@code snapshot}. */
     void discard(StoredSnapshot snapshot) {
-        if (snapshot.equals(awaitingUse)) {
-            awaitingUse = null;
+        if (snapshot.equals(pending)) {
+            pending = null;
         }
     }
 }

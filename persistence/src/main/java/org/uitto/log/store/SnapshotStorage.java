@@ -38,29 +38,29 @@ import org.uitto.log.store.SnapshotTransfer.Chunk;
 import org.uitto.log.store.SnapshotTransfer.FetchChunk;
 
 /**
- * Keeps one node's snapshots of one group in a Pekko snapshot store, in parts, and passes them on to other nodes, in chunks.
- * It has no say in Raft: a snapshot counts from the moment on when the log says so, and the log's owner tells with {@link
- * Use}. Until then, and whatever fails, the one before remains.
+ * Stores one replica's snapshots in a Pekko snapshot store, in parts, and transfers them to other nodes, in chunks. It
+ * makes no Raft decisions: a snapshot becomes current only when the log refers to it, which the log's owner reports
+ * with {@link Use}. Until then, and after any failure, the previous snapshot is kept.
  *
- * <p>One thing is under way at a time, to save a snapshot or to fetch one; what comes meanwhile is refused, and asked again
- * later by whoever wants it.
+ * <p>Only one save or fetch is in progress at a time. Further requests are refused, and their senders retry later.
  */
 @InternalApi
 public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
     /** The setting that names the snapshot store plugin. */
     public static final String STORE_SETTING = "uitto.log.snapshot-store";
 
-    private static final Duration ASK_AGAIN = Duration.ofMillis(200);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
     /**
-     * What a storage is given.
+     * The parameters of a storage.
      *
      * @param partBytes the size of the parts in which snapshots are stored
-     * @param chunkBytes the most bytes that travel in one message
-     * @param bufferBytes the bytes of a larger snapshot are not held in memory, but read from the disk as they are needed
+     * @param chunkBytes the maximum number of snapshot bytes in one message
+     * @param bufferBytes the maximum size of a snapshot that is held in memory; a larger one is read from disk on
+     *     demand
      * @param network sends to the storage of another node, at most once
      * @param clock monotonic nanoseconds
-     * @param log where it says what goes wrong, given the log that is its own
+     * @param log maps the storage's own logger to the one to use
      */
     public record StorageSetup(
             GroupId group,
@@ -71,7 +71,7 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
             BiConsumer<NodeId, SnapshotTransfer> network,
             LongSupplier clock,
             UnaryOperator<Logger> log) {
-        /** The same for a storage that uses its own log, and holds snapshots of any size in memory. */
+        /** Creates parameters with the storage's own logger that hold snapshots of any size in memory. */
         public StorageSetup(
                 GroupId group,
                 NodeId node,
@@ -83,44 +83,44 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
         }
     }
 
-    /** What the log's owner asks for. */
+    /** A request from the log's owner. */
     public sealed interface Request extends NoSerializationVerificationNeeded {}
 
-    /** Keep this snapshot of this node's state. Answered with {@link Saved} or {@link NotSaved}. */
+    /** Saves a snapshot of this node's state. The reply is {@link Saved} or {@link NotSaved}. */
     public record Save(LogPosition position, Configuration configuration, SnapshotDraft draft) implements Request {
-        /** Of bytes that are all there. */
+        /** Creates a request for a snapshot that is fully serialized. */
         public Save(LogPosition position, Configuration configuration, ByteString bytes) {
             this(position, configuration, SnapshotDraft.of(bytes));
         }
     }
 
-    /** Get this snapshot from a node that has it; ends with {@link Fetched}, or never. */
+    /** Fetches a snapshot from {@code source}. The reply, if any, is {@link Fetched}. */
     public record Fetch(SnapshotInfo info, NodeId source) implements Request {}
 
-    /** Read this snapshot, which is the one in use. Answered with {@link Loaded} or {@link Unreadable}. */
+    /** Loads the current snapshot. The reply is {@link Loaded} or {@link Unreadable}. */
     public record Load(StoredSnapshot snapshot) implements Request {}
 
-    /** The log says durably that this snapshot counts; the one before need not be kept. */
+    /** Reports that the log durably refers to this snapshot, so the previous one may be overwritten. */
     public record Use(StoredSnapshot snapshot) implements Request {}
 
-    /** The log has no use for this snapshot, which was saved or fetched. */
+    /** Reports that the log will not use this saved or fetched snapshot. */
     public record Discard(StoredSnapshot snapshot) implements Request {}
 
-    /** Which snapshot is in use? */
+    /** Requests the description of the current snapshot. */
     public record Describe(ActorRef<Described> replyTo) implements Request {}
 
-    /** The answer to {@link Describe}; empty if there is none. */
+    /** The reply to {@link Describe}; empty if there is no snapshot. */
     public record Described(Optional<SnapshotInfo> inUse) implements NoSerializationVerificationNeeded {}
 
     /**
-     * Reads some bytes of a snapshot, which stays for a while longer for that.
+     * Reads a chunk of a snapshot, which protects the snapshot from being overwritten for a while.
      *
-     * @param offset of the first byte wanted
-     * @param maxBytes how many are wanted
+     * @param offset the offset of the first byte
+     * @param maxBytes the maximum size of the chunk
      */
     public record ReadPiece(SnapshotInfo info, long offset, int maxBytes, ActorRef<Piece> replyTo) implements Request {}
 
-    /** The answer to {@link ReadPiece}: as many bytes as are convenient; none if the snapshot is not there any more. */
+    /** The reply to {@link ReadPiece}: up to the requested number of bytes; none if the snapshot no longer exists. */
     public record Piece(ByteString bytes) implements NoSerializationVerificationNeeded {}
 
     private enum Proceed implements NoSerializationVerificationNeeded, DeadLetterSuppression {
@@ -131,22 +131,25 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
     private final String persistenceId;
     private final SnapshotSlots slots;
     private final PartLoader loader;
-    private final SnapshotReading reading;
-    private final SnapshotWriting writing;
+    private final SnapshotReader reader;
+    private final SnapshotWriter writer;
 
-    /** What the store was told to write last: Pekko asks for it, piece by piece, while it composes what it tells the store. */
-    private @Nullable Part written;
+    /**
+     * The part of the latest write. Pekko reads it through {@link #snapshotterId} and {@link #snapshotSequenceNr} while
+     * it builds the request to the store.
+     */
+    private @Nullable Part currentPart;
 
     private SnapshotStorage(StorageSetup setup, ActorRef<? super SnapshotNotice> owner) {
         this.setup = setup;
         this.persistenceId = "uitto/" + setup.group() + "/snapshots/" + setup.node();
         this.slots = new SnapshotSlots(setup.clock());
         this.loader = new PartLoader(this::loadPart);
-        this.reading = new SnapshotReading(setup, slots, loader, getSelf(), owner);
-        this.writing = new SnapshotWriting(setup, slots, loader, new Disk(), owner);
+        this.reader = new SnapshotReader(setup, slots, loader, getSelf(), owner);
+        this.writer = new SnapshotWriter(setup, slots, loader, new Disk(), owner);
     }
 
-    /** How to make a storage that reports to {@code owner}. */
+    /** Returns the props of a storage that reports to {@code owner}. */
     public static Props props(StorageSetup setup, ActorRef<? super SnapshotNotice> owner) {
         return Props.create(SnapshotStorage.class, () -> new SnapshotStorage(setup, owner));
     }
@@ -156,19 +159,19 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
         return persistenceId;
     }
 
-    /** The persistence id under which the store keeps what is in a slot: each part is a snapshot of it. */
+    /** Returns the persistence id of a slot. Each part is stored as a Pekko snapshot of that id. */
     private String slotId(int slot) {
         return "uitto/" + setup.group() + "/snapshot-" + slot + "/" + setup.node();
     }
 
     @Override
     public String snapshotterId() {
-        return written == null ? persistenceId : slotId(written.slot());
+        return currentPart == null ? persistenceId : slotId(currentPart.slot());
     }
 
     @Override
     public long snapshotSequenceNr() {
-        return written == null ? 0 : written.number();
+        return currentPart == null ? 0 : currentPart.number();
     }
 
     @Override
@@ -194,38 +197,38 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
     @Override
     public Receive createReceive() {
         return receiveBuilder()
-                .match(FetchChunk.class, reading::serve)
-                .match(Chunk.class, writing::arrived)
-                .match(Save.class, writing::save)
-                .match(Fetch.class, writing::fetch)
+                .match(FetchChunk.class, reader::serve)
+                .match(Chunk.class, writer::onChunk)
+                .match(Save.class, writer::save)
+                .match(Fetch.class, writer::fetch)
                 .match(Load.class, this::load)
                 .match(
                         Describe.class,
-                        question -> question.replyTo()
+                        request -> request.replyTo()
                                 .tell(new Described(slots.inUse().map(StoredSnapshot::info))))
-                .match(ReadPiece.class, reading::read)
+                .match(ReadPiece.class, reader::read)
                 .match(Use.class, use -> slots.use(use.snapshot()))
                 .match(Discard.class, discard -> slots.discard(discard.snapshot()))
-                .match(SaveSnapshotSuccess.class, saved -> writing.written())
-                .match(SaveSnapshotFailure.class, failure -> writing.failed(failure.cause(), snapshotPluginId()))
-                .match(DeleteSnapshotsSuccess.class, cleared -> writing.written())
-                .match(DeleteSnapshotsFailure.class, failure -> writing.failed(failure.cause(), snapshotPluginId()))
-                .match(LoadSnapshotResult.class, loader::loaded)
-                .match(LoadSnapshotFailed.class, failed -> loader.failed(failed.cause()))
-                .matchEquals(Proceed.INSTANCE, tick -> writing.proceed())
+                .match(SaveSnapshotSuccess.class, saved -> writer.onWritten())
+                .match(SaveSnapshotFailure.class, failure -> writer.onFailed(failure.cause(), snapshotPluginId()))
+                .match(DeleteSnapshotsSuccess.class, cleared -> writer.onWritten())
+                .match(DeleteSnapshotsFailure.class, failure -> writer.onFailed(failure.cause(), snapshotPluginId()))
+                .match(LoadSnapshotResult.class, loader::onLoaded)
+                .match(LoadSnapshotFailed.class, failed -> loader.onFailed(failed.cause()))
+                .matchEquals(Proceed.INSTANCE, tick -> writer.proceed())
                 .build();
     }
 
     @Override
     public void postStop() throws Exception {
-        writing.end();
+        writer.stop();
         super.postStop();
     }
 
     private void load(Load load) {
         StoredSnapshot snapshot = load.snapshot();
-        slots.recovered(snapshot);
-        reading.load(snapshot, snapshotPluginId() + ", persistence id " + slotId(snapshot.slot()));
+        slots.onRecovered(snapshot);
+        reader.load(snapshot, snapshotPluginId() + ", persistence id " + slotId(snapshot.slot()));
     }
 
     private void loadPart(Part part) {
@@ -234,27 +237,27 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
         loadSnapshot(slotId(part.slot()), exactly, part.number());
     }
 
-    /** The snapshot store, and the timer. */
-    private final class Disk implements SnapshotWriting.Disk {
+    /** Connects the writer to the snapshot store and the timer. */
+    private final class Disk implements SnapshotWriter.Disk {
         @Override
         public void clear(int slot) {
-            written = new Part(slot, 0);
+            currentPart = new Part(slot, 0);
             deleteSnapshots(SnapshotSelectionCriteria.latest());
         }
 
         @Override
         public void store(Part part, byte[] bytes) {
-            written = part;
+            currentPart = part;
             saveSnapshot(bytes);
         }
 
         @Override
-        public void askLater() {
-            timers().startSingleTimer(Proceed.INSTANCE, Proceed.INSTANCE, ASK_AGAIN);
+        public void scheduleRetry() {
+            timers().startSingleTimer(Proceed.INSTANCE, Proceed.INSTANCE, RETRY_INTERVAL);
         }
 
         @Override
-        public void askNoMore() {
+        public void cancelRetry() {
             timers().cancel(Proceed.INSTANCE);
         }
 

@@ -7,31 +7,31 @@ import org.uitto.log.internal.StoredSnapshot;
 import org.uitto.log.store.SnapshotStorage.Save;
 import org.uitto.log.store.SnapshotTransfer.Chunk;
 
-/** A snapshot on its way to the disk. Its {@code toString} names it. Used by one actor. */
+/** A snapshot that is being stored. Its {@code toString} names the snapshot. Used by one actor. */
 sealed interface SnapshotTask {
-    /** A part, and its number, from 1. */
+    /** A part with its 1-based number. */
     record NumberedPart(int number, ByteString bytes) {}
 
-    /** Where it goes. */
+    /** The target slot. */
     int slot();
 
-    /** A part that is here and was not taken yet. */
+    /** Removes the next complete part, if there is one. */
     Optional<NumberedPart> takePart();
 
-    /** One of this node's own state, whose bytes may still be in the making. */
+    /** Saves a snapshot of this node's own state, which may still be being serialized. */
     final class Saving implements SnapshotTask {
         final Save save;
         private final int slot;
         private final int partBytes;
-        private final Runnable onNews;
+        private final Runnable onProgress;
         private int takenParts;
 
-        /** @param onNews is run on any thread when a part that was not there may be */
-        Saving(Save save, int slot, int partBytes, Runnable onNews) {
+        /** @param onProgress runs on any thread when another part may be available */
+        Saving(Save save, int slot, int partBytes, Runnable onProgress) {
             this.save = save;
             this.slot = slot;
             this.partBytes = partBytes;
-            this.onNews = onNews;
+            this.onProgress = onProgress;
         }
 
         @Override
@@ -41,15 +41,15 @@ sealed interface SnapshotTask {
 
         @Override
         public Optional<NumberedPart> takePart() {
-            Optional<NumberedPart> part = save.draft().take(partBytes, onNews);
+            Optional<NumberedPart> part = save.draft().take(partBytes, onProgress);
             takenParts += part.isPresent() ? 1 : 0;
             return part;
         }
 
-        /** What it has become; empty until all its parts were taken. */
+        /** Returns the stored snapshot; empty until all parts have been taken. */
         Optional<StoredSnapshot> result() {
             return save.draft()
-                    .named(save.position(), save.configuration())
+                    .info(save.position(), save.configuration())
                     .map(info -> new StoredSnapshot(info, slot, partBytes))
                     .filter(snapshot -> snapshot.partCount() == takenParts);
         }
@@ -60,21 +60,21 @@ sealed interface SnapshotTask {
         }
     }
 
-    /** One of another node, which is asked for chunk after chunk. */
+    /** Fetches another node's snapshot, chunk by chunk. */
     final class Fetching implements SnapshotTask {
         final StoredSnapshot target;
-        final IncomingSnapshot arrived;
+        final IncomingSnapshot received;
 
-        /** Who is asked. Another node that has the same snapshot may take its place. */
+        /** The node to fetch from. Another node with the same snapshot may replace it. */
         NodeId source;
 
-        private ByteString untaken = ByteString.emptyByteString();
+        private ByteString buffered = ByteString.emptyByteString();
         private int takenParts;
 
         Fetching(StoredSnapshot target, NodeId source, int bufferBytes) {
             this.target = target;
             this.source = source;
-            this.arrived = new IncomingSnapshot(target.info(), bufferBytes);
+            this.received = new IncomingSnapshot(target.info(), bufferBytes);
         }
 
         @Override
@@ -84,26 +84,26 @@ sealed interface SnapshotTask {
 
         @Override
         public Optional<NumberedPart> takePart() {
-            boolean isLast = arrived.missing() == 0 && !untaken.isEmpty();
-            if (untaken.length() < target.partBytes() && !isLast) {
+            boolean isLast = received.missing() == 0 && !buffered.isEmpty();
+            if (buffered.length() < target.partBytes() && !isLast) {
                 return Optional.empty();
             }
-            ByteString part = untaken.take(target.partBytes());
-            untaken = untaken.drop(target.partBytes());
+            ByteString part = buffered.take(target.partBytes());
+            buffered = buffered.drop(target.partBytes());
             takenParts++;
             return Optional.of(new NumberedPart(takenParts, part));
         }
 
-        /** Whether {@code chunk} is what comes next. */
-        boolean awaits(Chunk chunk) {
-            return chunk.info().equals(target.info()) && chunk.offset() == arrived.count();
+        /** Returns whether {@code chunk} is the next one expected. */
+        boolean expects(Chunk chunk) {
+            return chunk.info().equals(target.info()) && chunk.offset() == received.count();
         }
 
-        /** Takes what comes next. */
+        /** Adds the next chunk. */
         void add(ByteString chunk) {
-            ByteString within = chunk.take((int) Math.min(chunk.length(), arrived.missing()));
-            arrived.add(within);
-            untaken = untaken.concat(within);
+            ByteString within = chunk.take((int) Math.min(chunk.length(), received.missing()));
+            received.add(within);
+            buffered = buffered.concat(within);
         }
 
         @Override

@@ -8,9 +8,9 @@ import org.uitto.log.NodeId;
 import org.uitto.log.internal.SnapshotInfo;
 
 /**
- * What the snapshot storages of two nodes say to each other. The one that lacks a snapshot asks for it piece by piece: so
- * it goes on where it was when something got lost, no faster than it can store, and a piece that comes twice does no harm.
- * Any of these may be lost, delayed or duplicated.
+ * The protocol between the snapshot storages of two nodes. The receiver pulls a snapshot chunk by chunk, so the
+ * transfer resumes after a lost message, runs no faster than the receiver can store, and tolerates duplicates. Messages
+ * may be lost, delayed or duplicated.
  */
 @InternalApi
 public sealed interface SnapshotTransfer extends NoSerializationVerificationNeeded, DeadLetterSuppression {
@@ -18,16 +18,16 @@ public sealed interface SnapshotTransfer extends NoSerializationVerificationNeed
     NodeId from();
 
     /**
-     * "Give me the snapshot's bytes from here on."
+     * Requests the chunk of a snapshot at {@code offset}.
      *
-     * @param offset of the first byte wanted; less than the snapshot's length
+     * @param offset the offset of the first byte; less than the snapshot's length
      */
     record FetchChunk(NodeId from, SnapshotInfo info, long offset) implements SnapshotTransfer {}
 
     /**
-     * Some bytes of a snapshot.
+     * A chunk of a snapshot.
      *
-     * @param bytes as many as the sender finds convenient; empty if it does not have the snapshot any more
+     * @param bytes as many bytes as the sender chooses; empty if it no longer has the snapshot
      */
     record Chunk(NodeId from, SnapshotInfo info, long offset, ByteString bytes) implements SnapshotTransfer {}
 }

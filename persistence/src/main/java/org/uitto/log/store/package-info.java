@@ -1,6 +1,6 @@
 /**
- * Raft's log through Pekko Persistence: an actor that makes mutations durable in any Pekko journal, many at a time, and
- * tells when they are.
+ * Stores the Raft log with Pekko Persistence: an actor that writes batches of mutations to any Pekko journal and
+ * reports when they are durable.
  */
 @NullMarked
 package org.uitto.log.store;

@@ -28,7 +28,7 @@ class PartLoaderTest {
     }
 
     private void loaded(int content) {
-        loader.loaded(new LoadSnapshotResult(
+        loader.onLoaded(new LoadSnapshotResult(
                 Option.apply(SelectedSnapshot.create(new SnapshotMetadata("slot", 1, 1), new byte[] {(byte) content})),
                 1));
     }
@@ -75,9 +75,9 @@ class PartLoaderTest {
     @Test
     void saysThatThereIsNoneAndWhyAndRemembersNeither() {
         read(ONE);
-        loader.loaded(new LoadSnapshotResult(Option.empty(), 1));
+        loader.onLoaded(new LoadSnapshotResult(Option.empty(), 1));
         read(ONE);
-        loader.failed(new IllegalStateException("broken"));
+        loader.onFailed(new IllegalStateException("broken"));
         read(ONE);
 
         assertEquals(List.of("1=none", "1=broken"), taken);
@@ -97,7 +97,7 @@ class PartLoaderTest {
     void remembersNothingThatWasAskedBeforeASlotWasWritten() {
         read(ONE);
         read(TWO);
-        loader.forget();
+        loader.invalidate();
         loaded(11);
         loaded(22);
         read(TWO);
@@ -112,7 +112,7 @@ class PartLoaderTest {
     void forgetsWhatItRemembers() {
         read(ONE);
         loaded(11);
-        loader.forget();
+        loader.invalidate();
         read(ONE);
 
         assertEquals(List.of(ONE, ONE), asked);

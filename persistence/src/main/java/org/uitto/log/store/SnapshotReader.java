@@ -19,11 +19,11 @@ import org.uitto.log.store.SnapshotTransfer.Chunk;
 import org.uitto.log.store.SnapshotTransfer.FetchChunk;
 
 /**
- * Reads snapshots back, as a whole for this node and chunk by chunk for others. Part of {@link SnapshotStorage}, which
- * writes them by {@link SnapshotWriting}.
+ * The reading half of {@link SnapshotStorage}: loads whole snapshots for this node, and serves chunks to others. See
+ * also {@link SnapshotWriter}.
  */
-final class SnapshotReading {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotReading.class);
+final class SnapshotReader {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotReader.class);
 
     private final StorageSetup setup;
     private final SnapshotSlots slots;
@@ -31,7 +31,7 @@ final class SnapshotReading {
     private final org.apache.pekko.actor.ActorRef storage;
     private final ActorRef<? super SnapshotNotice> owner;
 
-    SnapshotReading(
+    SnapshotReader(
             StorageSetup setup,
             SnapshotSlots slots,
             PartLoader loader,
@@ -45,49 +45,52 @@ final class SnapshotReading {
     }
 
     /**
-     * Reads a snapshot from end to end, and tells the owner whether it is as it was written.
+     * Loads and verifies a snapshot, and reports the result to the owner.
      *
-     * @param place where it is, for the operator
+     * @param location where it is stored, for the operator
      */
-    void load(StoredSnapshot snapshot, String place) {
-        Consumer<Throwable> unreadable = cause -> owner.tell(new Unreadable(
+    void load(StoredSnapshot snapshot, String location) {
+        Consumer<Throwable> onUnreadable = cause -> owner.tell(new Unreadable(
                 snapshot,
-                snapshot.info() + " in " + place + ", can't be read back: " + cause.getMessage(),
+                snapshot.info() + " in " + location + ", cannot be loaded: " + cause.getMessage(),
                 cause,
                 DamagedSnapshot.isIn(cause)));
-        readOn(snapshot, new IncomingSnapshot(snapshot.info(), setup.bufferBytes()), 1, unreadable);
+        loadFrom(snapshot, new IncomingSnapshot(snapshot.info(), setup.bufferBytes()), 1, onUnreadable);
     }
 
-    private void readOn(StoredSnapshot snapshot, IncomingSnapshot bytes, int part, Consumer<Throwable> unreadable) {
+    private void loadFrom(StoredSnapshot snapshot, IncomingSnapshot bytes, int part, Consumer<Throwable> onUnreadable) {
         if (part > snapshot.partCount()) {
             if (bytes.areRight()) {
                 owner.tell(new Loaded(snapshot, bytes.keptBy(storage)));
             } else {
-                unreadable.accept(new SnapshotNotAsWrittenException("its bytes are not those that were written"));
+                onUnreadable.accept(new CorruptSnapshotException("it is corrupt: its checksum does not match"));
             }
             return;
         }
         loader.read(new Part(snapshot.slot(), part), (found, failure) -> {
             if (found == null || found.length != Math.min(snapshot.partBytes(), bytes.missing())) {
-                unreadable.accept(failure != null ? failure : notAsWritten(snapshot, part));
+                onUnreadable.accept(failure != null ? failure : corruptPart(snapshot, part));
                 return;
             }
             bytes.add(ByteString.fromArrayUnsafe(found));
-            readOn(snapshot, bytes, part + 1, unreadable);
+            loadFrom(snapshot, bytes, part + 1, onUnreadable);
         });
     }
 
-    private static SnapshotNotAsWrittenException notAsWritten(StoredSnapshot snapshot, int part) {
-        return new SnapshotNotAsWrittenException(
-                "part " + part + " of " + snapshot.partCount() + " is missing or has another length than was written");
+    private static CorruptSnapshotException corruptPart(StoredSnapshot snapshot, int part) {
+        return new CorruptSnapshotException(
+                "part " + part + " of " + snapshot.partCount() + " is missing or has the wrong length");
     }
 
-    /** Passes on a piece of a snapshot, also of the one before as long as it is there: another node may be at it. */
+    /**
+     * Sends a chunk to a peer. The previous snapshot is served too while it exists, since a peer may still be fetching
+     * it.
+     */
     void serve(FetchChunk request) {
-        read(request.info(), request.offset(), setup.chunkBytes(), bytes -> answer(request, bytes));
+        read(request.info(), request.offset(), setup.chunkBytes(), bytes -> sendChunk(request, bytes));
     }
 
-    /** The same for whoever is no node of the group. */
+    /** Sends a chunk to a reader outside the group. */
     void read(ReadPiece request) {
         read(
                 request.info(),
@@ -106,15 +109,15 @@ final class SnapshotReading {
     }
 
     private void read(StoredSnapshot snapshot, long offset, int maxBytes, Consumer<ByteString> reader) {
-        slots.served(snapshot.slot());
+        slots.onServed(snapshot.slot());
         int part = (int) (offset / snapshot.partBytes()) + 1;
         int begin = (int) (offset % snapshot.partBytes());
         loader.read(
                 new Part(snapshot.slot(), part),
-                (found, failure) -> reader.accept(piece(snapshot, part, begin, maxBytes, found, failure)));
+                (found, failure) -> reader.accept(chunkOf(snapshot, part, begin, maxBytes, found, failure)));
     }
 
-    private ByteString piece(
+    private ByteString chunkOf(
             StoredSnapshot snapshot,
             int part,
             int begin,
@@ -122,13 +125,13 @@ final class SnapshotReading {
             byte @Nullable [] found,
             @Nullable Throwable failure) {
         if (found == null || begin >= found.length) {
-            setup.log().apply(LOG).warn("Part {} of {} can't be passed on.", part, snapshot.info(), failure);
+            setup.log().apply(LOG).warn("Part {} of {} cannot be read for sending.", part, snapshot.info(), failure);
             return ByteString.emptyByteString();
         }
         return ByteString.fromArrayUnsafe(found, begin, Math.min(found.length - begin, maxBytes));
     }
 
-    private void answer(FetchChunk request, ByteString bytes) {
+    private void sendChunk(FetchChunk request, ByteString bytes) {
         setup.network().accept(request.from(), new Chunk(setup.node(), request.info(), request.offset(), bytes));
     }
 }

@@ -1,0 +1,236 @@
+package org.uitto.log.store;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.log.internal.StoredSnapshot;
+import org.uitto.log.store.PartLoader.Part;
+import org.uitto.log.store.SnapshotNotice.Fetched;
+import org.uitto.log.store.SnapshotNotice.NotSaved;
+import org.uitto.log.store.SnapshotNotice.Saved;
+import org.uitto.log.store.SnapshotStorage.Fetch;
+import org.uitto.log.store.SnapshotStorage.Save;
+import org.uitto.log.store.SnapshotStorage.StorageSetup;
+import org.uitto.log.store.SnapshotTask.Fetching;
+import org.uitto.log.store.SnapshotTask.NumberedPart;
+import org.uitto.log.store.SnapshotTask.Saving;
+import org.uitto.log.store.SnapshotTransfer.Chunk;
+import org.uitto.log.store.SnapshotTransfer.FetchChunk;
+
+/**
+ * The writing half of {@link SnapshotStorage}: stores one snapshot at a time, part by part, while it is being
+ * serialized on this node or fetched from another. The storage implements {@link Disk}.
+ */
+final class SnapshotWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
+    private static final long SOURCE_TIMEOUT_NANOS = Duration.ofSeconds(3).toNanos();
+
+    /**
+     * The operations on the snapshot store and the timer. The store's replies arrive as {@link #onWritten} and
+     * {@link #onFailed}.
+     */
+    interface Disk {
+        /** Empties a slot. */
+        void clear(int slot);
+
+        /** Stores a part. */
+        void store(Part part, byte[] bytes);
+
+        /** Schedules {@link #proceed}, in case a request or its reply is lost. Replaces an earlier schedule. */
+        void scheduleRetry();
+
+        /** Cancels the scheduled retry. */
+        void cancelRetry();
+
+        /** Has {@link #proceed} called soon. May be called by any thread. */
+        void proceedSoon();
+
+        /** The storage actor. */
+        org.apache.pekko.actor.ActorRef self();
+    }
+
+    private final StorageSetup setup;
+    private final SnapshotSlots slots;
+    private final PartLoader loader;
+    private final Disk disk;
+    private final ActorRef<? super SnapshotNotice> owner;
+
+    private @Nullable SnapshotTask task;
+    /** Whether a reply from the store is outstanding, even for an aborted task. */
+    private boolean isWriting;
+
+    private long lastChunkAtNanos;
+
+    SnapshotWriter(
+            StorageSetup setup,
+            SnapshotSlots slots,
+            PartLoader loader,
+            Disk disk,
+            ActorRef<? super SnapshotNotice> owner) {
+        this.setup = setup;
+        this.slots = slots;
+        this.loader = loader;
+        this.disk = disk;
+        this.owner = owner;
+    }
+
+    void save(Save save) {
+        String busy = busyReason();
+        if (busy.isEmpty()) {
+            start(new Saving(save, slots.spareSlot(), setup.partBytes(), disk::proceedSoon));
+        } else {
+            refuse(save, busy);
+        }
+    }
+
+    private void refuse(Save save, String reason) {
+        save.draft().abandon();
+        owner.tell(new NotSaved(save.position(), reason));
+    }
+
+    void fetch(Fetch fetch) {
+        if (task instanceof Fetching current) {
+            if (current.target.info().equals(fetch.info())) {
+                current.source = fetch.source(); // The new leader may have the same snapshot.
+                return;
+            }
+            if (shouldAbort(current, fetch)) {
+                clearTask();
+            }
+        }
+        if (busyReason().isEmpty()) {
+            lastChunkAtNanos = setup.clock().getAsLong();
+            StoredSnapshot target = new StoredSnapshot(fetch.info(), slots.spareSlot(), setup.partBytes());
+            start(new Fetching(target, fetch.source(), setup.bufferBytes()));
+        }
+    }
+
+    /**
+     * Returns whether the current fetch should be aborted, because its source is no longer the leader or has timed out.
+     */
+    private boolean shouldAbort(Fetching current, Fetch offer) {
+        return !offer.source().equals(current.source)
+                || setup.clock().getAsLong() - lastChunkAtNanos > SOURCE_TIMEOUT_NANOS;
+    }
+
+    /** Returns why no task can start now; empty if one can. */
+    private String busyReason() {
+        return task != null || isWriting ? "another snapshot is being stored" : slots.busyReason();
+    }
+
+    private void start(SnapshotTask newTask) {
+        task = newTask;
+        isWriting = true;
+        slots.overwrite();
+        loader.invalidate();
+        disk.clear(newTask.slot());
+    }
+
+    private void clearTask() {
+        task = null;
+        disk.cancelRetry();
+    }
+
+    /** Handles the store's confirmation that it has cleared the slot or stored a part. */
+    void onWritten() {
+        isWriting = false;
+        proceed();
+    }
+
+    /** Handles a failure of the store. */
+    void onFailed(Throwable cause, String store) {
+        isWriting = false;
+        SnapshotTask failed = task;
+        if (failed == null) {
+            return;
+        }
+        clearTask();
+        log().warn(
+                        "{} of group {} cannot be stored in {}; the log is not compacted until a snapshot can be.",
+                        failed,
+                        setup.group(),
+                        store,
+                        cause);
+        if (failed instanceof Saving saving) {
+            refuse(saving.save, String.valueOf(cause.getMessage()));
+        }
+    }
+
+    /**
+     * Stores the next part if it is available, requests it if not, and reports the result when all parts are stored.
+     */
+    void proceed() {
+        SnapshotTask current = task;
+        if (current == null || isWriting) {
+            return;
+        }
+        Optional<NumberedPart> part = current.takePart();
+        if (part.isPresent()) {
+            isWriting = true;
+            disk.store(
+                    new Part(current.slot(), part.get().number()),
+                    part.get().bytes().toArrayUnsafe());
+        } else if (current instanceof Saving saving) {
+            finishIfComplete(saving);
+        } else if (current instanceof Fetching fetching) {
+            requestChunkOrFinish(fetching);
+        }
+    }
+
+    private void finishIfComplete(Saving saving) {
+        Optional<Throwable> failure = saving.save.draft().failure();
+        Optional<StoredSnapshot> result = saving.result();
+        if (failure.isPresent()) {
+            clearTask();
+            refuse(saving.save, "it cannot be serialized: " + failure.get().getMessage());
+        } else if (result.isPresent()) {
+            clearTask();
+            slots.onStored(result.get());
+            owner.tell(new Saved(result.get()));
+        }
+    }
+
+    private void requestChunkOrFinish(Fetching fetching) {
+        if (fetching.received.missing() > 0) {
+            FetchChunk request = new FetchChunk(setup.node(), fetching.target.info(), fetching.received.count());
+            setup.network().accept(fetching.source, request);
+            disk.scheduleRetry();
+            return;
+        }
+        clearTask();
+        if (fetching.received.areRight()) {
+            slots.onStored(fetching.target);
+            owner.tell(new Fetched(fetching.target, fetching.received.keptBy(disk.self())));
+        } else {
+            log().warn("{} of group {} was corrupt on arrival; it will be fetched again.", fetching, setup.group());
+        }
+    }
+
+    void onChunk(Chunk chunk) {
+        if (!(task instanceof Fetching current) || !current.expects(chunk)) {
+            return; // A duplicate, or part of a snapshot that is no longer needed.
+        }
+        if (!chunk.bytes().isEmpty()) {
+            current.add(chunk.bytes());
+            lastChunkAtNanos = setup.clock().getAsLong();
+            proceed();
+        } else if (chunk.from().equals(current.source)) {
+            log().info("Node {} no longer has {}; it will offer another.", chunk.from(), current);
+            clearTask();
+        }
+    }
+
+    /** Unblocks the producer of a snapshot, because the storage is stopping. */
+    void stop() {
+        if (task instanceof Saving saving) {
+            saving.save.draft().abandon();
+        }
+    }
+
+    private Logger log() {
+        return setup.log().apply(LOG);
+    }
+}

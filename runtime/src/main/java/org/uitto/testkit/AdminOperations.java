@@ -70,7 +70,7 @@ final class AdminOperations {
 
     private boolean isWanted(Fault operation, String text) {
         long now = cluster.world().nowNanos();
-        boolean isWanted = plan.has(new PlannedFault(0, operation, now, 0, false, 0, Duration.ZERO, 0));
+        boolean isWanted = plan.admit(new PlannedFault(0, operation, now, 0, false, 0, Duration.ZERO, 0));
         if (isWanted) {
             story.toAll(now, text);
         }

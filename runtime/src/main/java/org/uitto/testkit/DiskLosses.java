@@ -59,7 +59,7 @@ final class DiskLosses {
     private boolean isTolerableWithout(NodeId node) {
         Set<NodeId> lost = new HashSet<>(misdirected);
         lost.add(node);
-        return cluster.invariants().bearsLossOf(lost);
+        return cluster.invariants().toleratesLossOf(lost);
     }
 
     /** Returns whether a node has lost data that it may have acknowledged, or will have after its next restart. */
@@ -70,7 +70,7 @@ final class DiskLosses {
     /** Records a crash of {@code node}, after which a misdirected write shows as lost data. */
     void onCrash(NodeId node) {
         if (misdirected.remove(node) && world.disks().of(node).endMisdirection()) {
-            cluster.invariants().lost(node);
+            cluster.invariants().onDataLoss(node);
         }
     }
 
@@ -81,7 +81,7 @@ final class DiskLosses {
      * @return whether the group tolerates it; if not, nothing happens
      */
     boolean misdirect(NodeId node) {
-        boolean isTolerable = cluster.invariants().anyHasSay()
+        boolean isTolerable = cluster.invariants().isAnyAdmitted()
                 && isTolerableWithout(node)
                 && world.node(node).isUp();
         if (isTolerable) {
@@ -141,12 +141,12 @@ final class DiskLosses {
     void rollBack(NodeId node, DiskCopy copy) {
         world.disks().of(node).putBack(copy);
         undetectedRollbacks.add(node);
-        cluster.invariants().setBack(node);
+        cluster.invariants().onRollback(node);
     }
 
     /** Returns whether nodes may be restarted, which is not the case while a rollback is undetected. */
     boolean mayRestart() {
-        undetectedRollbacks.removeIf(node -> cluster.invariants().isRecognised(node));
+        undetectedRollbacks.removeIf(node -> cluster.invariants().hasDetectedRollback(node));
         return undetectedRollbacks.isEmpty();
     }
 }

@@ -67,7 +67,7 @@ final class FaultGenerator {
         this.maxPauseMillis = intensity == Intensity.MILD ? random.between(2_000, 8_000) : random.between(20, 2_000);
         mix.chooseLeaderBias();
         this.crashAtEffect = random.chance(0.3) ? frequency * random.below(100) / 10_000.0 : 0;
-        plan.ofMoments()
+        plan.crashPointFaults()
                 .ifPresentOrElse(
                         known -> known.forEach(faults::schedule), () -> faults.useCrashPolicies(this::crashPolicyOf));
     }
@@ -84,7 +84,7 @@ final class FaultGenerator {
         world.after(Duration.ofMillis(random.between(1, maxPauseMillis)), () -> {
             if (faults.isActive()) {
                 PlannedFault fault = mix.nextFault(world.nowNanos());
-                if (plan.has(fault)) {
+                if (plan.admit(fault)) {
                     faults.inject(fault);
                 }
                 sendCrashNotices(falseNoticeProbability, nodes.get(noticeRandom.below(nodes.size())));
@@ -120,7 +120,7 @@ final class FaultGenerator {
             Duration downFor = Duration.ofMillis(crashRandom.between(1, 2_000));
             PlannedFault crash = new PlannedFault(
                     0, point, world.nowNanos(), nodes.indexOf(node), false, 0, downFor, crashPointNumber);
-            return Optional.of(crash).filter(plan::has);
+            return Optional.of(crash).filter(plan::admit);
         };
     }
 }

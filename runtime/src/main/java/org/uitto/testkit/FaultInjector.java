@@ -260,7 +260,7 @@ final class FaultInjector {
     private void lose(NodeId node, String what, Runnable loss) {
         note(node, what);
         loss.run();
-        cluster.invariants().lost(node);
+        cluster.invariants().onDataLoss(node);
     }
 
     private void misdirect(NodeId node) {

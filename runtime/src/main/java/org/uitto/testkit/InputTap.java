@@ -23,7 +23,7 @@ final class InputTap extends BehaviorInterceptor<RaftInput, RaftInput> {
     @Override
     public Behavior<RaftInput> aroundStart(TypedActorContext<RaftInput> context, PreStartTarget<RaftInput> target) {
         Behavior<RaftInput> started = target.start(context);
-        LogSilencer.hush(context.asJava()); // A node sets its logger name at startup, which recreates the logger.
+        LogSilencer.mute(context.asJava()); // A node sets its logger name at startup, which recreates the logger.
         return started;
     }
 

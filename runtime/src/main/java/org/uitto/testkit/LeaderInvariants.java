@@ -74,7 +74,7 @@ final class LeaderInvariants {
                 ? LogPosition.ZERO // All that is known of compacted entries is that they were committed.
                 : now.positionAt(progress.matchIndex());
         sink.require(
-                matched.index() == 0 || group.hasGoneOnFrom(leader.term(), peer) || group.hasOnDisk(peer, matched),
+                matched.index() == 0 || group.hasLeftTerm(leader.term(), peer) || group.hasOnDisk(peer, matched),
                 "matchIndex is durable at the follower",
                 node,
                 leader.term(),

@@ -12,24 +12,24 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * The search for an order of the operations on one part of a model.
+ * A backtracking search for a linearization of the operations on one part of a model.
  *
- * <p>Operations are numbered by their calls, those of unknown outcome behind all others: only when no operation with a
- * result can be next is one of them supposed to have taken effect. One that may take effect at any time is as good as any
- * other with the same input that was called earlier, so of such only the first is tried.
+ * <p>Operations are ordered by call time, with those of unknown outcome last: such an operation is assumed to have
+ * taken effect only if no completed one can come next. Unknown operations with the same input are interchangeable, so
+ * only the earliest is tried.
  *
  * @param <S> a state of the model
- * @param <I> what is asked for
- * @param <R> what is answered
+ * @param <I> the input of an operation
+ * @param <R> the result of an operation
  */
 final class LinearizationSearch<S, I, R> {
     private final SequentialModel<S, I, R> model;
     private final Object part;
     private final long stepLimit;
     private final List<Operation<I, R>> operations;
-    private final int certainCount;
-    /** For each operation of unknown outcome, the one before it with the same input; -1 if there is none. */
-    private final int[] twinBefore;
+    private final int completedCount;
+    /** For each operation of unknown outcome, the previous one with the same input; -1 if there is none. */
+    private final int[] previousEquivalent;
 
     private final BitSet done = new BitSet();
     private final List<Choice<S>> path = new ArrayList<>();
@@ -41,12 +41,12 @@ final class LinearizationSearch<S, I, R> {
     private int[] stuck = {};
     private boolean everStuck;
 
-    /** An operation that was given its place, with what was so before it. */
+    /** A linearized operation, with the search state before it. */
     private record Choice<S>(int operation, S before, int firstOpenBefore) {}
 
     /**
-     * What was tried: which operations, and where they led. All before the first open one are done, so a few bits say which
-     * of the certain ones are, however long the history is.
+     * A memoized search state: the linearized operations and the resulting model state. All operations before the first
+     * open one are done, so the set takes only a few bits, however long the history is.
      */
     private record Visited<S>(int firstOpen, BitSet doneBehind, BitSet doneOfUnknown, S state) {}
 
@@ -57,15 +57,15 @@ final class LinearizationSearch<S, I, R> {
         this.operations = new ArrayList<>(unordered);
         this.operations.sort(Comparator.comparing((Operation<I, R> operation) -> isUnknown(operation))
                 .thenComparingLong(Operation::callNanos));
-        this.certainCount = (int)
+        this.completedCount = (int)
                 operations.stream().filter(operation -> !isUnknown(operation)).count();
-        this.twinBefore = findTwins();
+        this.previousEquivalent = findEquivalents();
         this.state = model.initial();
     }
 
     LinearizabilityVerdict run() {
         int from = 0;
-        while (firstOpen < certainCount) {
+        while (firstOpen < completedCount) {
             if (++steps > stepLimit) {
                 return new LinearizabilityVerdict.Undecided(part, stepLimit);
             }
@@ -75,13 +75,16 @@ final class LinearizationSearch<S, I, R> {
             } else if (path.isEmpty()) {
                 return new LinearizabilityVerdict.Violation(part, describe(longest), describe(stuck));
             } else {
-                from = retreat() + 1;
+                from = backtrack() + 1;
             }
         }
         return new LinearizabilityVerdict.Linearizable();
     }
 
-    /** Gives the next place to the first operation from number {@code from} on that can have it; -1 if none can. */
+    /**
+     * Linearizes the first possible operation with a number of at least {@code from}, and returns its number; -1 if
+     * there is none.
+     */
     private int advance(int from) {
         long deadline = earliestReturn();
         for (int i = nextCandidate(Math.max(from, firstOpen), deadline); i >= 0; i = nextCandidate(i + 1, deadline)) {
@@ -100,9 +103,12 @@ final class LinearizationSearch<S, I, R> {
             return false;
         }
         done.set(number);
-        int nextOpen = Math.min(done.nextClearBit(firstOpen), certainCount);
+        int nextOpen = Math.min(done.nextClearBit(firstOpen), completedCount);
         Visited<S> next = new Visited<>(
-                nextOpen, done.get(nextOpen, certainCount), done.get(certainCount, operations.size()), step.state());
+                nextOpen,
+                done.get(nextOpen, completedCount),
+                done.get(completedCount, operations.size()),
+                step.state());
         if (!visited.add(next)) {
             done.clear(number);
             return false;
@@ -113,7 +119,7 @@ final class LinearizationSearch<S, I, R> {
         return true;
     }
 
-    private int retreat() {
+    private int backtrack() {
         Choice<S> last = path.remove(path.size() - 1);
         done.clear(last.operation());
         state = last.before();
@@ -121,10 +127,10 @@ final class LinearizationSearch<S, I, R> {
         return last.operation();
     }
 
-    /** The earliest return among the open operations: what is called after it cannot be next. */
+    /** Returns the earliest return time of the open operations. An operation that is called later cannot be next. */
     private long earliestReturn() {
         long earliest = Long.MAX_VALUE;
-        for (int i = firstOpen; i >= 0 && i < certainCount; i = done.nextClearBit(i + 1)) {
+        for (int i = firstOpen; i >= 0 && i < completedCount; i = done.nextClearBit(i + 1)) {
             Operation<I, R> operation = operations.get(i);
             if (operation.callNanos() > earliest) {
                 break;
@@ -134,17 +140,20 @@ final class LinearizationSearch<S, I, R> {
         return earliest;
     }
 
-    /** The first open operation from number {@code from} on that was called by {@code deadline}; -1 if there is none. */
+    /**
+     * Returns the first open operation with a number of at least {@code from} that was called by {@code deadline}; -1
+     * if there is none.
+     */
     private int nextCandidate(int from, long deadline) {
         int i = done.nextClearBit(from);
-        if (i < certainCount) {
+        if (i < completedCount) {
             if (operations.get(i).callNanos() <= deadline) {
                 return i;
             }
-            i = done.nextClearBit(certainCount);
+            i = done.nextClearBit(completedCount);
         }
         while (i < operations.size() && operations.get(i).callNanos() <= deadline) {
-            if (twinBefore[i] < 0 || done.get(twinBefore[i])) {
+            if (previousEquivalent[i] < 0 || done.get(previousEquivalent[i])) {
                 return i;
             }
             i = done.nextClearBit(i + 1);
@@ -168,15 +177,15 @@ final class LinearizationSearch<S, I, R> {
                 .toList();
     }
 
-    private int[] findTwins() {
-        int[] twins = new int[operations.size()];
-        Arrays.fill(twins, -1);
+    private int[] findEquivalents() {
+        int[] equivalents = new int[operations.size()];
+        Arrays.fill(equivalents, -1);
         Map<I, Integer> last = new HashMap<>();
-        for (int i = certainCount; i < twins.length; i++) {
+        for (int i = completedCount; i < equivalents.length; i++) {
             Integer before = last.put(operations.get(i).input(), i);
-            twins[i] = before == null ? -1 : before;
+            equivalents[i] = before == null ? -1 : before;
         }
-        return twins;
+        return equivalents;
     }
 
     private static boolean isUnknown(Operation<?, ?> operation) {

@@ -10,36 +10,36 @@ import org.slf4j.helpers.NOPLogger;
 import org.uitto.role.internal.RoleObserver;
 
 /**
- * Keeps simulated actors out of the log, whatever logs there are: thousands of them complain of simulated faults in runs that find nothing
- * wrong. With {@code -Duitto.simulation.log=true} a developer hears them. What users' handlers log themselves stays.
+ * Mutes the loggers of simulated actors, which would report thousands of injected faults in runs that find no bug.
+ * {@code -Duitto.simulation.log=true} unmutes them. Logging by users' handlers is not affected.
  *
- * <p>It reaches into Pekko's internals, which are public to Java: the logger that an actor gets when it first asks for it. Finding the
- * usual one takes Pekko a walk through the stack for each actor, which is saved.
+ * <p>It sets a Pekko internal that is public to Java: the actor's lazily created logger. This also saves the stack walk
+ * with which Pekko names the default logger of each actor.
  */
 final class LogSilencer {
-    private static final boolean IS_HEARD = Boolean.getBoolean("uitto.simulation.log");
+    private static final boolean IS_LOGGING_ENABLED = Boolean.getBoolean("uitto.simulation.log");
 
-    /** The same for what a node's role and its log store say. */
+    /** Mutes the loggers of a node's role and its log store. */
     static final RoleObserver ROLE = new RoleObserver() {
         @Override
         public Logger log(Logger own) {
-            return IS_HEARD ? own : NOPLogger.NOP_LOGGER;
+            return IS_LOGGING_ENABLED ? own : NOPLogger.NOP_LOGGER;
         }
     };
 
     private LogSilencer() {}
 
-    /** The same behavior, of an actor that is not heard. */
+    /** Returns {@code behavior} with a muted logger. */
     static <T> Behavior<T> behavior(Behavior<T> behavior) {
         return Behaviors.setup(context -> {
-            hush(context);
+            mute(context);
             return behavior;
         });
     }
 
-    /** Has nothing more be heard of the actor. */
-    static void hush(ActorContext<?> context) {
-        if (!IS_HEARD && context instanceof ActorContextImpl<?> internal) {
+    /** Mutes the actor's logger. */
+    static void mute(ActorContext<?> context) {
+        if (!IS_LOGGING_ENABLED && context instanceof ActorContextImpl<?> internal) {
             String system = context.getSystem().name();
             internal.org$apache$pekko$actor$typed$internal$ActorContextImpl$$_logging_$eq(new LoggingContext(
                     NOPLogger.NOP_LOGGER, "", context.getSelf().path().toString(), system, "pekko://" + system, true));

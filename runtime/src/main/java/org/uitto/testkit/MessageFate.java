@@ -2,25 +2,25 @@ package org.uitto.testkit;
 
 import org.apache.pekko.annotation.InternalApi;
 
-/** What can become of a message in the simulated network. A message may meet several, such as doubled and overtaken. */
+/** A delivery outcome in the simulated network. A message may have several, such as duplicated and overtaken. */
 @InternalApi
 public enum MessageFate {
-    /** It was given to the network. */
+    /** The message was sent. */
     SENT,
-    /** It, or a copy of it, was given to the receiver. */
+    /** The message, or a duplicate, was delivered. */
     DELIVERED,
-    /** It was lost by chance. */
+    /** The message was dropped at random. */
     LOST,
-    /** A copy of it was made. */
+    /** The message was duplicated. */
     DUPLICATED,
-    /** It took longer than the usual range. */
+    /** The message was delayed beyond the normal range. */
     SLOW,
-    /** It arrived after one that was sent later on the same link. */
+    /** The message arrived after a later one on the same link. */
     OVERTAKEN,
-    /** A partition stopped it, when it was sent or under way. */
+    /** A partition blocked the message, when it was sent or in flight. */
     CUT,
-    /** Its receiver was down when it arrived. */
+    /** The receiver was down when the message arrived. */
     RECEIVER_DOWN,
-    /** Its sender was dead: a step that a death had cut short went on to send it. */
+    /** The sender had already crashed, in the middle of the step that sent the message. */
     SENDER_DEAD
 }

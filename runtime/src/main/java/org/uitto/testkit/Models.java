@@ -5,23 +5,24 @@ import java.util.function.Function;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
 
-/** What the histories of a {@link ReplicatedTestKit} can be held against. */
+/** The sequential models against which a {@link ReplicatedTestKit} can check client histories for linearizability. */
 public final class Models {
     private Models() {}
 
     /**
-     * The behavior's own handlers, run one command after the other. They say what is right, so this finds what a group
-     * does to them, not what is wrong in them. Command handlers that look at the clock or at chance need a model of their
-     * own instead, unless their replies don't show it.
+     * Returns a model that runs the behavior's own handlers, one command at a time. The handlers define what is
+     * correct, so this finds bugs that replication exposes, but not logic errors in the handlers. Command handlers
+     * whose replies depend on the clock or on randomness need a custom model instead.
      */
     public static <Command> SequentialSemantics<Command> sequential() {
         return sequential(command -> "");
     }
 
     /**
-     * The same for a state of independent parts, such as keys, which makes long histories easier to judge.
+     * Like {@link #sequential()}, for a state that consists of independent parts such as keys. This makes long
+     * histories much faster to check.
      *
-     * @param part the part that a command is about; it neither sees nor changes any other
+     * @param part returns the part that a command affects; the command must neither read nor change any other
      */
     public static <Command> SequentialSemantics<Command> sequential(Function<? super Command, ?> part) {
         return new SequentialSemantics<>() {
@@ -31,16 +32,13 @@ public final class Models {
                     UserValues values,
                     List<Operation<SentCommand<Command>, Reply>> history,
                     long stepLimit) {
-                return new LinearizabilityChecker<>(new Rehearsed<>(Rehearsal.of(behavior), values, part), stepLimit)
+                return new LinearizabilityChecker<>(new HandlerModel<>(Rehearsal.of(behavior), values, part), stepLimit)
                         .check(history);
             }
         };
     }
 
-    /**
-     * A model that is written for the purpose. Its inputs are commands, its results are the messages that they are
-     * answered with.
-     */
+    /** Returns a custom model. Its inputs are commands, and its results are their replies. */
     public static <State, Command> SequentialSemantics<Command> of(SequentialModel<State, Command, Object> model) {
         return new SequentialSemantics<>() {
             @Override
@@ -49,14 +47,15 @@ public final class Models {
                     UserValues values,
                     List<Operation<SentCommand<Command>, Reply>> history,
                     long stepLimit) {
-                return new LinearizabilityChecker<>(new UsersModel<>(model, values), stepLimit).check(history);
+                return new LinearizabilityChecker<>(new UserModelAdapter<>(model, values), stepLimit).check(history);
             }
         };
     }
 
     /**
-     * None: the replies are held against nothing. For an actor with timers, whose replies follow from more than the commands of
-     * clients. All the rest is checked: that each client gets a reply, that replicas agree, and what handlers do.
+     * Returns no model, so that linearizability is not checked. Use it for an actor with timers, whose replies depend
+     * on more than the clients' commands. The other checks still run: every client gets a reply, the replicas agree,
+     * and the handlers follow the rules.
      */
     public static <Command> SequentialSemantics<Command> none() {
         return new SequentialSemantics<>() {
@@ -71,8 +70,8 @@ public final class Models {
         };
     }
 
-    /** A behavior's own handlers as a model. */
-    private record Rehearsed<Command, Event, State>(
+    /** A model made of a behavior's own handlers. */
+    private record HandlerModel<Command, Event, State>(
             Rehearsal<? super Command, Event, State> rehearsal, UserValues values, Function<? super Command, ?> part)
             implements SequentialModel<State, SentCommand<Command>, SequentialSemantics.Reply> {
         @Override
@@ -81,35 +80,35 @@ public final class Models {
         }
 
         @Override
-        public Step<State, SequentialSemantics.Reply> apply(State state, SentCommand<Command> told) {
+        public Step<State, SequentialSemantics.Reply> apply(State state, SentCommand<Command> sent) {
             Rehearsal.Outcome<Event, State> outcome;
             try {
-                outcome = rehearsal.handle(state, told.command());
+                outcome = rehearsal.handle(state, sent.command());
             } catch (RuntimeException e) {
-                return new Step<>(state, SequentialSemantics.Reply.none(values)); // Rejected: it is not answered.
+                return new Step<>(state, SequentialSemantics.Reply.none(values)); // A rejected command has no reply.
             }
             return new Step<>(
                     outcome.state(),
                     outcome.replies().stream()
-                            .filter(reply -> reply.replyTo().equals(told.replyTo()))
+                            .filter(reply -> reply.replyTo().equals(sent.replyTo()))
                             .findFirst()
                             .map(reply -> new SequentialSemantics.Reply(reply.message(), values))
                             .orElseGet(() -> SequentialSemantics.Reply.none(values)));
         }
 
         @Override
-        public Object part(SentCommand<Command> told) {
-            return part.apply(told.command());
+        public Object part(SentCommand<Command> sent) {
+            return part.apply(sent.command());
         }
 
         @Override
-        public boolean isRead(SentCommand<Command> told) {
-            return false; // Which commands change nothing is known only once they are handled.
+        public boolean isRead(SentCommand<Command> sent) {
+            return false; // Whether a command is read-only is known only after it has been handled.
         }
     }
 
-    /** A user's model. */
-    private record UsersModel<State, Command>(SequentialModel<State, Command, Object> model, UserValues values)
+    /** Adapts a user's model. */
+    private record UserModelAdapter<State, Command>(SequentialModel<State, Command, Object> model, UserValues values)
             implements SequentialModel<State, SentCommand<Command>, SequentialSemantics.Reply> {
         @Override
         public State initial() {
@@ -117,19 +116,19 @@ public final class Models {
         }
 
         @Override
-        public Step<State, SequentialSemantics.Reply> apply(State state, SentCommand<Command> told) {
-            Step<State, Object> step = model.apply(state, told.command());
+        public Step<State, SequentialSemantics.Reply> apply(State state, SentCommand<Command> sent) {
+            Step<State, Object> step = model.apply(state, sent.command());
             return new Step<>(step.state(), new SequentialSemantics.Reply(step.result(), values));
         }
 
         @Override
-        public Object part(SentCommand<Command> told) {
-            return model.part(told.command());
+        public Object part(SentCommand<Command> sent) {
+            return model.part(sent.command());
         }
 
         @Override
-        public boolean isRead(SentCommand<Command> told) {
-            return model.isRead(told.command());
+        public boolean isRead(SentCommand<Command> sent) {
+            return model.isRead(sent.command());
         }
     }
 }

@@ -4,15 +4,15 @@ import java.time.Duration;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * How a network treats each message that no partition stops. Delays of messages on one link overlap, so that a wide range
- * of them reorders.
+ * The delays and faults of messages that no partition blocks. Each message gets its own delay, so a wide range causes
+ * reordering.
  *
- * @param minDelayNanos the shortest time a message is under way
- * @param maxDelayNanos the longest, but for slow ones
+ * @param minDelayNanos the minimum delay
+ * @param maxDelayNanos the maximum delay, apart from slow messages
  * @param loss the probability that a message is lost
  * @param duplication the probability that a message arrives twice
- * @param slowness the probability that a message takes up to {@code slowDelayNanos} longer
- * @param slowDelayNanos by how much a slow message can be late
+ * @param slowness the probability that a message is slow
+ * @param slowDelayNanos the maximum additional delay of a slow message
  */
 @InternalApi
 public record NetworkConditions(
@@ -30,14 +30,14 @@ public record NetworkConditions(
         requireProbability("slowness", slowness);
     }
 
-    /** Every message arrives once, 0.1 to 0.5 ms after it was sent. */
+    /** Returns a healthy network, in which every message arrives once, after 0.1 to 0.5 ms. */
     public static NetworkConditions calm() {
         return new NetworkConditions(100 * MICROSECOND, 500 * MICROSECOND, 0, 0, 0, 0);
     }
 
     /**
-     * Conditions of one run among many: each kind of trouble is absent in about half of the runs and mild or severe in the
-     * others, since trouble of every kind at once hides what trouble of one kind would show.
+     * Returns random conditions. Each kind of fault is absent in about half of the runs and mild or severe in the
+     * others, because all kinds at once hide bugs that one kind would expose.
      */
     public static NetworkConditions drawn(SeededRandom random) {
         long minDelayNanos = random.between(10 * MICROSECOND, MILLISECOND);
@@ -46,24 +46,24 @@ public record NetworkConditions(
         return new NetworkConditions(
                 minDelayNanos,
                 minDelayNanos + spreadNanos,
-                drawnProbability(random, 0.2),
-                drawnProbability(random, 0.1),
-                drawnProbability(random, 0.05),
+                randomProbability(random, 0.2),
+                randomProbability(random, 0.1),
+                randomProbability(random, 0.05),
                 random.between(10 * MILLISECOND, Duration.ofSeconds(1).toNanos()));
     }
 
-    /** The same but for the range of delays. */
+    /** Returns a copy with the given range of delays. */
     public NetworkConditions withDelay(Duration min, Duration max) {
         return new NetworkConditions(min.toNanos(), max.toNanos(), loss, duplication, slowness, slowDelayNanos);
     }
 
-    /** The same but that a tenth is lost, doubled and slow. */
+    /** Returns a copy with a tenth of the probabilities of loss, duplication and slowness. */
     public NetworkConditions milder() {
         return new NetworkConditions(
                 minDelayNanos, maxDelayNanos, loss / 10, duplication / 10, slowness / 10, slowDelayNanos);
     }
 
-    private static double drawnProbability(SeededRandom random, double worst) {
+    private static double randomProbability(SeededRandom random, double worst) {
         boolean present = random.chance(0.5);
         double share = random.below(1_000) / 1_000.0;
         return present ? worst * share * share : 0;

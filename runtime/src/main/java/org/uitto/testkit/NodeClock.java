@@ -4,8 +4,8 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The monotonic clock of one node: the world's virtual time, run a little too fast or too slow. Timers that the node's
- * actors set run by it. A pause of the node doesn't stop it, nor does a restart.
+ * The monotonic clock of one node: the world's virtual time, with an optional drift. It drives the timers of the node's
+ * actors, and keeps running during pauses and restarts.
  */
 @InternalApi
 public final class NodeClock implements LongSupplier {
@@ -22,7 +22,7 @@ public final class NodeClock implements LongSupplier {
         this.baseLocalNanos = world.nowNanos();
     }
 
-    /** The node's time in nanoseconds; it never goes back. */
+    /** Returns the node's time in nanoseconds, which never decreases. */
     public long nanoTime() {
         long elapsed = world.nowNanos() - baseVirtualNanos;
         return baseLocalNanos + elapsed + elapsed / MILLION * driftPpm + elapsed % MILLION * driftPpm / MILLION;
@@ -36,7 +36,7 @@ public final class NodeClock implements LongSupplier {
     /**
      * Makes the clock run fast (positive) or slow (negative) from now on.
      *
-     * @param partsPerMillion more than -1,000,000; a usual crystal is within 100 of 0
+     * @param partsPerMillion more than -1,000,000; a typical crystal is within 100 of 0
      */
     public void drift(long partsPerMillion) {
         if (partsPerMillion <= -MILLION || partsPerMillion > 1_000 * MILLION) {
@@ -47,7 +47,7 @@ public final class NodeClock implements LongSupplier {
         driftPpm = partsPerMillion;
     }
 
-    /** Moves the clock forward at once, as after a suspended virtual machine. */
+    /** Makes the clock jump forward, as after the suspension of a virtual machine. */
     public void jump(long nanos) {
         if (nanos < 0) {
             throw new IllegalArgumentException("A monotonic clock cannot go back by " + nanos + " ns");
@@ -56,7 +56,7 @@ public final class NodeClock implements LongSupplier {
         baseVirtualNanos = world.nowNanos();
     }
 
-    /** How long the world waits until this clock has gone forward by {@code localNanos}. */
+    /** Returns the virtual time in which this clock advances by {@code localNanos}. */
     long toVirtual(long localNanos) {
         if (driftPpm == 0) {
             return localNanos;

@@ -31,94 +31,100 @@ import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 import org.uitto.testkit.ChangeInvariants.InvariantSink;
 
-/** Checks what one node does, from one start to its end, and what it says before its disk knows it. */
+/**
+ * Checks the transitions and messages of one incarnation of a node, in particular that no message depends on state that
+ * is not durable yet.
+ */
 final class NodeInvariants implements NodeObserver {
     private final RaftInvariants group;
     private final GroupLog groupLog;
-    private final InvariantSink judge;
+    private final InvariantSink sink;
     private final NodeId node;
-    private final Set<NodeIncarnation> heard = new HashSet<>();
+    private final Set<NodeIncarnation> seenIncarnations = new HashSet<>();
     private TermAndVote durable = TermAndVote.INITIAL;
     private LogPosition durableLast = LogPosition.ZERO;
     private long term;
     private long writeCount;
     private long admittedByWrite = Long.MAX_VALUE;
-    private boolean isNewcomer;
-    private boolean wasNewcomer;
-    private boolean hasSay; // And has it on disk.
+    private boolean isRejoining;
+    private boolean wasRejoining;
+    private boolean isAdmitted; // Only once that is durable.
     private long ledTerm;
     private @Nullable PeerMessage arrived;
     private @Nullable LogView log;
 
-    NodeInvariants(RaftInvariants group, GroupLog groupLog, InvariantSink judge, NodeId node) {
+    NodeInvariants(RaftInvariants group, GroupLog groupLog, InvariantSink sink, NodeId node) {
         this.group = group;
         this.groupLog = groupLog;
-        this.judge = judge;
+        this.sink = sink;
         this.node = node;
     }
 
-    /** Goes on from an earlier start. What was durable stays so, and until the log is read back that is all there is to know. */
-    void continues(NodeInvariants before) {
+    /**
+     * Carries over the durable state of the previous incarnation, which is all that is known until the log has been
+     * recovered.
+     */
+    void inheritFrom(NodeInvariants before) {
         durable = before.durable;
         durableLast = before.durableLast;
         log = before.log;
-        isNewcomer = before.isNewcomer;
-        hasSay = before.hasSay;
-        term = Long.MAX_VALUE; // Nobody knows until then which term it has forgotten.
+        isRejoining = before.isRejoining;
+        isAdmitted = before.isAdmitted;
+        term = Long.MAX_VALUE; // The recovered term is unknown until then.
     }
 
     NodeId node() {
         return node;
     }
 
-    /** The last position on its disk, as far as it was told. */
+    /** Returns the last position that the node's disk has confirmed. */
     LogPosition durableLast() {
         return durableLast;
     }
 
-    /** Its term; the largest there is until its log is read back. */
+    /** Returns the node's term; {@code Long.MAX_VALUE} until its log has been recovered. */
     long term() {
         return term;
     }
 
-    /** Whether its word counts, and its disk knows that. */
-    boolean hasSay() {
-        return hasSay;
+    /** Returns whether the node is durably admitted, so that its votes and acknowledgements count. */
+    boolean isAdmitted() {
+        return isAdmitted;
     }
 
-    boolean isNewcomer() {
-        return isNewcomer;
+    boolean isRejoining() {
+        return isRejoining;
     }
 
-    /** Whether it was a newcomer at any time since its start. */
-    boolean wasNewcomer() {
-        return wasNewcomer;
+    /** Returns whether the node has been rejoining at any time in this incarnation. */
+    boolean wasRejoining() {
+        return wasRejoining;
     }
 
-    /** Whether it has heard of a start of this data after {@code start}. */
-    boolean hasHeardLaterThan(NodeIncarnation start) {
-        return heard.stream().anyMatch(later -> later.isLaterThan(start));
+    /** Returns whether the node has seen a later incarnation of the same storage than {@code start}. */
+    boolean hasSeenLaterThan(NodeIncarnation start) {
+        return seenIncarnations.stream().anyMatch(later -> later.isLaterThan(start));
     }
 
     @Override
     public void onStarted(RoleState initial, LogView recovered) {
         log = recovered;
         term = initial.term();
-        isNewcomer = initial instanceof Newcomer;
-        wasNewcomer = isNewcomer;
-        hasSay = !isNewcomer;
-        if (!isNewcomer) {
-            group.hasReadBack(node, recovered.last());
+        isRejoining = initial instanceof Newcomer;
+        wasRejoining = isRejoining;
+        isAdmitted = !isRejoining;
+        if (!isRejoining) {
+            group.onRecovered(node, recovered.last());
         }
-        judge.require(
+        sink.require(
                 initial.commitIndex() >= recovered.base().index(),
-                "A node began with less committed than its snapshot has",
+                "A node started with a commit index below its snapshot",
                 node,
                 recovered.base(),
                 initial);
-        judge.require(
+        sink.require(
                 initial.current().term() >= durable.term(), "A durable term was forgotten", node, durable, initial);
-        judge.require(
+        sink.require(
                 initial.current().term() > durable.term()
                         || durable.votedFor().isEmpty()
                         || durable.equals(initial.current()),
@@ -132,20 +138,20 @@ final class NodeInvariants implements NodeObserver {
 
     @Override
     public void onRefused(String reason, Throwable cause) {
-        blame(reason, cause);
+        checkHaltCause(reason, cause);
     }
 
     @Override
     public void onHalted(RoleState state, String reason, Throwable cause) {
-        blame(reason, cause);
+        checkHaltCause(reason, cause);
     }
 
-    private void blame(String reason, Throwable cause) {
-        boolean byTheDisk = false;
-        for (Throwable each = cause; each != null && !byTheDisk; each = each.getCause()) {
-            byTheDisk = each instanceof SimulatedFault || each instanceof SimulatedDamage;
+    private void checkHaltCause(String reason, Throwable cause) {
+        boolean isInjectedFault = false;
+        for (Throwable each = cause; each != null && !isInjectedFault; each = each.getCause()) {
+            isInjectedFault = each instanceof SimulatedFault || each instanceof SimulatedDamage;
         }
-        if (!byTheDisk) {
+        if (!isInjectedFault) {
             group.violated(new AssertionError(node + " halted: " + reason, cause));
         }
     }
@@ -155,8 +161,8 @@ final class NodeInvariants implements NodeObserver {
         durableLast = persisted.last();
         durable = persisted.saved();
         if (persisted.writeNumber() >= admittedByWrite) {
-            hasSay = true;
-            group.hasMadeGood(node); // It has caught up with whatever it can have promised.
+            isAdmitted = true;
+            group.onCaughtUp(node); // It has caught up with everything that it may have acknowledged.
         }
     }
 
@@ -168,50 +174,53 @@ final class NodeInvariants implements NodeObserver {
         }
     }
 
-    /** Not what comes while the node reads its log: that it hears of is for those who remember it. */
+    /** Not called for messages that arrive during log recovery, whose incarnations the node does not remember. */
     @Override
     public void onReceived(PeerEnvelope envelope) {
-        heard.add(envelope.start());
+        seenIncarnations.add(envelope.start());
     }
 
-    /** Entries that follow in the follower's log may be others than the leader's, however durable they are. */
-    private void proves(AppendEntries request, Transition transition, LogView now) {
-        long proved = Math.max(request.lastIndex(), now.base().index()); // What is compacted is committed.
+    /**
+     * Checks that a follower acknowledges no more than the request covers. Later entries in its log may differ from the
+     * leader's, even if they are durable.
+     */
+    private void checkAcknowledgedRange(AppendEntries request, Transition transition, LogView now) {
+        long covered = Math.max(request.lastIndex(), now.base().index()); // Compacted entries are committed.
         for (Outbound outbound : transition.sendOnceDurable()) {
             boolean holds = !(outbound.message() instanceof AppendEntriesReply reply
                             && reply.outcome() instanceof Matched matched)
-                    || matched.matchIndex() <= proved;
-            judge.require(holds, "Only what a request has proved is acknowledged", node, request, outbound);
+                    || matched.matchIndex() <= covered;
+            sink.require(
+                    holds, "A follower acknowledges only entries that the request covers", node, request, outbound);
         }
     }
 
     @Override
     public void onTransition(RoleState before, Transition transition, LogView now) {
         if (arrived instanceof AppendEntries request) {
-            proves(request, transition, now);
+            checkAcknowledgedRange(request, transition, now);
         }
         RoleState next = transition.next();
         writeCount += transition.writes().isEmpty() ? 0 : 1;
-        if (isNewcomer != next instanceof Newcomer) {
-            isNewcomer = next instanceof Newcomer;
-            wasNewcomer = true;
-            admittedByWrite = isNewcomer ? Long.MAX_VALUE : writeCount;
-            transition.writes().forEach(this::admitted);
+        if (isRejoining != next instanceof Newcomer) {
+            isRejoining = next instanceof Newcomer;
+            wasRejoining = true;
+            admittedByWrite = isRejoining ? Long.MAX_VALUE : writeCount;
+            transition.writes().forEach(this::checkAdmission);
         }
         term = next.term();
-        judge.require(next.term() >= before.term(), "Terms never decrease", node, before, next);
-        judge.require(next.commitIndex() >= before.commitIndex(), "commitIndex never decreases", node, before, next);
-        judge.require(
-                next.commitIndex() <= now.last().index(), "Only entries can be committed", node, next, now.last());
-        judge.require(
+        sink.require(next.term() >= before.term(), "Terms never decrease", node, before, next);
+        sink.require(next.commitIndex() >= before.commitIndex(), "commitIndex never decreases", node, before, next);
+        sink.require(next.commitIndex() <= now.last().index(), "Only entries can be committed", node, next, now.last());
+        sink.require(
                 next.term() > before.term()
                         || before.current().votedFor().isEmpty()
                         || next.current().equals(before.current()),
-                "A vote is given once in a term",
+                "A node votes at most once per term",
                 node,
                 before,
                 next);
-        transition.writes().forEach(this::appended);
+        transition.writes().forEach(this::recordMutation);
         groupLog.checkCompaction(node, next, now);
         if (before instanceof Leader leading) {
             group.changes().checkLeaderStep(node, leading, transition, now);
@@ -220,34 +229,38 @@ final class NodeInvariants implements NodeObserver {
             ledTerm = leader.term();
             group.leaders().checkLeader(this, leader, before, now);
         }
-        long known = Math.max(before.commitIndex(), now.base().index()); // The rest came with a snapshot.
+        long known = Math.max(before.commitIndex(), now.base().index()); // Earlier entries came with a snapshot.
         for (long index = known + 1; index <= next.commitIndex(); index++) {
             groupLog.checkCommit(node, now.positionAt(index), next, now, lastBefore(transition, now));
         }
     }
 
-    /** In the place of a storage that had a say another has one once an entry is committed that says so, see docs/internals/mechanisms/storages.md. */
-    private void admitted(LogMutation mutation) {
+    /**
+     * Checks that a storage that replaces an admitted one is admitted only by a committed entry; see
+     * docs/internals/mechanisms/storages.md.
+     */
+    private void checkAdmission(LogMutation mutation) {
         if (mutation instanceof StorageSaved saved && saved.value().admitted()) {
-            judge.require(
-                    !group.hasLostSayOf(node) || groupLog.hasNamed(saved.value().own()),
-                    "A storage in the place of another is admitted by the log",
+            sink.require(
+                    !group.hasLostAdmission(node)
+                            || groupLog.hasNamed(saved.value().own()),
+                    "A replacement storage is admitted only through the log",
                     node,
                     saved);
         }
     }
 
-    private void appended(LogMutation mutation) {
-        if (mutation instanceof EntriesAppended appended) {
-            groupLog.checkAppend(node, appended);
+    private void recordMutation(LogMutation mutation) {
+        if (mutation instanceof EntriesAppended recordMutation) {
+            groupLog.checkAppend(node, recordMutation);
         } else if (mutation instanceof PrefixCompacted) {
-            group.hasCompacted();
+            group.countCompaction();
         } else if (mutation instanceof SnapshotInstalled) {
-            group.hasInstalled();
+            group.countInstallation();
         }
     }
 
-    /** Where the log ended when the decision was taken. */
+    /** Returns the end of the log before the transition. */
     private long lastBefore(Transition transition, LogView now) {
         return transition.writes().stream()
                 .filter(EntriesAppended.class::isInstance)
@@ -256,30 +269,30 @@ final class NodeInvariants implements NodeObserver {
                 .orElse(now.last().index());
     }
 
-    /** Who takes part, as its log says. */
+    /** Returns the latest configuration in the node's log. */
     Configuration configuration() {
         return Optional.ofNullable(log)
                 .flatMap(known -> known.configurationAt(Long.MAX_VALUE))
                 .orElse(groupLog.initial());
     }
 
-    /** Whether it has an entry on its disk. */
+    /** Returns whether the node has an entry on its disk. */
     boolean holdsDurably(LogPosition position) {
         return log != null && durableLast.index() >= position.index() && groupLog.isIn(log, position);
     }
 
-    /** What a follower acknowledges is what the leader of that term has there, not whatever follows in its own log. */
-    private void acknowledges(long ofTerm, long matchIndex) {
-        NodeInvariants leader = group.witnessOf(group.leaders().leaderOf(ofTerm).orElse(node));
+    /** Checks that a follower acknowledges the entry of that term's leader, and not another entry in its own log. */
+    private void checkAcknowledgedEntry(long ofTerm, long matchIndex) {
+        NodeInvariants leader = group.checkerOf(group.leaders().leaderOf(ofTerm).orElse(node));
         LogView own = log;
         if (leader == null || leader.log == null || own == null || leader.ledTerm != ofTerm) {
-            return; // It has died since, perhaps before its own disk had what the others already have.
+            return; // The leader has crashed since, possibly before its own copy was durable.
         } else if (leader.term != ofTerm || term != ofTerm) {
-            return; // One of them has gone on, and may have another log by now.
+            return; // One of them is in a later term, and its log may have changed.
         }
         boolean known =
                 matchIndex >= own.base().index() && matchIndex <= own.last().index();
-        judge.require(
+        sink.require(
                 !known || groupLog.isIn(leader.log, own.positionAt(matchIndex)),
                 "An acknowledged entry is the leader's",
                 node,
@@ -287,35 +300,35 @@ final class NodeInvariants implements NodeObserver {
                 matchIndex);
     }
 
-    /** Checks what the node is about to say. */
-    void says(PeerMessage message) {
-        judge.require(
-                durable.term() >= message.term(), "A term is durable before it is told of", node, message, durable);
+    /** Checks a message that the node is about to send. */
+    void checkOutgoing(PeerMessage message) {
+        sink.require(durable.term() >= message.term(), "A term is durable before it is sent", node, message, durable);
         if (message instanceof AppendEntriesReply reply && reply.outcome() instanceof Matched matched) {
-            // What it said in a term that it has left may have been replaced since, in one write with what it was.
-            judge.require(
+            // An entry that was acknowledged in an earlier term may have been replaced since, in the same write that
+            // stored it.
+            sink.require(
                     reply.term() < term || matched.matchIndex() <= durableLast.index(),
                     "An acknowledged entry is durable",
                     node,
                     matched,
                     durableLast);
-            acknowledges(reply.term(), matched.matchIndex());
+            checkAcknowledgedEntry(reply.term(), matched.matchIndex());
         } else if (message instanceof RequestVoteReply vote && vote.granted()) {
-            judge.require(!isNewcomer, "A newcomer has no vote", node, vote);
-            judge.require(
+            sink.require(!isRejoining, "A rejoining node does not vote", node, vote);
+            sink.require(
                     durable.term() > vote.term()
                             || (durable.term() == vote.term()
                                     && durable.votedFor().isPresent()),
-                    "A vote is durable before it is given",
+                    "A vote is durable before it is granted",
                     node,
                     vote,
                     durable);
         } else if (message instanceof RequestVote request) {
-            judge.require(
+            sink.require(
                     durable.term() > request.term()
                             || (durable.term() == request.term()
                                     && durable.votedFor().filter(node::equals).isPresent()),
-                    "A candidate's own vote is durable before it asks for others",
+                    "A candidate's own vote is durable before it requests votes",
                     node,
                     request,
                     durable);

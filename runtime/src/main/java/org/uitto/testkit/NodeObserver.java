@@ -3,8 +3,8 @@ package org.uitto.testkit;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RoleObserver;
 
-/** Watches a node decide, and what it decides about. */
+/** Observes a node's inputs in addition to its transitions. */
 interface NodeObserver extends RoleObserver {
-    /** {@code input} has come and is handled now: whatever is decided until the next one, is decided about this one. */
+    /** Called before the node handles {@code input}. All transitions until the next call are caused by it. */
     default void onInput(RaftInput input) {}
 }

@@ -9,12 +9,12 @@ import org.apache.pekko.dispatch.Mailbox;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
 
-/** The nodes of a world and their incarnations, the living and the dead; says which of them an actor belongs to. */
+/** The nodes of a world and all of their incarnations. Maps each actor to the incarnation that owns it. */
 final class NodeRegistry {
     private final World world;
     private final Map<NodeId, SimulatedNode> nodes = new HashMap<>();
     private final Map<String, Incarnation> byActorName = new HashMap<>();
-    private final Deque<Incarnation> unburied = new ArrayDeque<>();
+    private final Deque<Incarnation> pendingCleanup = new ArrayDeque<>();
 
     NodeRegistry(World world) {
         this.world = world;
@@ -28,23 +28,23 @@ final class NodeRegistry {
         byActorName.put(incarnation.actorName(), incarnation);
     }
 
-    void bury(Incarnation dead) {
-        unburied.add(dead);
+    void scheduleCleanup(Incarnation dead) {
+        pendingCleanup.add(dead);
     }
 
-    /** The next of the dead whose actors have to be taken away; null if there is none. */
+    /** Returns the next crashed incarnation whose actors must be stopped; null if there is none. */
     @Nullable
-    Incarnation nextUnburied() {
-        return unburied.poll();
+    Incarnation nextToCleanUp() {
+        return pendingCleanup.poll();
     }
 
-    /** The incarnation that the actor of {@code mailbox} belongs to; null if none. */
+    /** Returns the incarnation that owns the actor of {@code mailbox}; null if there is none. */
     @Nullable
     Incarnation ownerOf(Mailbox mailbox) {
         return byActorName.isEmpty() ? null : ownerOf(mailbox.actor().self().path());
     }
 
-    /** The incarnation that the actor at {@code path} belongs to; null if none. */
+    /** Returns the incarnation that owns the actor at {@code path}; null if there is none. */
     @Nullable
     Incarnation ownerOf(ActorPath path) {
         ActorPath top = path;

@@ -4,16 +4,16 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation of a client, as the client saw it.
+ * One operation, as observed by its client.
  *
- * @param <I> what was asked for
- * @param <R> what was answered
- * @param client who called; a client has at most one operation under way
- * @param input what was asked for
- * @param callNanos when it was called
- * @param returnNanos when the answer came; not before the call. Without meaning if {@code outcome} is UNKNOWN
+ * @param <I> the input type
+ * @param <R> the result type
+ * @param client the caller; a client has at most one operation in flight
+ * @param input the request
+ * @param callNanos the time of the call
+ * @param returnNanos the time of the reply, not before the call; meaningless if {@code outcome} is UNKNOWN
  * @param outcome whether it took effect
- * @param result the answer; null unless {@code outcome} is OK
+ * @param result the reply; null unless {@code outcome} is OK
  */
 @InternalApi
 public record Operation<I, R>(
@@ -25,11 +25,11 @@ public record Operation<I, R>(
         @Nullable R result) {
     /** Whether an operation took effect, as far as its client knows. */
     public enum Outcome {
-        /** It did, once, and has a result. */
+        /** It took effect exactly once, and has a result. */
         OK,
-        /** It did not and never will. */
+        /** It did not take effect, and never will. */
         FAIL,
-        /** Nobody knows: it may have, or may yet at any later time, or never. */
+        /** It may have taken effect, may do so at any later time, or may never do so. */
         UNKNOWN
     }
 

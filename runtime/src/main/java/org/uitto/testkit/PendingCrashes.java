@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.uitto.log.NodeId;
 
-/** Deaths that are certain, but wait for their nodes to be in the midst of something. */
+/** The scheduled crashes that wait for their node to reach a crash point. */
 final class PendingCrashes {
     private final World world;
     private final Map<NodeId, List<PlannedFault>> waiting = new HashMap<>();
@@ -20,24 +20,27 @@ final class PendingCrashes {
         waiting.computeIfAbsent(node, first -> new ArrayList<>()).add(fault);
     }
 
-    /** What {@code node}, which could die of {@code moment} now, does die of; {@code chance} counts all such moments of the run. */
-    Optional<PlannedFault> due(NodeId node, Fault moment, long chance) {
-        List<PlannedFault> its = waiting.getOrDefault(node, List.of());
-        Optional<PlannedFault> due = its.stream()
-                .filter(fault -> isAt(moment, fault.kind()) && hasCome(fault, chance))
+    /**
+     * Removes and returns the crash that is due for {@code node} at {@code point}; {@code crashPointNumber} counts all
+     * crash points of the run.
+     */
+    Optional<PlannedFault> due(NodeId node, Fault point, long crashPointNumber) {
+        List<PlannedFault> crashes = waiting.getOrDefault(node, List.of());
+        Optional<PlannedFault> due = crashes.stream()
+                .filter(fault -> matches(point, fault.kind()) && isDue(fault, crashPointNumber))
                 .findFirst()
                 .filter(fault -> world.node(node).isUp());
-        due.ifPresent(its::remove);
+        due.ifPresent(crashes::remove);
         return due;
     }
 
-    private boolean hasCome(PlannedFault fault, long chance) {
+    private boolean isDue(PlannedFault fault, long crashPointNumber) {
         long now = world.nowNanos();
-        return now > fault.atNanos() || (now == fault.atNanos() && chance >= fault.extent());
+        return now > fault.atNanos() || (now == fault.atNanos() && crashPointNumber >= fault.extent());
     }
 
-    private static boolean isAt(Fault moment, Fault death) {
-        boolean isAnyStep = moment == Fault.CRASH_AT_DECISION || moment == Fault.CRASH_ONCE_DURABLE;
-        return death == moment || (death == Fault.CRASH && isAnyStep);
+    private static boolean matches(Fault point, Fault crash) {
+        boolean isAnyStep = point == Fault.CRASH_AT_DECISION || point == Fault.CRASH_ONCE_DURABLE;
+        return crash == point || (crash == Fault.CRASH && isAnyStep);
     }
 }

@@ -1,12 +1,12 @@
 package org.uitto.testkit;
 
 /**
- * A command that a client is to send in a run, or has sent.
+ * A command in the plan of a run.
  *
- * @param number which of the run's commands this is; 1 is the first
- * @param client which client, counted from 1
- * @param turn which of the client's commands this is; 1 is the first
- * @param atNanos when at the earliest, on the run's clock; it waits for the client's command before it
- * @param isAfterwards whether it waits until all faults have ended, too
+ * @param number its number among the run's commands, from 1
+ * @param client the client that sends it, from 1
+ * @param turn its number among that client's commands, from 1
+ * @param atNanos the earliest time to send it, on the run's clock; it also waits for the client's previous command
+ * @param isAfterFaults whether it also waits until all faults are healed
  */
-record PlannedCommand(int number, int client, int turn, long atNanos, boolean isAfterwards) {}
+record PlannedCommand(int number, int client, int turn, long atNanos, boolean isAfterFaults) {}

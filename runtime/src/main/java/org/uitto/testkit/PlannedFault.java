@@ -3,17 +3,17 @@ package org.uitto.testkit;
 import java.time.Duration;
 
 /**
- * A fault that is to strike in a run, or has.
+ * A fault in the plan of a run.
  *
- * @param number which of the run's faults this is; 1 is the first
- * @param atNanos when, on the run's clock; one of a moment waits from then on for its moment
- * @param node which node, counted from 0
- * @param isAtLeader whether it strikes whichever node leads by then, if any does, instead
- * @param other a further node, where the kind needs one
- * @param lasting how long until it ends
- * @param extent how many steps nodes take before this one dies; how many nodes are on the smaller side; how many
- *     times as slow the disk is; how many milliseconds later a message is heard; how many nanoseconds the clock jumps; how
- *     many replicas move
+ * @param number its number among the run's faults, from 1
+ * @param atNanos its time on the run's clock; a crash at a crash point waits for the next such point from then on
+ * @param node the affected node, from 0
+ * @param isAtLeader whether it affects the leader at that time instead, if there is one
+ * @param other a second node, if the kind needs one
+ * @param lasting its duration
+ * @param extent depending on the kind: the number of steps until the crash, the size of the smaller side of a
+ *     partition, the slowdown factor of a disk, the message delay in milliseconds, the clock jump in nanoseconds, or
+ *     the number of replicas to move
  */
 record PlannedFault(
         int number, Fault kind, long atNanos, int node, boolean isAtLeader, int other, Duration lasting, long extent) {

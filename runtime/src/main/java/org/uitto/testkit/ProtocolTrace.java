@@ -11,16 +11,20 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.core.PeerMessage;
 import org.uitto.log.NodeId;
 
-/** The protocol trace of one group, gathered as its nodes decide: all nodes in one list, in causal order. */
+/** Collects the protocol trace of one group: the events of all nodes in one list, in causal order. */
 final class ProtocolTrace {
     private final List<String> numbers;
     private final Map<NodeId, String> numberOf = new HashMap<>();
     private final int maxCount;
     private final List<TraceEvent> events = new ArrayList<>();
     private final Map<NodeId, TracedNode> nodes = new HashMap<>();
-    private final IdentityHashMap<PeerMessage, Map<String, TraceMessage>> underWay = new IdentityHashMap<>();
+    private final IdentityHashMap<PeerMessage, Map<String, TraceMessage>> inFlight = new IdentityHashMap<>();
 
-    /** @param maxCount how many events are kept, the first ones */
+    /**
+     * Creates an empty trace.
+     *
+     * @param maxCount the number of events after which recording stops
+     */
     ProtocolTrace(List<NodeId> members, int maxCount) {
         this.maxCount = maxCount;
         this.numbers = IntStream.rangeClosed(1, members.size())
@@ -29,7 +33,7 @@ final class ProtocolTrace {
         IntStream.range(0, members.size()).forEach(i -> numberOf.put(members.get(i), numbers.get(i)));
     }
 
-    /** Who watches {@code node}, in all its lives. */
+    /** Returns the observer of {@code node}, for all of its incarnations. */
     TracedNode of(NodeId node) {
         return nodes.computeIfAbsent(node, missing -> new TracedNode(this, number(node)));
     }
@@ -60,15 +64,15 @@ final class ProtocolTrace {
         }
     }
 
-    /** {@code message} is under way, as {@code traced}. */
+    /** Records that {@code message} was sent as {@code traced}. */
     void sent(PeerMessage message, TraceMessage traced) {
-        underWay.computeIfAbsent(message, missing -> new HashMap<>()).put(traced.to(), traced);
+        inFlight.computeIfAbsent(message, missing -> new HashMap<>()).put(traced.to(), traced);
     }
 
-    /** What {@code message} was when it was sent to {@code node}; null if the trace does not tell of it. */
+    /** Returns the traced form in which {@code message} was sent to {@code node}; null if it is not traced. */
     @Nullable
     TraceMessage received(PeerMessage message, String node) {
-        Map<String, TraceMessage> sent = underWay.get(message);
+        Map<String, TraceMessage> sent = inFlight.get(message);
         return sent == null ? null : sent.get(node);
     }
 }

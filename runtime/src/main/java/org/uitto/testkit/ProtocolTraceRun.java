@@ -18,24 +18,24 @@ import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.SimulatedNetwork.Link;
 
 /**
- * A run of three nodes that is told as a protocol trace: an election, replication, a crash, an election if it was the leader's,
- * and a restart, after which the node catches up. Who crashes, who asks for what, and how far the nodes are from each other
- * follows from the seed.
+ * A three-node run that is recorded as a protocol trace: an election, replication, a crash, another election if the
+ * leader crashed, and a restart after which the node catches up. The seed determines which node crashes, the clients'
+ * requests and the network delays.
  *
- * <p>The format is that of etcd-io/raft's trace validation, whose specification makes durable all at once what a node has
- * decided when it is ready. So disks are faster than the network here, and a node crashes when nothing of it is under way to
- * its disk; nothing is lost or overtaken on the way, since there a leader is answered otherwise about entries that are
- * committed.
+ * <p>The format is that of etcd-io/raft's trace validation, whose specification makes all of a node's decisions durable
+ * atomically at {@code Ready}. Disks are therefore faster than the network here, and a node crashes only with no write
+ * in flight. Messages are neither lost nor reordered, because etcd's followers reply differently about committed
+ * entries.
  */
 @InternalApi
 public final class ProtocolTraceRun {
-    /** The fewest events that all parts of a run fit in. */
+    /** The minimum number of events, which is enough for all phases of a run. */
     public static final int MIN_EVENTS = 150;
-    /** The most events that a trace may have. */
+    /** The maximum number of events. */
     public static final int MAX_EVENTS = 500;
 
     private static final List<NodeId> NODES = List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3"));
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final World world;
     private final SimulatedCluster cluster;
@@ -45,24 +45,24 @@ public final class ProtocolTraceRun {
     private NodeId latestLeader = NODES.get(0);
     private long leaderCount;
 
-    private ProtocolTraceRun(long seed, int maxEvents, InjectedBug sabotage) {
+    private ProtocolTraceRun(long seed, int maxEvents, InjectedBug bug) {
         this.world = World.ofSeed(seed);
         this.random = world.random("trace");
         this.maxEvents = maxEvents;
         this.trace = new ProtocolTrace(NODES, maxEvents);
         SimulatedSystem system = world.boot(SimulationConfig.defaults());
         this.cluster =
-                new SimulatedCluster(world, system, NODES, settings(), Long.MAX_VALUE, node -> watched(node, sabotage));
+                new SimulatedCluster(world, system, NODES, settings(), Long.MAX_VALUE, node -> observerOf(node, bug));
         for (int client = 1; client <= 1 + random.below(3); client++) {
             startClient(system, "c" + client);
         }
     }
 
     /**
-     * The lines of the trace of {@code seed}, each a JSON object.
+     * Returns the trace of {@code seed}, one JSON object per line.
      *
-     * @param maxEvents how many, {@link #MIN_EVENTS} to {@link #MAX_EVENTS}
-     * @throws SimulationFailure if the run broke a promise of Raft, or its trace is none that Raft allows
+     * @param maxEvents the number of events, from {@link #MIN_EVENTS} to {@link #MAX_EVENTS}
+     * @throws SimulationFailure if the run violated a Raft invariant, or its trace violates the specification
      */
     public static List<String> lines(long seed, int maxEvents) {
         List<TraceEvent> events = events(seed, maxEvents, InjectedBug.NONE);
@@ -72,12 +72,12 @@ public final class ProtocolTraceRun {
                 .toList();
     }
 
-    static List<TraceEvent> events(long seed, int maxEvents, InjectedBug sabotage) {
+    static List<TraceEvent> events(long seed, int maxEvents, InjectedBug bug) {
         if (maxEvents < MIN_EVENTS || maxEvents > MAX_EVENTS) {
             throw new IllegalArgumentException(
                     "A trace has " + MIN_EVENTS + " to " + MAX_EVENTS + " events, not " + maxEvents);
         }
-        return new ProtocolTraceRun(seed, maxEvents, sabotage).run();
+        return new ProtocolTraceRun(seed, maxEvents, bug).run();
     }
 
     private static RaftSettings settings() {
@@ -95,10 +95,10 @@ public final class ProtocolTraceRun {
     }
 
     private List<TraceEvent> run() {
-        long farMicros = random.between(300, 2_000);
+        long delayMicros = random.between(300, 2_000);
         world.network()
                 .conditions(NetworkConditions.calm()
-                        .withDelay(Duration.ofNanos(farMicros * 1_000), Duration.ofNanos(farMicros * 1_000)));
+                        .withDelay(Duration.ofNanos(delayMicros * 1_000), Duration.ofNanos(delayMicros * 1_000)));
         for (NodeId from : NODES) {
             world.disks().of(from).conditions(new DiskConditions(5_000, 20_000, 0, 0, 0));
             for (NodeId to : NODES) {
@@ -108,9 +108,7 @@ public final class ProtocolTraceRun {
         NODES.forEach(this::start);
         await("enough replication before a crash", () -> leaderCount > 0 && trace.size() >= maxEvents * 35 / 100);
         NodeId victim = random.chance(0.6) ? latestLeader : NODES.get(random.below(NODES.size()));
-        await(
-                "a moment in which nothing is under way to the disk",
-                () -> trace.of(victim).isQuiet());
+        await("a moment with no disk write in flight", () -> trace.of(victim).isQuiet());
         world.node(victim).kill();
         long before = leaderCount;
         await(
@@ -121,9 +119,9 @@ public final class ProtocolTraceRun {
         return trace.events();
     }
 
-    private void await(String what, BooleanSupplier condition) {
-        if (!world.runUntil(condition, PATIENCE)) {
-            throw new SimulationFailure(world, new AssertionError("Waited in vain for " + what));
+    private void await(String description, BooleanSupplier condition) {
+        if (!world.runUntil(condition, TIMEOUT)) {
+            throw new SimulationFailure(world, new AssertionError("Timed out waiting for " + description));
         }
     }
 
@@ -138,11 +136,17 @@ public final class ProtocolTraceRun {
         cluster.startClient(
                 new NodeId(name),
                 proxy -> new SimulatedClient(
-                                world, system.system(), name, proxy, history, life -> workload, () -> !trace.isFull())
+                                world,
+                                system.system(),
+                                name,
+                                proxy,
+                                history,
+                                incarnation -> workload,
+                                () -> !trace.isFull())
                         .next());
     }
 
-    private RoleObserver watched(NodeId node, InjectedBug sabotage) {
+    private RoleObserver observerOf(NodeId node, InjectedBug bug) {
         TracedNode traced = trace.of(node);
         return new NodeObserver() {
             @Override
@@ -157,7 +161,7 @@ public final class ProtocolTraceRun {
 
             @Override
             public Transition onDecision(RoleState before, Transition decision, LogView log) {
-                return sabotage.replace(before, decision, log);
+                return bug.replace(before, decision, log);
             }
 
             @Override

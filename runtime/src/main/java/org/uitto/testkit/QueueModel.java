@@ -4,19 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
-/** A queue of texts that is empty at first: what was put in first comes out first. */
+/** The model of a FIFO queue of strings that starts empty. */
 @InternalApi
 public final class QueueModel implements SequentialModel<List<String>, QueueModel.Input, String> {
-    /** The answer of an empty queue. */
+    /** The result of dequeuing from an empty queue. */
     public static final String EMPTY = "";
 
-    /** What can be asked of a queue. */
+    /** An operation on the queue. */
     public sealed interface Input {}
 
-    /** Puts {@code value}, which is not {@link #EMPTY}, at the end and answers it. */
+    /** Appends {@code value}, which is not {@link #EMPTY}, and returns it. */
     public record Enqueue(String value) implements Input {}
 
-    /** Takes the first away and answers it; answers {@link #EMPTY} if there is none. */
+    /** Removes and returns the first element; {@link #EMPTY} if there is none. */
     public record Dequeue() implements Input {}
 
     @Override

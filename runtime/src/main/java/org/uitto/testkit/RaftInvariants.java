@@ -14,30 +14,31 @@ import org.uitto.log.NodeId;
 import org.uitto.log.internal.NodeIncarnation;
 
 /**
- * Checks at every step of every node of a group what Raft promises (paper Figure 3), and that nothing is said before the
- * disk knows it. It knows more than any node: all of them, and what is on their disks. Each node has a {@link NodeInvariants}; what they see of the
- * group's log comes together in {@link GroupLog}, what they see of leaders in {@link LeaderInvariants}. Here is who can still vouch for what.
+ * Checks Raft's safety properties (paper Figure 3) at every step of every node of a group, and that no message depends
+ * on state that is not durable. It has a global view of all nodes and their disks. Each node has a
+ * {@link NodeInvariants}; these feed {@link GroupLog} and {@link LeaderInvariants}. This class tracks which nodes'
+ * storage still counts after data loss.
  */
 final class RaftInvariants {
     private final Consumer<AssertionError> violated;
     private final GroupLog log;
     private final LeaderInvariants leaders;
     private final ChangeInvariants changes = new ChangeInvariants(this::require, this::hasOnDisk);
-    private final Map<NodeId, NodeInvariants> witnesses = new HashMap<>();
+    private final Map<NodeId, NodeInvariants> checkers = new HashMap<>();
 
-    /** The last witnesses of disks that have lost something, until their nodes have caught up. */
-    private final Map<NodeId, NodeInvariants> ghosts = new HashMap<>();
+    /** The last checker from before a node's data loss, kept until the node has caught up. */
+    private final Map<NodeId, NodeInvariants> beforeLoss = new HashMap<>();
 
-    /** Nodes whose disk has lost something since their last start. */
+    /** The nodes whose disk has lost data since their last start. */
     private final Set<NodeId> lost = new HashSet<>();
 
-    private final Set<NodeId> setBack = new HashSet<>();
+    private final Set<NodeId> rolledBack = new HashSet<>();
     private int compactionCount;
     private int installationCount;
 
     RaftInvariants(Configuration configuration, Consumer<AssertionError> violated) {
         this.violated = violated;
-        this.log = new GroupLog(configuration, this::require, this::vouchesFor);
+        this.log = new GroupLog(configuration, this::require, this::countsTowardsQuorum);
         this.leaders = new LeaderInvariants(this, log, this::require);
     }
 
@@ -51,67 +52,79 @@ final class RaftInvariants {
         violated.accept(violation);
     }
 
-    /** Watches the next start of {@code node}. */
+    /** Returns the checker for the next incarnation of {@code node}. */
     NodeInvariants watch(NodeId node) {
-        NodeInvariants witness = new NodeInvariants(this, log, this::require, node);
-        NodeInvariants before = witnesses.put(node, witness);
+        NodeInvariants checker = new NodeInvariants(this, log, this::require, node);
+        NodeInvariants before = checkers.put(node, checker);
         if (before != null && !lost.remove(node)) {
-            witness.continues(before);
+            checker.inheritFrom(before);
         }
-        return witness;
-    }
-
-    /** The disk of {@code node}, which is down, has lost something. What it once held may have been counted on. */
-    void lost(NodeId node) {
-        NodeInvariants before = witnesses.get(node);
-        if (before != null) {
-            lost.add(node);
-            ghosts.putIfAbsent(node, before);
-        }
-    }
-
-    /** The disk of {@code node}, which is down, was set back: also if nothing of it is gone the node will find that it has no say. */
-    void setBack(NodeId node) {
-        lost(node);
-        setBack.add(node);
-    }
-
-    /** {@code node}, which has a say, has read its log back. If that is all that it ever had, nothing that matters was lost. */
-    void hasReadBack(NodeId node, LogPosition last) {
-        NodeInvariants ghost = ghosts.get(node);
-        if (ghost != null && !setBack.remove(node) && last.compareTo(ghost.durableLast()) >= 0) {
-            ghosts.remove(node);
-        }
-    }
-
-    /** {@code node} has caught up with whatever it can have promised on a disk that is lost. */
-    void hasMadeGood(NodeId node) {
-        ghosts.remove(node);
-    }
-
-    /** Whether {@code node} had a say on a disk that is lost, and has not caught up since. */
-    boolean hasLostSayOf(NodeId node) {
-        NodeInvariants ghost = ghosts.get(node);
-        return ghost != null && ghost.hasSay();
+        return checker;
     }
 
     /**
-     * Whether the group can bear that {@code nodes} lose what they may have promised: by each configuration that any node goes
-     * by, enough others have lost nothing, or have been readmitted since. Once any node has a say, only those count that have a
-     * say: it is the less available for each that does not. And one of the first members must remember the group, left or not: their settings
-     * name only each other, so on new disks all of them would begin another one (docs/internals/mechanisms/storages.md, Limits).
+     * Records that the disk of {@code node}, which is down, has lost data. Commits may have relied on its former
+     * contents.
      */
-    boolean bearsLossOf(Set<NodeId> nodes) {
-        Set<NodeId> without = new HashSet<>(ghosts.keySet());
+    void onDataLoss(NodeId node) {
+        NodeInvariants before = checkers.get(node);
+        if (before != null) {
+            lost.add(node);
+            beforeLoss.putIfAbsent(node, before);
+        }
+    }
+
+    /**
+     * Records that the disk of {@code node}, which is down, was rolled back. The node will have to rejoin even if no
+     * entry was lost.
+     */
+    void onRollback(NodeId node) {
+        onDataLoss(node);
+        rolledBack.add(node);
+    }
+
+    /**
+     * Records that the admitted {@code node} has recovered its log. If that has all of its former entries, nothing
+     * relevant was lost.
+     */
+    void onRecovered(NodeId node, LogPosition last) {
+        NodeInvariants former = beforeLoss.get(node);
+        if (former != null && !rolledBack.remove(node) && last.compareTo(former.durableLast()) >= 0) {
+            beforeLoss.remove(node);
+        }
+    }
+
+    /** Records that {@code node} has caught up with everything that it may have acknowledged before its data loss. */
+    void onCaughtUp(NodeId node) {
+        beforeLoss.remove(node);
+    }
+
+    /** Returns whether {@code node} was admitted on a disk that is lost, and has not caught up since. */
+    boolean hasLostAdmission(NodeId node) {
+        NodeInvariants former = beforeLoss.get(node);
+        return former != null && former.isAdmitted();
+    }
+
+    /**
+     * Returns whether the group tolerates data loss on {@code nodes}: in every configuration that any node uses, a
+     * quorum has lost nothing or has been readmitted since. Once any node is admitted, only admitted nodes count,
+     * because the others add no availability. Also, one of the initial members must remember the group, even if it has
+     * left: their settings name only each other, so with empty disks they would bootstrap a second group
+     * (docs/internals/mechanisms/storages.md, Limits).
+     */
+    boolean toleratesLossOf(Set<NodeId> nodes) {
+        Set<NodeId> without = new HashSet<>(beforeLoss.keySet());
         without.addAll(nodes);
-        if (anyHasSay()) {
-            witnesses.values().stream().filter(witness -> !witness.hasSay()).forEach(each -> without.add(each.node()));
+        if (isAnyAdmitted()) {
+            checkers.values().stream()
+                    .filter(checker -> !checker.isAdmitted())
+                    .forEach(each -> without.add(each.node()));
         }
         boolean isRemembered = !without.containsAll(log.initial().members().keySet());
         return isRemembered
                 && Stream.concat(
                                 Stream.of(committedConfiguration()),
-                                witnesses.values().stream().map(NodeInvariants::configuration))
+                                checkers.values().stream().map(NodeInvariants::configuration))
                         .allMatch(any -> {
                             Set<NodeId> left = new HashSet<>(any.members().keySet());
                             left.removeAll(without);
@@ -120,59 +133,68 @@ final class RaftInvariants {
                         });
     }
 
-    /** Whether any node has a say already, and so the group may have had a leader. */
-    boolean anyHasSay() {
-        return witnesses.values().stream().anyMatch(NodeInvariants::hasSay);
+    /** Returns whether any node is admitted, in which case the group may have had a leader. */
+    boolean isAnyAdmitted() {
+        return checkers.values().stream().anyMatch(NodeInvariants::isAdmitted);
     }
 
-    /** Whether a node has lost something of what it may have promised, and has not been readmitted since. */
+    /** Returns whether a node has lost data that it may have acknowledged, and has not been readmitted since. */
     boolean hasLosses() {
-        return !ghosts.isEmpty();
+        return !beforeLoss.isEmpty();
     }
 
-    /** Whether all others have heard of a start of {@code node} after {@code start}, on the same data, and not started anew since. */
+    /**
+     * Returns whether all other nodes have seen a later incarnation of the storage of {@code node} than {@code start},
+     * and have not restarted since.
+     */
     boolean allRememberLaterThan(NodeId node, NodeIncarnation start) {
-        return witnesses.values().stream()
-                .allMatch(witness -> witness.node().equals(node) || witness.hasHeardLaterThan(start));
+        return checkers.values().stream()
+                .allMatch(checker -> checker.node().equals(node) || checker.hasSeenLaterThan(start));
     }
 
-    /** Whether {@code node}, which was started on an old copy of its disk, knows or has known that it had no say. */
-    boolean isRecognised(NodeId node) {
-        NodeInvariants witness = witnesses.get(node);
-        return witness != null && !lost.contains(node) && witness.wasNewcomer();
+    /** Returns whether {@code node}, which was started on an old copy of its disk, has detected that it must rejoin. */
+    boolean hasDetectedRollback(NodeId node) {
+        NodeInvariants checker = checkers.get(node);
+        return checker != null && !lost.contains(node) && checker.wasRejoining();
     }
 
-    /** Whether {@code node} has {@code position} on a disk that counts, or had it on one that did. */
-    private boolean vouchesFor(NodeId node, LogPosition position) {
-        NodeInvariants witness = witnesses.get(node);
-        NodeInvariants ghost = ghosts.get(node);
-        return (witness != null && !witness.isNewcomer() && witness.holdsDurably(position))
-                || (ghost != null && ghost.holdsDurably(position));
+    /**
+     * Returns whether {@code node} has {@code position} on a disk that counts towards a quorum, or had it on one before
+     * a loss.
+     */
+    private boolean countsTowardsQuorum(NodeId node, LogPosition position) {
+        NodeInvariants checker = checkers.get(node);
+        NodeInvariants former = beforeLoss.get(node);
+        return (checker != null && !checker.isRejoining() && checker.holdsDurably(position))
+                || (former != null && former.holdsDurably(position));
     }
 
-    /** Whether {@code node} has {@code position} on its disk, whether it counts or not, or had it on one that did. */
+    /**
+     * Returns whether {@code node} has {@code position} on its disk, whether or not that counts, or had it on one that
+     * did.
+     */
     boolean hasOnDisk(NodeId node, LogPosition position) {
-        NodeInvariants witness = witnesses.get(node);
-        return vouchesFor(node, position) || (witness != null && witness.holdsDurably(position));
+        NodeInvariants checker = checkers.get(node);
+        return countsTowardsQuorum(node, position) || (checker != null && checker.holdsDurably(position));
     }
 
-    /** Whether {@code node} was in a later term than this, and may have replaced what it had. */
-    boolean hasGoneOnFrom(long term, NodeId node) {
-        NodeInvariants witness = witnesses.get(node);
-        NodeInvariants ghost = ghosts.get(node);
-        return (witness != null && witness.term() > term) || (ghost != null && ghost.term() > term);
+    /** Returns whether {@code node} has been in a term later than {@code term}, and so may have replaced entries. */
+    boolean hasLeftTerm(long term, NodeId node) {
+        NodeInvariants checker = checkers.get(node);
+        NodeInvariants former = beforeLoss.get(node);
+        return (checker != null && checker.term() > term) || (former != null && former.term() > term);
     }
 
-    /** The last position on {@code node}'s disk. */
+    /** Returns the last position on the disk of {@code node}. */
     LogPosition durableLastOf(NodeId node) {
-        NodeInvariants witness = witnesses.get(node);
-        return witness == null ? LogPosition.ZERO : witness.durableLast();
+        NodeInvariants checker = checkers.get(node);
+        return checker == null ? LogPosition.ZERO : checker.durableLast();
     }
 
-    /** Who watches {@code node}, which has started. */
+    /** Returns the checker of {@code node}; null if it has never started. */
     @Nullable
-    NodeInvariants witnessOf(NodeId node) {
-        return witnesses.get(node);
+    NodeInvariants checkerOf(NodeId node) {
+        return checkers.get(node);
     }
 
     LeaderInvariants leaders() {
@@ -183,40 +205,40 @@ final class RaftInvariants {
         return changes;
     }
 
-    void hasCompacted() {
+    void countCompaction() {
         compactionCount++;
     }
 
-    void hasInstalled() {
+    void countInstallation() {
         installationCount++;
     }
 
-    /** How many terms have had a leader. */
+    /** Returns the number of terms that have had a leader. */
     int leaderCount() {
         return leaders.leaderCount();
     }
 
-    /** How many entries are known to be committed. */
+    /** Returns the number of entries known to be committed. */
     int committedCount() {
         return log.committedCount();
     }
 
-    /** How often a log was compacted behind a snapshot of its own node. */
+    /** Returns how often a node compacted its log after its own snapshot. */
     int compactionCount() {
         return compactionCount;
     }
 
-    /** How many configurations were committed. */
+    /** Returns the number of committed configurations. */
     int reconfigurationCount() {
         return log.reconfigurationCount();
     }
 
-    /** Who takes part by the newest configuration that is known to be committed. */
+    /** Returns the newest configuration that is known to be committed. */
     Configuration committedConfiguration() {
         return log.configuration();
     }
 
-    /** How often a node took a snapshot over from its leader. */
+    /** Returns how often a node installed a snapshot from its leader. */
     int installationCount() {
         return installationCount;
     }

@@ -16,16 +16,16 @@ import org.uitto.log.NodeId;
 import org.uitto.role.internal.RoleObserver;
 
 /**
- * One run of Raft's simulation: replicas on one, three or five nodes, clients, and faults for a while; then the faults end,
- * and the group must come back to one leader, equal replicas, and answers. All of it is drawn from the seed: the same seed
- * is the same run, on every machine.
+ * One run of the Raft simulation: replicas on one, three or five nodes, with clients and a period of faults. After the
+ * faults are healed, the group must converge to one leader and equal replicas, and serve its clients. The run is
+ * deterministic: the same seed gives the same run on every machine.
  */
 @InternalApi
 public final class RaftSimulation {
-    private static final Duration TROUBLE = Duration.ofSeconds(10);
-    private static final Duration RECOVERY = Duration.ofSeconds(90);
-    private static final Duration LONGEST = Duration.ofDays(1);
-    private static final int ANSWERS_AFTERWARDS = 3;
+    private static final Duration FAULT_PERIOD = Duration.ofSeconds(10);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration MAX_DURATION = Duration.ofDays(1);
+    private static final int REPLIES_AFTER_FAULTS = 3;
     private static final long CHECK_STEPS = 300_000;
     private static final SimulationConfig PLAIN = config("off");
     private static final SimulationConfig SERIALIZING = config("on");
@@ -33,7 +33,7 @@ public final class RaftSimulation {
     private final RandomPlan plan;
     private final World world;
     private final Swarm swarm;
-    private final InjectedBug sabotage;
+    private final InjectedBug bug;
     private final Coverage coverage = new Coverage();
     private final SimulatedSystem system;
     private final SimulatedCluster cluster;
@@ -43,23 +43,23 @@ public final class RaftSimulation {
     private final Story story;
     private final History<RegisterModel.Input, String> history;
     private final List<SimulatedClient> clients = new ArrayList<>();
-    private boolean clientsGoOn = true;
+    private boolean areClientsRunning = true;
 
     /**
-     * What a run was like.
+     * The statistics of a run.
      *
-     * @param traceHash of all that happened, in order: equal runs have equal hashes
-     * @param virtualNanos how long it lasted, on the world's clock
-     * @param leaderCount how many terms had a leader
-     * @param committedCount how many entries were committed
-     * @param compactionCount how often a log was compacted behind a snapshot
-     * @param installationCount how often a node took a snapshot over from its leader
-     * @param reconfigurationCount how many configurations were committed
-     * @param operationCount how many operations of clients came to an end, known or not
-     * @param undecided whether the history was too hard to judge
-     * @param faults how often each kind of fault struck
-     * @param messages how many messages met each fate
-     * @param coverage what the run reached
+     * @param traceHash a hash of all events, in order; equal runs have equal hashes
+     * @param virtualNanos the duration in virtual time
+     * @param leaderCount the number of terms that had a leader
+     * @param committedCount the number of committed entries
+     * @param compactionCount how often a log was compacted after a snapshot
+     * @param installationCount how often a node installed a snapshot from its leader
+     * @param reconfigurationCount the number of committed configurations
+     * @param operationCount the number of client operations, including those with an unknown outcome
+     * @param undecided whether the linearizability check reached its step limit
+     * @param faults the number of injected faults of each kind
+     * @param messages the number of messages with each delivery outcome
+     * @param coverage the coverage of the run
      */
     public record Report(
             long seed,
@@ -77,7 +77,7 @@ public final class RaftSimulation {
             Map<String, Integer> faults,
             Map<String, Long> messages,
             Coverage coverage) {
-        /** What the run of {@code cluster} was like. */
+        /** Collects the statistics of the run of {@code cluster}. */
         static Report of(
                 SimulatedCluster cluster,
                 Map<Fault, Integer> faults,
@@ -86,8 +86,8 @@ public final class RaftSimulation {
                 Coverage coverage) {
             World world = cluster.world();
             RaftInvariants invariants = cluster.invariants();
-            Map<String, Integer> struck = new TreeMap<>();
-            faults.forEach((fault, count) -> struck.put(fault.name(), count));
+            Map<String, Integer> injected = new TreeMap<>();
+            faults.forEach((fault, count) -> injected.put(fault.name(), count));
             Map<String, Long> messages = new TreeMap<>();
             for (MessageFate fate : MessageFate.values()) {
                 messages.put(fate.name(), world.network().count(fate));
@@ -105,13 +105,13 @@ public final class RaftSimulation {
                     invariants.reconfigurationCount(),
                     operationCount,
                     undecided,
-                    struck,
+                    injected,
                     messages,
                     coverage);
         }
     }
 
-    /** What came of a run: a report or a finding. */
+    /** The result of a run: a report or a finding. */
     private record Outcome(
             RunPlan plan,
             Optional<Finding> finding,
@@ -119,11 +119,11 @@ public final class RaftSimulation {
             @Nullable Report report) implements Shrinker.Run {}
 
     private RaftSimulation(
-            RandomPlan plan, InjectedBug sabotage, Function<World, Swarm> shape, FaultGenerator.Intensity temper) {
+            RandomPlan plan, InjectedBug bug, Function<World, Swarm> setup, FaultGenerator.Intensity intensity) {
         this.plan = plan;
         this.world = plan.world();
-        this.swarm = shape.apply(world);
-        this.sabotage = sabotage;
+        this.swarm = setup.apply(world);
+        this.bug = bug;
         this.system = world.boot(swarm.serializing() ? SERIALIZING : PLAIN);
         this.cluster = new SimulatedCluster(
                 world,
@@ -133,10 +133,10 @@ public final class RaftSimulation {
                 swarm.settings(),
                 swarm.snapshotAfterBytes(),
                 swarm.sessions(),
-                this::watching);
+                this::observerOf);
         this.story = new Story(cluster.nodes().stream().map(NodeId::value).toList());
         this.faults = new FaultInjector(cluster, this::start, story, true, coverage);
-        this.nemesis = new FaultGenerator(cluster, faults, plan, temper);
+        this.nemesis = new FaultGenerator(cluster, faults, plan, intensity);
         this.replicas = new ReplicaWatch(cluster, "Raft", new StateCorruptor());
         this.history = new History<>(world::nowNanos);
     }
@@ -150,84 +150,86 @@ public final class RaftSimulation {
         return run(seed, InjectedBug.NONE);
     }
 
-    static Report run(long seed, InjectedBug sabotage) {
-        return drawn(seed, sabotage).run(0);
+    static Report run(long seed, InjectedBug bug) {
+        return generated(seed, bug).run(0);
     }
 
-    private static RaftSimulation drawn(long seed, InjectedBug sabotage) {
-        return new RaftSimulation(RandomPlan.of(seed), sabotage, Swarm::drawn, FaultGenerator.Intensity.FIERCE);
+    private static RaftSimulation generated(long seed, InjectedBug bug) {
+        return new RaftSimulation(RandomPlan.of(seed), bug, Swarm::drawn, FaultGenerator.Intensity.FIERCE);
     }
 
     /**
-     * Runs a seed, and if it shows a violation, finds out how few faults and operations of clients it takes.
+     * Runs a seed, and on a violation shrinks the run to as few faults and client operations as possible.
      *
-     * @throws TestKitFailure with the short story of the first violation
+     * @throws TestKitFailure with the shrunk run of the first violation
      */
     public static Report check(long seed) {
         return check(seed, InjectedBug.NONE);
     }
 
-    static Report check(long seed, InjectedBug sabotage) {
-        Outcome drawn = drawn(seed, sabotage).outcome();
-        if (drawn.report() != null) {
-            return drawn.report();
+    static Report check(long seed, InjectedBug bug) {
+        Outcome generated = generated(seed, bug).outcome();
+        if (generated.report() != null) {
+            return generated.report();
         }
         throw failure(
-                drawn.plan(),
-                Shrinker.shortest(drawn, smaller -> again(smaller, sabotage).outcome()));
+                generated.plan(),
+                Shrinker.shortest(generated, smaller -> repeat(smaller, bug).outcome()));
     }
 
-    private static TestKitFailure failure(RunPlan drawn, Outcome shortest) {
-        String again = "RaftSimulation.replay(\"" + shortest.plan().token() + "\")";
+    private static TestKitFailure failure(RunPlan generated, Outcome shortest) {
+        String repeat = "RaftSimulation.replay(\"" + shortest.plan().token() + "\")";
         Finding finding = shortest.finding().orElseThrow();
-        return new TestKitFailure("Raft", finding, drawn, shortest.plan(), shortest.story(), again);
+        return new TestKitFailure("Raft", finding, generated, shortest.plan(), shortest.story(), repeat);
     }
 
     /**
-     * Runs a seed, or the short story of a failure, step by step the same as before and on the calling thread.
+     * Replays a seed or a shrunk run exactly, on the calling thread.
      *
-     * @param token a seed, or what {@link TestKitFailure#token} has named
-     * @throws TestKitFailure if there is a violation in it
-     * @return what happened, if there is none
+     * @param token a seed, or the result of {@link TestKitFailure#token}
+     * @return the sequence diagram of the run, if it has no violation
+     * @throws TestKitFailure if it has one
      */
     public static Story replay(String token) {
         return replay(token, InjectedBug.NONE);
     }
 
-    static Story replay(String token, InjectedBug sabotage) {
-        RunPlan drawn = drawn(RunPlan.seedOf(token), sabotage).outcome().plan();
-        Outcome outcome = again(drawn.select(token), sabotage).outcome();
+    static Story replay(String token, InjectedBug bug) {
+        RunPlan generated = generated(RunPlan.seedOf(token), bug).outcome().plan();
+        Outcome outcome = repeat(generated.select(token), bug).outcome();
         if (outcome.finding().isPresent()) {
-            throw failure(drawn, outcome);
+            throw failure(generated, outcome);
         }
         return outcome.story();
     }
 
-    /** The run of {@code plan}, which another run has drawn, or of a part of it. */
-    private static RaftSimulation again(RunPlan plan, InjectedBug sabotage) {
-        return new RaftSimulation(RandomPlan.again(plan), sabotage, Swarm::drawn, FaultGenerator.Intensity.FIERCE);
+    /** Creates a run that repeats {@code plan}, which is all or part of an earlier run's plan. */
+    private static RaftSimulation repeat(RunPlan plan, InjectedBug bug) {
+        return new RaftSimulation(RandomPlan.repeating(plan), bug, Swarm::drawn, FaultGenerator.Intensity.FIERCE);
     }
 
-    /** Runs a seed, and then once more what it has drawn. */
+    /** Runs a seed, and then repeats the plan that it generated. */
     static List<Report> runTwice(long seed) {
-        RaftSimulation drawn = drawn(seed, InjectedBug.NONE);
-        Report report = drawn.run(0);
-        return List.of(report, again(drawn.drawnPlan(), InjectedBug.NONE).run(0));
+        RaftSimulation generated = generated(seed, InjectedBug.NONE);
+        Report report = generated.run(0);
+        return List.of(
+                report, repeat(generated.generatedPlan(), InjectedBug.NONE).run(0));
     }
 
     /**
-     * Runs a seed of a shape of its own for {@code operations} operations of its clients, the last tenth without faults.
+     * Runs a seed with a custom cluster and workload for {@code operations} client operations, the last tenth of them
+     * without faults.
      *
-     * @return what the clients did and saw, in the order in which it ended
+     * @return the report, and the client history in order of completion
      */
-    static Recorded record(long seed, int operations, Function<World, Swarm> shape) {
+    static Recorded record(long seed, int operations, Function<World, Swarm> setup) {
         RaftSimulation simulation =
-                new RaftSimulation(RandomPlan.of(seed), InjectedBug.NONE, shape, FaultGenerator.Intensity.MILD);
+                new RaftSimulation(RandomPlan.of(seed), InjectedBug.NONE, setup, FaultGenerator.Intensity.MILD);
         Report report = simulation.run(operations);
         return new Recorded(report, simulation.history.operations());
     }
 
-    /** A run, and its history. */
+    /** The report and client history of a run. */
     record Recorded(Report report, List<Operation<RegisterModel.Input, String>> operations) {}
 
     private static SimulationConfig config(String testSerialization) {
@@ -235,38 +237,38 @@ public final class RaftSimulation {
                 ConfigFactory.parseString("uitto.simulation.journal.test-serialization = " + testSerialization));
     }
 
-    private RoleObserver watching(NodeId node) {
-        return faults.observeNextIncarnation(node, sabotage);
+    private RoleObserver observerOf(NodeId node) {
+        return faults.observeNextIncarnation(node, bug);
     }
 
     private void start(NodeId node) {
         cluster.start(node, new RegisterStore());
     }
 
-    private RunPlan drawnPlan() {
+    private RunPlan generatedPlan() {
         return plan.plan(cluster.nodes().size());
     }
 
     private Outcome outcome() {
         try {
             Report report = run(0);
-            return new Outcome(drawnPlan(), Optional.empty(), story, report);
+            return new Outcome(generatedPlan(), Optional.empty(), story, report);
         } catch (SimulationFailure e) {
             Finding finding = Finding.in(e);
             story.toAll(world.nowNanos(), ValueFormatter.text(String.valueOf(finding.getMessage())));
-            return new Outcome(drawnPlan(), Optional.of(finding), story, null);
+            return new Outcome(generatedPlan(), Optional.of(finding), story, null);
         }
     }
 
     private Report run(int operations) {
         try {
-            return live(operations);
+            return execute(operations);
         } catch (Finding e) {
             throw new SimulationFailure(world, e);
         }
     }
 
-    private Report live(int operations) {
+    private Report execute(int operations) {
         world.trace().keepLast(200);
         cluster.nodes().forEach(this::start);
         replicas.begin();
@@ -275,40 +277,40 @@ public final class RaftSimulation {
             startClient(++number, workload);
         }
         nemesis.start();
-        AdminOperations orders = new AdminOperations(cluster, plan, story, () -> clientsGoOn);
-        // Orderly changes of leader make the disorderly ones rarer, in which a broken rule shows.
-        if (sabotage == InjectedBug.NONE && swarm.handingOver()) {
-            orders.startLeadershipTransfers();
+        AdminOperations admin = new AdminOperations(cluster, plan, story, () -> areClientsRunning);
+        // Leadership transfers make failovers rarer, and it is failovers that expose an injected bug.
+        if (bug == InjectedBug.NONE && swarm.handingOver()) {
+            admin.startLeadershipTransfers();
         }
-        if (sabotage == InjectedBug.NONE && !swarm.others().isEmpty()) {
-            orders.startMembershipChanges(faults.losses());
+        if (bug == InjectedBug.NONE && !swarm.others().isEmpty()) {
+            admin.startMembershipChanges(faults.losses());
         }
         if (operations > 0) {
             awaitOperations(operations - operations / 10);
         } else {
-            world.runFor(plan.trouble(TROUBLE));
+            world.runFor(plan.faultPeriod(FAULT_PERIOD));
         }
 
         faults.healAll();
         if (operations > 0) {
             awaitOperations(operations);
         } else {
-            awaitAnswers();
+            awaitReplies();
         }
-        clientsGoOn = false;
-        replicas.awaitAgreement(RECOVERY);
+        areClientsRunning = false;
+        replicas.awaitAgreement(RECOVERY_TIMEOUT);
         return report(Finding.isUndecided(
                 "Raft", new LinearizabilityChecker<>(new RegisterModel(), CHECK_STEPS).check(history.operations())));
     }
 
     private void startClient(int number, IntFunction<Workload> workload) {
         String name = "c" + number;
-        if (!plan.isOver(number, 0)) {
+        if (!plan.isFinished(number, 0)) {
             story.addClient(name);
         }
         cluster.startClient(new NodeId(name), proxy -> {
             SimulatedClient client = new SimulatedClient(
-                            world, system.system(), name, proxy, history, workload, () -> clientsGoOn)
+                            world, system.system(), name, proxy, history, workload, () -> areClientsRunning)
                     .following(plan, number, story);
             boolean onlyReads = workload.apply(0).weights().equals(Workload.ONLY_READS);
             clients.add(onlyReads ? client.readingByLease() : client);
@@ -317,28 +319,29 @@ public final class RaftSimulation {
     }
 
     private void awaitOperations(int count) {
-        if (!world.runUntil(() -> history.endedCount() >= count, LONGEST)) {
+        if (!world.runUntil(() -> history.endedCount() >= count, MAX_DURATION)) {
             throw new Finding(
                     Finding.Kind.NO_ANSWER,
-                    "Only " + history.endedCount() + " of " + count + " operations in " + LONGEST);
+                    "Only " + history.endedCount() + " of " + count + " operations completed in "
+                            + org.uitto.text.internal.Durations.format(MAX_DURATION));
         }
     }
 
-    /** Once nothing is broken any more every client must get its answers (liveness). */
-    private void awaitAnswers() {
-        long mendedAtNanos = world.nowNanos();
-        Map<SimulatedClient, Integer> wanted = new HashMap<>();
-        clients.forEach(client -> wanted.put(client, client.okCount() + ANSWERS_AFTERWARDS));
-        boolean answered = world.runUntil(
+    /** Checks liveness: once all faults are healed, every client must get replies. */
+    private void awaitReplies() {
+        long healedAtNanos = world.nowNanos();
+        Map<SimulatedClient, Integer> targets = new HashMap<>();
+        clients.forEach(client -> targets.put(client, client.okCount() + REPLIES_AFTER_FAULTS));
+        boolean replied = world.runUntil(
                 () -> clients.stream()
                         .allMatch(client ->
-                                client.okCount() >= wanted.getOrDefault(client, 0) || client.isThrough(mendedAtNanos)),
-                RECOVERY);
-        if (!answered) {
+                                client.okCount() >= targets.getOrDefault(client, 0) || client.isThrough(healedAtNanos)),
+                RECOVERY_TIMEOUT);
+        if (!replied) {
             throw new Finding(
                     Finding.Kind.NO_ANSWER,
-                    "No answers within " + RECOVERY + " after the last fault: "
-                            + replicas.refresh().values());
+                    "No replies within " + org.uitto.text.internal.Durations.format(RECOVERY_TIMEOUT)
+                            + " after the last fault: " + replicas.refresh().values());
         }
     }
 

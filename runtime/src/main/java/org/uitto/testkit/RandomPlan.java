@@ -12,19 +12,19 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The plan of a run that draws as it goes: written down as it is drawn; or, when the run is repeated, what of it is to happen
- * again. A repeated run draws the same once more and leaves out what its plan lacks.
+ * The plan of a run that generates its faults and commands as it goes. A first run records them. A repeated run
+ * generates the same ones again, and skips those that its plan lacks.
  */
 final class RandomPlan {
-    /** The wait for what is left out. */
+    /** The delay of a skipped command. */
     static final long NEVER = -1;
 
-    private static final Duration TIME_TO_SHOW = Duration.ofSeconds(3);
+    private static final Duration SETTLE_TIME = Duration.ofSeconds(3);
 
     private final long seed;
     private final Optional<RunPlan> repeated;
     private final Set<PlannedFault> keptFaults = new HashSet<>();
-    /** When each client took each of the turns that it takes again. */
+    /** For each client, the time of each turn that is repeated. */
     private final Map<Integer, NavigableMap<Integer, Long>> keptTurns = new HashMap<>();
 
     private final List<PlannedFault> faults = new ArrayList<>();
@@ -39,13 +39,13 @@ final class RandomPlan {
         });
     }
 
-    /** All that {@code seed} will draw. */
+    /** Returns a plan that records everything that {@code seed} generates. */
     static RandomPlan of(long seed) {
         return new RandomPlan(seed, Optional.empty());
     }
 
-    /** What {@code plan} has of it. */
-    static RandomPlan again(RunPlan plan) {
+    /** Returns a plan that repeats only what {@code plan} contains. */
+    static RandomPlan repeating(RunPlan plan) {
         return new RandomPlan(plan.seed(), Optional.of(plan));
     }
 
@@ -61,29 +61,35 @@ final class RandomPlan {
         return repeated.map(RunPlan::isRough).orElse(true);
     }
 
-    /** How long faults strike: {@code most}, or until what is repeated of it is over and had time to show. */
-    Duration trouble(Duration most) {
-        return repeated.map(plan -> Duration.ofNanos(plan.lastNanos()).plus(TIME_TO_SHOW))
-                .filter(least -> least.compareTo(most) < 0)
-                .orElse(most);
+    /**
+     * Returns the length of the fault period: {@code max}, or less if the repeated plan and the time for its effects
+     * end earlier.
+     */
+    Duration faultPeriod(Duration max) {
+        return repeated.map(plan -> Duration.ofNanos(plan.lastNanos()).plus(SETTLE_TIME))
+                .filter(needed -> needed.compareTo(max) < 0)
+                .orElse(max);
     }
 
-    /** Whether {@code fault}, which was just drawn and has no number yet, is to strike. */
-    boolean has(PlannedFault fault) {
+    /** Records a newly generated, unnumbered fault, and returns whether to inject it. */
+    boolean admit(PlannedFault fault) {
         if (repeated.isEmpty()) {
             faults.add(fault.numbered(faults.size() + 1));
         }
         return repeated.isEmpty() || keptFaults.contains(fault);
     }
 
-    /** The faults of a moment that are to strike again; empty if they are drawn. */
-    Optional<List<PlannedFault>> ofMoments() {
+    /** Returns the crashes at crash points that are to be repeated; empty in a first run. */
+    Optional<List<PlannedFault>> crashPointFaults() {
         return repeated.map(plan -> plan.faults().stream()
                 .filter(fault -> Fault.CRASH_POINTS.contains(fault.kind()))
                 .toList());
     }
 
-    /** How long a client whose turn it is waits until it asks: it does at once, or when it did before, or {@link #NEVER}. */
+    /**
+     * Returns a client's delay before its next command: 0 in a first run; otherwise the delay until its recorded time,
+     * or {@link #NEVER}.
+     */
     long waitNanos(int client, int turn, long nowNanos) {
         if (repeated.isEmpty()) {
             commands.add(new PlannedCommand(commands.size() + 1, client, turn, nowNanos, false));
@@ -93,12 +99,12 @@ final class RandomPlan {
         return before == null ? NEVER : Math.max(0, before - nowNanos);
     }
 
-    /** Whether {@code client} asks for nothing more after {@code turn}; 0 is before its first. */
-    boolean isOver(int client, int turn) {
+    /** Returns whether {@code client} sends nothing after {@code turn}; 0 means before its first turn. */
+    boolean isFinished(int client, int turn) {
         return repeated.isPresent() && turnsOf(client).higherKey(turn) == null;
     }
 
-    /** What was drawn, or is repeated. */
+    /** Returns the recorded or repeated plan. */
     RunPlan plan(int nodeCount) {
         return repeated.orElseGet(() -> new RunPlan(seed, 0, true, nodeCount, commands, faults));
     }

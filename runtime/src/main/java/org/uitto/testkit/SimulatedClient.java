@@ -93,12 +93,12 @@ final class SimulatedClient {
 
     /** Whether it asks for nothing more, and has its last answer if it asked after {@code mendedAtNanos}. */
     boolean isThrough(long mendedAtNanos) {
-        return plan.isOver(number, turnCount) && !waits && (hasAnswer || askedAtNanos < mendedAtNanos);
+        return plan.isFinished(number, turnCount) && !waits && (hasAnswer || askedAtNanos < mendedAtNanos);
     }
 
     /** Asks something; once that has come back, and a moment has passed, the next, for as long as it is to go on. */
     void next() {
-        if (!goesOn.getAsBoolean() || plan.isOver(number, turnCount)) {
+        if (!goesOn.getAsBoolean() || plan.isFinished(number, turnCount)) {
             return;
         }
         Runnable question = drawn();

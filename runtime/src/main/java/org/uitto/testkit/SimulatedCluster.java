@@ -304,7 +304,7 @@ final class SimulatedCluster {
             ActorRef<RaftNotice> notices) {
         SimulatedNode node = world.node(id);
         return Behaviors.setup(context -> {
-            LogSilencer.hush(context);
+            LogSilencer.mute(context);
             ActorRef<NodeHub.Message> hub = context.spawn(LogSilencer.behavior(hubOf(id, node)), "hub");
             hubs.put(id, hub);
             hub.tell(new NodeHub.Hosted(GROUP, context.getSelf()));
@@ -440,7 +440,7 @@ final class SimulatedCluster {
         NodeId to = misdirected.getOrDefault(addressee, addressee);
         NodeInvariants witness = witnesses.get(from);
         if (witness != null && world.node(from).isUp()) {
-            witness.says(envelope.message());
+            witness.checkOutgoing(envelope.message());
         }
         world.network().send(from, to, envelope, arrived -> {
             ActorRef<RaftInput> raft = raftActors.get(to);

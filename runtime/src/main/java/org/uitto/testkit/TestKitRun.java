@@ -236,7 +236,7 @@ final class TestKitRun<Command, Event, State> {
     /** Sends the client's next command when it is time, and then the one after it. */
     private void sendNext(int number, String name) {
         List<PlannedCommand> left = toSend.getOrDefault(number, List.of());
-        if (left.isEmpty() || (left.get(0).isAfterwards() && !isAfterwards)) {
+        if (left.isEmpty() || (left.get(0).isAfterFaults() && !isAfterwards)) {
             busyClients--;
             return;
         }
@@ -245,7 +245,7 @@ final class TestKitRun<Command, Event, State> {
             CommandGenerator<Command> generator = settings.generator().orElseThrow();
             SeededRandom random = SeededRandom.named(plan.seed(), "command " + next.number());
             clientele.ask(name, replyTo -> generator.draw(random, replyTo), outcome -> {
-                if (next.isAfterwards()) {
+                if (next.isAfterFaults()) {
                     gotReplyAfterwards.merge(number, outcome != Operation.Outcome.UNKNOWN, Boolean::logicalOr);
                 }
                 sendNext(number, name);

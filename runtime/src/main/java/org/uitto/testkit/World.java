@@ -238,7 +238,7 @@ public final class World {
     /** Takes the actors of {@code dead} away, at the end of the step under way if there is one. */
     void bury(Incarnation dead) {
         requireOwnThread();
-        population.bury(dead);
+        population.scheduleCleanup(dead);
         if (depth == 0) {
             buryTheDead();
         }
@@ -317,7 +317,7 @@ public final class World {
 
     /** A dead node's mailboxes run on only to take their actors away, so those that were held have to run, too. */
     private void buryTheDead() {
-        for (Incarnation dead = population.nextUnburied(); dead != null; dead = population.nextUnburied()) {
+        for (Incarnation dead = population.nextToCleanUp(); dead != null; dead = population.nextToCleanUp()) {
             for (Runnable held : dead.release()) {
                 if (held instanceof Mailbox) {
                     runnable.add(held, dead);

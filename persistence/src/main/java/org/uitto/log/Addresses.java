@@ -6,24 +6,24 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Contacts that name one place, however they are written. No name is looked up. */
+/** Normalizes {@code host:port} addresses for comparison, without DNS lookups. */
 final class Addresses {
-    private static final Pattern FORM = Pattern.compile("(.*):([0-9]{1,9})");
+    private static final Pattern HOST_AND_PORT = Pattern.compile("(.*):([0-9]{1,9})");
     private static final Pattern IPV4 = Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}");
 
     private Addresses() {}
 
-    /** {@code host:port} in one spelling: equal for contacts that name the same place. */
-    static String spelt(String contact) {
-        Matcher parts = FORM.matcher(contact);
+    /** Returns the normal form of {@code address}, which is equal for all spellings of the same address. */
+    static String normalize(String address) {
+        Matcher parts = HOST_AND_PORT.matcher(address);
         return parts.matches()
-                ? speltHost(parts.group(1).toLowerCase(Locale.ROOT)) + ":" + Integer.parseInt(parts.group(2))
-                : contact;
+                ? normalizeHost(parts.group(1).toLowerCase(Locale.ROOT)) + ":" + Integer.parseInt(parts.group(2))
+                : address;
     }
 
-    private static String speltHost(String host) {
+    private static String normalizeHost(String host) {
         if (host.startsWith("[")) {
-            return speltIpv6(host);
+            return normalizeIpv6(host);
         } else if (IPV4.matcher(host).matches()) {
             return host.replaceAll("\\b0+(?=[0-9])", "");
         }
@@ -31,10 +31,10 @@ final class Addresses {
         return name.equals("localhost") ? "127.0.0.1" : name;
     }
 
-    private static String speltIpv6(String host) {
+    private static String normalizeIpv6(String host) {
         try {
             InetAddress address =
-                    InetAddress.getByName(host); // Which takes what is in brackets for a number, never for a name.
+                    InetAddress.getByName(host); // A host in brackets is parsed as a literal and never looked up.
             return address.isLoopbackAddress() ? "127.0.0.1" : address.getHostAddress();
         } catch (UnknownHostException e) {
             return host;

@@ -22,19 +22,20 @@ import java.util.stream.Collectors;
 import org.uitto.log.internal.ProtocolVersion;
 
 /**
- * Who takes part in a group (paper §6), where, on which storage, and in which version of Uitto. An entry of the log: each node goes by the
- * newest in its own, committed or not.
+ * The membership of a group (paper §6): its members with their addresses and storage ids, and its protocol version. It
+ * is a log entry, and each node uses the newest one in its log, committed or not.
  *
- * <p>A change of the voters goes through up to three configurations: one that says who the voters are to be, while those who
- * are new learn the log ({@link #target()}); the joint one, in which both majorities decide ({@link #outgoing()}); and the one
- * without those who leave. Members that are no voters are learners: they get the log and decide nothing.
+ * <p>A change of voters goes through up to three configurations. The first names the future voters while the new ones
+ * catch up ({@link #target()}). The second is the joint configuration, which needs both majorities
+ * ({@link #outgoing()}). The third omits the removed members. Members that are not voters are learners: they receive
+ * the log but do not vote.
  *
- * @param voters the nodes whose majority decides, in the order of their ids; none only on a node that has yet to hear from
- *     its group
- * @param outgoing the voters of before, whose majority must agree as well while the configuration is joint; empty otherwise
- * @param target the voters to be, once all of them have caught up; empty while no change is under way
- * @param members everybody who gets the log, all of the above among them
- * @param version the {@link ProtocolVersion} that the group has agreed on: whoever does not speak it can't take part; never goes back
+ * @param voters the voting members, ordered by id; empty only on a node that has not heard from its group yet
+ * @param outgoing in a joint configuration, the previous voters, whose majority must agree too; otherwise empty
+ * @param target the future voters, once all of them have caught up; empty unless a change is in progress
+ * @param members all nodes that receive the log, including all of the above
+ * @param version the protocol version that the group has agreed on; nodes that do not support it cannot participate.
+ *     Never decreases
  */
 public record Configuration(
         SortedSet<NodeId> voters,
@@ -42,16 +43,16 @@ public record Configuration(
         SortedSet<NodeId> target,
         SortedMap<NodeId, Member> members,
         int version) {
-    /** What a node goes by that has yet to hear from its group. */
+    /** The configuration of a node that has not heard from its group yet. */
     public static final Configuration UNKNOWN =
             new Configuration(new TreeSet<>(), new TreeSet<>(), new TreeSet<>(), new TreeMap<>());
 
     private static final int LAYOUT = 2;
 
-    /** Version 0.1 does not read it, and says so: whoever is to be kept out by an agreement is. */
+    /** Release 0.1 rejects this layout, which keeps it out of a group that has upgraded. */
     private static final int LAYOUT_WITH_VERSION = 3;
 
-    private static final int LATEST_VERSION = 255;
+    private static final int MAX_VERSION = 255;
     private static final long UNKNOWN_STORAGE = 0;
     private static final int VOTER = 1;
     private static final int OUTGOING = 2;
@@ -59,8 +60,8 @@ public record Configuration(
     private static final int ALL_ROLES = VOTER | OUTGOING | TARGET;
 
     public Configuration {
-        if (version < ProtocolVersion.FIRST || version > LATEST_VERSION) {
-            throw new IllegalArgumentException("No group can agree on version " + version);
+        if (version < ProtocolVersion.FIRST || version > MAX_VERSION) {
+            throw new IllegalArgumentException("Invalid protocol version " + version);
         }
         if (voters.isEmpty() && !members.isEmpty()) {
             throw new IllegalArgumentException("A group needs at least one voter");
@@ -72,7 +73,7 @@ public record Configuration(
         }
         if (!outgoing.isEmpty() && !target.isEmpty()) {
             throw new IllegalArgumentException(
-                    "The change to " + target + " can't begin before that from " + outgoing + " has ended");
+                    "The change to " + target + " cannot start before the change from " + outgoing + " is complete");
         }
         voters = Collections.unmodifiableSortedSet(new TreeSet<>(voters));
         outgoing = Collections.unmodifiableSortedSet(new TreeSet<>(outgoing));
@@ -80,7 +81,7 @@ public record Configuration(
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
     }
 
-    /** Of a group that has agreed on nothing. */
+    /** Creates a configuration with the first protocol version. */
     public Configuration(
             SortedSet<NodeId> voters,
             SortedSet<NodeId> outgoing,
@@ -90,7 +91,7 @@ public record Configuration(
     }
 
     /**
-     * A configuration of these voters, wherever they are and have their data.
+     * Returns a configuration of these voters, with unknown addresses and storage ids.
      *
      * @throws IllegalArgumentException if there are none
      */
@@ -99,7 +100,7 @@ public record Configuration(
     }
 
     /**
-     * A configuration in which all {@code members} are voters.
+     * Returns a configuration in which all {@code members} are voters.
      *
      * @throws IllegalArgumentException if there are none
      */
@@ -111,42 +112,44 @@ public record Configuration(
                 new TreeSet<>(members.keySet()), new TreeSet<>(), new TreeSet<>(), new TreeMap<>(members));
     }
 
-    /** The same, with {@code node}, which is a member, on {@code storage} and nowhere else. */
+    /** Returns a copy in which the member {@code node} has the storage id {@code storage}. */
     public Configuration with(NodeId node, StorageId storage) {
         SortedMap<NodeId, Member> changed = new TreeMap<>(members);
-        changed.put(node, member(node).on(storage));
+        changed.put(node, member(node).withStorage(storage));
         return new Configuration(voters, outgoing, target, changed, version);
     }
 
-    /**
-     * The same, with {@code more} as further members that decide nothing. Those who are members already are reached where it
-     * says from now on.
-     */
+    /** Returns a copy with {@code more} added as learners. For existing members, only the address is updated. */
     public Configuration withLearners(Map<NodeId, Member> more) {
         SortedMap<NodeId, Member> changed = new TreeMap<>(members);
         more.forEach((node, member) -> changed.merge(
-                node, member, (known, news) -> new Member(news.contact().or(known::contact), known.storage())));
+                node, member, (known, update) -> new Member(update.contact().or(known::contact), known.storage())));
         return new Configuration(voters, outgoing, target, changed, version);
     }
 
-    /** The same without {@code nodes}, which are no voters. */
+    /** Returns a copy without {@code nodes}, which must not be voters. */
     public Configuration withoutLearners(Set<NodeId> nodes) {
         SortedMap<NodeId, Member> rest = new TreeMap<>(members);
         rest.keySet().removeAll(nodes);
         return new Configuration(voters, outgoing, target, rest, version);
     }
 
-    /** The same, on the way to {@code newVoters}, who are members: they learn what they lack first. */
+    /** Returns a copy whose target is {@code newVoters}, which must be members. They catch up before they vote. */
     public Configuration towards(Set<NodeId> newVoters) {
         return new Configuration(voters, outgoing, new TreeSet<>(newVoters), members, version);
     }
 
-    /** The joint configuration of these voters and {@code newVoters}, who are members (paper §6). */
+    /**
+     * Returns the joint configuration of the current voters and {@code newVoters}, which must be members (paper §6).
+     */
     public Configuration jointWith(Set<NodeId> newVoters) {
         return new Configuration(new TreeSet<>(newVoters), voters, new TreeSet<>(), members, version);
     }
 
-    /** What follows a joint configuration: the new voters decide alone, and those who were voters only before are gone. */
+    /**
+     * Returns the configuration that follows this joint one: only the new voters vote, and the other outgoing voters
+     * are removed.
+     */
     public Configuration afterJoint() {
         SortedSet<NodeId> leaving = new TreeSet<>(outgoing);
         leaving.removeAll(voters);
@@ -155,42 +158,42 @@ public record Configuration(
         return new Configuration(voters, new TreeSet<>(), target, rest, version);
     }
 
-    /** The same group, which has agreed on {@code newVersion}. */
+    /** Returns a copy with the protocol version {@code newVersion}. */
     public Configuration speaking(int newVersion) {
         return new Configuration(voters, outgoing, target, members, newVersion);
     }
 
-    /** Whether two majorities decide: between the old voters and the new. */
+    /** Returns whether this is a joint configuration, which needs a majority of both the old and the new voters. */
     public boolean isJoint() {
         return !outgoing.isEmpty();
     }
 
-    /** Whether {@code node}'s vote is asked for: as one of the voters, or of the outgoing. */
+    /** Returns whether {@code node} is one of the voters or outgoing voters. */
     public boolean isVoter(NodeId node) {
         return voters.contains(node) || outgoing.contains(node);
     }
 
-    /** Whether {@code node} gets the log. */
+    /** Returns whether {@code node} is a voter or a learner. */
     public boolean isMember(NodeId node) {
         return members.containsKey(node);
     }
 
-    /** The members that decide nothing. */
+    /** Returns the non-voting members. */
     public SortedSet<NodeId> learners() {
         return members.keySet().stream().filter(node -> !isVoter(node)).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** The storage of {@code node} that counts; empty if none is known, and then any may. */
+    /** Returns the storage id that {@code node} must have; empty if it is unknown, in which case any is accepted. */
     public Optional<StorageId> storageOf(NodeId node) {
         return member(node).storage();
     }
 
-    /** Where {@code node} is reached, if this says so. */
+    /** Returns the address of {@code node}, if it is known. */
     public Optional<String> contactOf(NodeId node) {
         return member(node).contact();
     }
 
-    /** Whether this says that {@code node} is reached at {@code contact}, in whatever spelling. */
+    /** Returns whether {@code contact} is the address of {@code node}, in any spelling. */
     public boolean isReachedAt(NodeId node, String contact) {
         return member(node).isAt(contact);
     }
@@ -199,20 +202,20 @@ public record Configuration(
         return members.getOrDefault(node, Member.UNKNOWN);
     }
 
-    /** Whether {@code nodes} hold a majority of the voters, and of the outgoing if there are any; nobody else counts. */
+    /** Returns whether {@code nodes} include a majority of the voters, and of the outgoing voters if there are any. */
     public boolean isQuorum(Set<NodeId> nodes) {
         return isMajority(voters, nodes) && (outgoing.isEmpty() || isMajority(outgoing, nodes));
     }
 
-    /** Whether {@code nodes} hold more than half of {@code all}. */
+    /** Returns whether {@code nodes} include more than half of {@code all}. */
     public static boolean isMajority(Set<NodeId> all, Set<NodeId> nodes) {
         long held = all.stream().filter(nodes::contains).count();
         return held > all.size() / 2;
     }
 
     /**
-     * The largest value that a majority of the voters, and of the outgoing if there are any, has reached, going by {@code
-     * reached}; 0 without voters.
+     * Returns the largest value of {@code reached} that a majority of the voters, and of the outgoing voters if there
+     * are any, has reached; 0 without voters.
      */
     public long reachedByQuorum(ToLongFunction<NodeId> reached) {
         long byVoters = reachedByMajority(voters, reached);
@@ -221,33 +224,34 @@ public record Configuration(
 
     private static long reachedByMajority(Set<NodeId> all, ToLongFunction<NodeId> reached) {
         long[] values = new long[all.size()];
-        int place = 0;
+        int position = 0;
         for (NodeId node : all) {
-            values[place++] = reached.applyAsLong(node);
+            values[position++] = reached.applyAsLong(node);
         }
         Arrays.sort(values);
         return values.length == 0 ? 0 : values[(values.length - 1) / 2];
     }
 
-    /** The members other than {@code self}, in order. */
+    /** Returns the members other than {@code self}, ordered by id. */
     public SortedSet<NodeId> peersOf(NodeId self) {
         SortedSet<NodeId> peers = new TreeSet<>(members.keySet());
         peers.remove(self);
         return peers;
     }
 
-    /** The voters, in words for an operator. */
+    /** Describes the voters and learners for an operator. */
     @Override
     public String toString() {
-        String decide = isJoint() ? outgoing + " and " + voters : voters.toString();
-        String learn = learners().isEmpty() ? "" : ", learners " + learners();
-        return decide + learn + (target.isEmpty() ? "" : ", on the way to " + target);
+        String voterText = isJoint() ? outgoing + " and " + voters : voters.toString();
+        String learnerText = learners().isEmpty() ? "" : ", learners " + learners();
+        return voterText + learnerText + (target.isEmpty() ? "" : ", on the way to " + target);
     }
 
     /**
-     * The body of the log entry: layout (1 byte: 2, or 3 if a version follows), the version unless it is the first (1 byte), how many members
-     * (2), of each its id (how many bytes in 1, then ASCII), in which of the three sets it is (1 byte: 1 voters, 2 outgoing, 4 target, added
-     * up), its contact (how many bytes in 2, 0 if unknown, then ASCII) and its storage (8, 0 if unknown).
+     * Returns the body of the log entry: the layout (1 byte: 2, or 3 if a version follows), the protocol version unless
+     * it is the first (1), and the number of members (2). Each member has its id (length in 1 byte, then ASCII), its
+     * roles (1 byte: the sum of 1 for voter, 2 for outgoing, 4 for target), its address (length in 2 bytes, 0 if
+     * unknown, then ASCII) and its storage id (8, 0 if unknown).
      */
     public byte[] toBytes() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -274,15 +278,15 @@ public record Configuration(
                 output.writeLong(member.storage().map(StorageId::value).orElse(UNKNOWN_STORAGE));
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("An array can't fail", e);
+            throw new UncheckedIOException("Writing to a byte array failed", e);
         }
         return bytes.toByteArray();
     }
 
     /**
-     * What {@link #toBytes()} made.
+     * Parses the result of {@link #toBytes()}.
      *
-     * @throws IllegalArgumentException if the bytes are no configuration that this version knows
+     * @throws IllegalArgumentException if the bytes are not a configuration that this version can read
      */
     public static Configuration ofBytes(byte[] bytes) {
         try (DataInputStream input = new DataInputStream(new ByteArrayInputStream(bytes))) {
@@ -292,9 +296,9 @@ public record Configuration(
                         + " of a configuration. It was written by another version of Uitto: update this node.");
             }
             int version = layout == LAYOUT ? ProtocolVersion.FIRST : input.readUnsignedByte();
-            Configuration read = ofMembers(input).speaking(version);
+            Configuration read = readMembers(input).speaking(version);
             if (input.read() >= 0) {
-                throw new IllegalArgumentException("More bytes than a configuration of " + read + " has");
+                throw new IllegalArgumentException("Trailing bytes after the configuration " + read);
             }
             return read;
         } catch (IOException e) {
@@ -302,7 +306,7 @@ public record Configuration(
         }
     }
 
-    private static Configuration ofMembers(DataInputStream input) throws IOException {
+    private static Configuration readMembers(DataInputStream input) throws IOException {
         SortedSet<NodeId> voters = new TreeSet<>();
         SortedSet<NodeId> outgoing = new TreeSet<>();
         SortedSet<NodeId> target = new TreeSet<>();

@@ -6,12 +6,13 @@ package org.uitto.log;
  * @param value 1 to 100 letters, digits, dots, dashes or underscores, starting with a letter or digit
  */
 public record GroupId(String value) implements Comparable<GroupId> {
-    private static final int MOST_CHARS = 100;
+    private static final int MAX_CHARS = 100;
 
     public GroupId {
-        if (!Names.isName(value, MOST_CHARS)) {
-            throw new IllegalArgumentException("A group id is 1 to 100 letters, digits, '.', '-' or '_' and starts with"
-                    + " a letter or digit; \"" + value + "\" is not.");
+        if (!Names.isValid(value, MAX_CHARS)) {
+            throw new IllegalArgumentException("Invalid group id \"" + value
+                    + "\": it must have 1 to 100 letters, digits, '.', '-' or '_' and start with"
+                    + " a letter or digit.");
         }
     }
 

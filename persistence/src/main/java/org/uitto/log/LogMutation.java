@@ -8,15 +8,15 @@ import org.uitto.log.internal.StoredSnapshot;
 import org.uitto.log.internal.TermAndVote;
 
 /**
- * A change of what a node keeps on disk for one group, written ahead as an event: a Pekko journal can append, replay and
- * delete a prefix, so cutting a suffix is an event too.
+ * A change to a replica's persistent state, stored as a journal event. A Pekko journal can only append, replay and
+ * delete a prefix, so truncating a suffix of the log is an event too.
  */
 @InternalApi
 public sealed interface LogMutation {
-    /** Calls the method of {@code handler} that is for this mutation. */
+    /** Calls the method of {@code handler} for this mutation. */
     void accept(Handler handler);
 
-    /** One method per kind of mutation: whoever forgets one does not compile. */
+    /** A visitor with one method per mutation, so that an unhandled mutation is a compile error. */
     interface Handler {
         void onStarted(Started started);
 
@@ -34,10 +34,11 @@ public sealed interface LogMutation {
     }
 
     /**
-     * The node started. Each start counts up, so that peers can tell messages of this start from those of earlier ones.
+     * The node has started. Each start increments the incarnation, so that peers can recognize messages from earlier
+     * ones.
      *
      * @param incarnation 1 for the first start on this data
-     * @param nonce drawn for this start
+     * @param nonce a random number for this start
      */
     record Started(long incarnation, int nonce) implements LogMutation {
         public Started {
@@ -52,7 +53,7 @@ public sealed interface LogMutation {
         }
     }
 
-    /** What the node remembers of its own storage and of its peers' has changed. */
+    /** The node's record of its own and its peers' storage ids has changed. */
     record StorageSaved(StorageRecord value) implements LogMutation {
         @Override
         public void accept(Handler handler) {
@@ -69,9 +70,9 @@ public sealed interface LogMutation {
     }
 
     /**
-     * The log was cut after {@code prev} and {@code batches} were put there.
+     * The log was truncated after {@code prev}, and {@code batches} were appended.
      *
-     * @param prev the position that the log keeps as its last before appending; {@link LogPosition#ZERO} for all
+     * @param prev the last position that is kept; {@link LogPosition#ZERO} to replace the whole log
      * @param batches contiguous from {@code prev.index() + 1}; at least one
      */
     record EntriesAppended(LogPosition prev, List<EntryBatch> batches) implements LogMutation {
@@ -89,7 +90,7 @@ public sealed interface LogMutation {
             }
         }
 
-        /** The position of the log's last entry once this is done. */
+        /** Returns the position of the log's last entry after this mutation. */
         public LogPosition last() {
             return batches.get(batches.size() - 1).last();
         }
@@ -101,11 +102,10 @@ public sealed interface LogMutation {
     }
 
     /**
-     * The log was cut before {@code base}, whose entry and all before it are in the state that {@code snapshot} holds
-     * (paper §7).
+     * The log was compacted up to and including {@code base}, which {@code snapshot} covers (paper §7).
      *
-     * @param snapshot stored whole before this was written; the log has its last entry
-     * @param base at most the snapshot's position: what is behind it is kept for followers that lag a little
+     * @param snapshot completely stored before this mutation; the log contains its last entry
+     * @param base at most the snapshot's position; later entries are kept for lagging followers
      */
     record PrefixCompacted(StoredSnapshot snapshot, LogPosition base) implements LogMutation {
         public PrefixCompacted {
@@ -122,10 +122,10 @@ public sealed interface LogMutation {
     }
 
     /**
-     * The log was replaced as a whole by a snapshot that came from the leader, whose last entry it did not have (paper
-     * Figure 13, rule 7).
+     * The whole log was replaced by a snapshot from the leader, whose last entry it did not contain (paper Figure 13,
+     * rule 7).
      *
-     * @param snapshot stored whole before this was written
+     * @param snapshot completely stored before this mutation
      */
     record SnapshotInstalled(StoredSnapshot snapshot) implements LogMutation {
         @Override
@@ -134,7 +134,7 @@ public sealed interface LogMutation {
         }
     }
 
-    /** The log was given up as a whole, for the snapshot that it builds on is damaged. It begins anew, with nothing. */
+    /** The whole log was discarded because the snapshot that it builds on is corrupt. It restarts empty. */
     record LogDiscarded() implements LogMutation {
         @Override
         public void accept(Handler handler) {

@@ -1,8 +1,8 @@
 package org.uitto.log;
 
 /**
- * Where an entry stands in the log. Two logs that hold an entry of the same position hold the same entry there and are
- * equal up to it (paper §5.3, Log Matching), so a position names a whole prefix; an index alone does not.
+ * The term and index of a log entry. Two logs that have an entry at the same position are identical up to and including
+ * it (paper §5.3, Log Matching), so a position identifies a whole prefix; an index alone does not.
  *
  * <p>Ordered by the up-to-date rule of paper §5.4.1: first by term, then by index.
  *
@@ -15,7 +15,8 @@ public record LogPosition(long term, long index) implements Comparable<LogPositi
 
     public LogPosition {
         if (term < 0 || index < 0) {
-            throw new IllegalArgumentException("A log position is not negative: term " + term + ", index " + index);
+            throw new IllegalArgumentException(
+                    "A log position must not be negative: term " + term + ", index " + index);
         }
     }
 

@@ -3,16 +3,16 @@ package org.uitto.log;
 import java.util.Optional;
 
 /**
- * A node that has a group's log, as the group's configuration knows it.
+ * A member of a group, as recorded in the group's configuration.
  *
- * @param contact where it is reached, as {@code host:port}; empty if that is not for the group to say
- * @param storage where its data is, if that is known: then what it says counts only if it comes from there
+ * @param contact its address as {@code host:port}; empty if the configuration does not record it
+ * @param storage its storage id, if known; its messages then count only if they come from that storage
  */
 public record Member(Optional<String> contact, Optional<StorageId> storage) {
-    /** The longest contact, in characters of ASCII. */
+    /** The maximum length of an address, in ASCII characters. */
     static final int MAX_CONTACT_LENGTH = 300;
 
-    /** A member of which nothing is known yet. */
+    /** A member whose address and storage id are unknown. */
     public static final Member UNKNOWN = new Member(Optional.empty(), Optional.empty());
 
     public Member {
@@ -20,24 +20,24 @@ public record Member(Optional<String> contact, Optional<StorageId> storage) {
             if (text.isEmpty()
                     || text.length() > MAX_CONTACT_LENGTH
                     || !text.chars().allMatch(character -> character > ' ' && character < 127)) {
-                throw new IllegalArgumentException("\"" + text + "\" is no contact of a member");
+                throw new IllegalArgumentException("\"" + text + "\" is not a valid member address");
             }
         });
     }
 
-    /** A member that is reached at {@code contact}. */
+    /** Returns a member with the address {@code contact}. */
     public static Member at(String contact) {
         return new Member(Optional.of(contact), Optional.empty());
     }
 
-    /** Whether it is reached where {@code other} says, in whatever spelling. No name is looked up. */
+    /** Returns whether {@code other} is this member's address, in any spelling. Performs no DNS lookup. */
     public boolean isAt(String other) {
-        return contact.map(Addresses::spelt)
-                .filter(Addresses.spelt(other)::equals)
+        return contact.map(Addresses::normalize)
+                .filter(Addresses.normalize(other)::equals)
                 .isPresent();
     }
 
-    Member on(StorageId newStorage) {
+    Member withStorage(StorageId newStorage) {
         return new Member(contact, Optional.of(newStorage));
     }
 }

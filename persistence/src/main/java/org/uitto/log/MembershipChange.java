@@ -10,14 +10,13 @@ import java.util.TreeSet;
 import org.uitto.log.internal.ProtocolVersion;
 
 /**
- * What is to become different about who takes part in a group: any number of nodes at once (paper §6). Or about the version of Uitto that
- * they all speak.
+ * A requested change to a group's membership, of any number of nodes at once (paper §6), or to its protocol version.
  *
- * @param voters who are to be voters: new nodes, which learn the log first, or learners that are to be promoted
- * @param learners new nodes that are to get the log and decide nothing
- * @param removed who are to leave
- * @param forced whether it is to be tried although those who are to decide can't be reached just now
- * @param version the {@link ProtocolVersion} that the group is to agree on, if it has not gone further
+ * @param voters the nodes to become voters: new nodes, which catch up first, or learners to promote
+ * @param learners the new nodes to become learners, which receive the log but do not vote
+ * @param removed the members to remove
+ * @param forced whether to try even if a majority of the future voters is unreachable now
+ * @param version the protocol version to upgrade to, unless the group already has a later one
  */
 public record MembershipChange(
         SortedMap<NodeId, Member> voters,
@@ -25,7 +24,7 @@ public record MembershipChange(
         SortedSet<NodeId> removed,
         boolean forced,
         int version) {
-    /** Changes nothing; to begin with. */
+    /** The empty change, from which others are built. */
     public static final MembershipChange NONE =
             new MembershipChange(new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false);
 
@@ -35,7 +34,7 @@ public record MembershipChange(
         removed = Collections.unmodifiableSortedSet(new TreeSet<>(removed));
     }
 
-    /** A change that leaves the version as it is. */
+    /** Creates a change that keeps the protocol version. */
     public MembershipChange(
             SortedMap<NodeId, Member> voters,
             SortedMap<NodeId, Member> learners,
@@ -44,22 +43,22 @@ public record MembershipChange(
         this(voters, learners, removed, forced, ProtocolVersion.FIRST);
     }
 
-    /** As well, {@code node} becomes a voter. */
+    /** Returns a change that also makes {@code node} a voter. */
     public MembershipChange adding(NodeId node, Member member) {
         return new MembershipChange(with(voters, node, member), learners, removed, forced, version);
     }
 
-    /** As well, {@code node}, which is a learner, becomes a voter. */
+    /** Returns a change that also promotes the learner {@code node} to voter. */
     public MembershipChange promoting(NodeId node) {
         return adding(node, Member.UNKNOWN);
     }
 
-    /** As well, {@code node} becomes a learner. */
+    /** Returns a change that also adds {@code node} as a learner. */
     public MembershipChange addingLearner(NodeId node, Member member) {
         return new MembershipChange(voters, with(learners, node, member), removed, forced, version);
     }
 
-    /** As well, {@code node} leaves. */
+    /** Returns a change that also removes {@code node}. */
     public MembershipChange removing(NodeId node) {
         SortedSet<NodeId> more = new TreeSet<>(removed);
         more.add(node);
@@ -67,39 +66,39 @@ public record MembershipChange(
     }
 
     /**
-     * As well, {@code node} becomes a voter, and {@code leaving} leaves. If it is the same node, it stays, and is reached where {@code
-     * member} says from then on.
+     * Returns a change that also replaces {@code leaving} with the voter {@code node}. If both are the same node, it
+     * stays and gets the address in {@code member}.
      */
     public MembershipChange replacing(NodeId leaving, NodeId node, Member member) {
         return leaving.equals(node) ? adding(node, member) : removing(leaving).adding(node, member);
     }
 
-    /** The same, whether or not those who are to decide can be reached just now. */
+    /** Returns a change that is tried even if a majority of the future voters is unreachable now. */
     public MembershipChange byForce() {
         return new MembershipChange(voters, learners, removed, true, version);
     }
 
     /**
-     * As well, the group agrees on {@code newVersion}, which all who take part must speak. There is no way back: whoever does not speak it
-     * takes no part any more.
+     * Returns a change that also upgrades the group to protocol version {@code newVersion}, which all members must
+     * support. This cannot be rolled back: nodes that do not support it can no longer participate.
      */
     public MembershipChange agreeingOn(int newVersion) {
         return new MembershipChange(voters, learners, removed, forced, newVersion);
     }
 
-    /** Whether all is so in {@code present}, and nothing is under way to something else. */
+    /** Returns whether this change is complete in {@code present}, and no other is in progress. */
     public boolean isFulfilledBy(Configuration present) {
         return !present.isJoint()
                 && present.target().isEmpty()
                 && present.version() >= version
                 && present.voters().containsAll(voters.keySet())
                 && present.members().keySet().containsAll(learners.keySet())
-                && areReached(voters, present)
-                && areReached(learners, present)
+                && haveAddresses(voters, present)
+                && haveAddresses(learners, present)
                 && removed.stream().noneMatch(present::isMember);
     }
 
-    private static boolean areReached(Map<NodeId, Member> members, Configuration present) {
+    private static boolean haveAddresses(Map<NodeId, Member> members, Configuration present) {
         return members.entrySet().stream()
                 .allMatch(each -> each.getValue()
                         .contact()
@@ -107,7 +106,7 @@ public record MembershipChange(
                         .isEmpty());
     }
 
-    /** All who take part once this has begun in {@code present}, without those who are to leave. */
+    /** Returns the members of {@code present} with this change applied. */
     public SortedMap<NodeId, Member> membersAfter(Configuration present) {
         SortedMap<NodeId, Member> after = new TreeMap<>(
                 present.withLearners(voters).withLearners(learners).members());
@@ -115,13 +114,13 @@ public record MembershipChange(
         return after;
     }
 
-    /** Whether {@code present} is on the way to where all is so. */
+    /** Returns whether this change is in progress in {@code present}. */
     public boolean isUnderWayIn(Configuration present) {
-        Set<NodeId> coming = present.isJoint() ? present.voters() : present.target();
-        return !coming.isEmpty()
+        Set<NodeId> futureVoters = present.isJoint() ? present.voters() : present.target();
+        return !futureVoters.isEmpty()
                 && present.version() >= version
-                && coming.containsAll(voters.keySet())
-                && removed.stream().noneMatch(coming::contains);
+                && futureVoters.containsAll(voters.keySet())
+                && removed.stream().noneMatch(futureVoters::contains);
     }
 
     private static SortedMap<NodeId, Member> with(Map<NodeId, Member> known, NodeId node, Member member) {
@@ -130,7 +129,10 @@ public record MembershipChange(
         return more;
     }
 
-    /** The voters that {@code present} leads to by this, also if it is on the way to others already. */
+    /**
+     * Returns the voters after this change is applied to {@code present}, including any change that is already in
+     * progress.
+     */
     public SortedSet<NodeId> votersAfter(Configuration present) {
         SortedSet<NodeId> after = new TreeSet<>(present.target().isEmpty() ? present.voters() : present.target());
         after.addAll(voters.keySet());
@@ -138,11 +140,14 @@ public record MembershipChange(
         return after;
     }
 
-    /** The first configuration on the way from {@code present}, which is not joint; {@link #votersAfter} must not be empty. */
+    /**
+     * Returns the first configuration of this change. {@code present} must not be joint, and {@link #votersAfter} must
+     * not be empty.
+     */
     public Configuration begunFrom(Configuration present) {
         SortedSet<NodeId> after = votersAfter(present);
         Set<NodeId> leaving = new TreeSet<>(removed);
-        leaving.removeAll(present.voters()); // They are needed until the end.
+        leaving.removeAll(present.voters()); // Removed voters are needed until the change is complete.
         return present.withLearners(voters)
                 .withLearners(learners)
                 .towards(after.equals(present.voters()) ? Set.of() : after)

@@ -1,12 +1,15 @@
 package org.uitto.log;
 
-/** Tells what may name a node or a group. Names come with each message, so this takes no regular expression. */
+/** Validates node and group names. Every message carries names, so this avoids regular expressions. */
 final class Names {
     private Names() {}
 
-    /** Whether {@code name} is of up to {@code mostChars} letters, digits, dots, dashes and underscores, the first a letter or digit. */
-    static boolean isName(String name, int mostChars) {
-        if (name.isEmpty() || name.length() > mostChars || !isLetterOrDigit(name.charAt(0))) {
+    /**
+     * Returns whether {@code name} has 1 to {@code maxChars} letters, digits, dots, dashes and underscores, and starts
+     * with a letter or digit.
+     */
+    static boolean isValid(String name, int maxChars) {
+        if (name.isEmpty() || name.length() > maxChars || !isLetterOrDigit(name.charAt(0))) {
             return false;
         }
         for (int i = 1; i < name.length(); i++) {

@@ -1,17 +1,19 @@
 package org.uitto.log;
 
 /**
- * The name of a node, unique among the members of its groups and unchanged for as long as its data lives.
+ * The name of a node. It is unique among the members of its groups, and must not change as long as the node keeps its
+ * data.
  *
  * @param value 1 to 64 letters, digits, dots, dashes or underscores, starting with a letter or digit
  */
 public record NodeId(String value) implements Comparable<NodeId> {
-    private static final int MOST_CHARS = 64;
+    private static final int MAX_CHARS = 64;
 
     public NodeId {
-        if (!Names.isName(value, MOST_CHARS)) {
-            throw new IllegalArgumentException("A node id is 1 to 64 letters, digits, '.', '-' or '_' and starts with a"
-                    + " letter or digit; \"" + value + "\" is not.");
+        if (!Names.isValid(value, MAX_CHARS)) {
+            throw new IllegalArgumentException("Invalid node id \"" + value
+                    + "\": it must have 1 to 64 letters, digits, '.', '-' or '_' and start with a"
+                    + " letter or digit.");
         }
     }
 

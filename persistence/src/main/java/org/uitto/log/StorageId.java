@@ -3,21 +3,21 @@ package org.uitto.log;
 import java.util.Locale;
 
 /**
- * Names one body of data: what a node has on its disk for one group. A disk that was replaced gets another; a copy of the
- * data has the same. Not to be mixed up with the node, which keeps its id.
+ * Identifies the data that a node stores for one group. A replaced disk gets a new storage id, while a copy of the data
+ * has the same one. The node keeps its {@link NodeId} in both cases.
  *
- * @param value drawn at random when the data began; never 0
+ * @param value generated at random when the data is created; never 0
  */
 public record StorageId(long value) {
     public StorageId {
         if (value == 0) {
-            throw new IllegalArgumentException("0 names no storage");
+            throw new IllegalArgumentException("A storage id must not be 0");
         }
     }
 
-    /** The storage that {@code chance} names: any number will do. */
-    public static StorageId drawn(long chance) {
-        return new StorageId(chance == 0 ? 1 : chance);
+    /** Returns a storage id for any {@code random} number. */
+    public static StorageId drawn(long random) {
+        return new StorageId(random == 0 ? 1 : random);
     }
 
     @Override

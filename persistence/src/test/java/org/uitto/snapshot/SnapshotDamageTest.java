@@ -83,7 +83,7 @@ final class SnapshotDamageTest {
 
         String warning = String.join("\n", saves.warnings);
         assertEquals(1, saves.warnings.size());
-        assertTrue(warning.contains("simulated/" + name + ": its checksum is wrong"), warning);
+        assertTrue(warning.contains("simulated/" + name + ": its checksum does not match"), warning);
         assertTrue(warning.contains("Used instead: simulated/" + saves.file("a", 1)), warning);
         assertTrue(warning.contains("sequence number 1, saved at 1970-01-01T00:00:01Z"), warning);
     }
@@ -95,7 +95,9 @@ final class SnapshotDamageTest {
 
         SnapshotDamagedException damaged = assertThrows(SnapshotDamagedException.class, () -> saves.load("a"));
 
-        assertTrue(damaged.getMessage().contains(saves.file("a", 1) + ": its checksum is wrong"), damaged.getMessage());
+        assertTrue(
+                damaged.getMessage().contains(saves.file("a", 1) + ": its checksum does not match"),
+                damaged.getMessage());
         assertTrue(
                 damaged.getMessage().contains(saves.file("a", 2) + ": it is only 0 bytes long"), damaged.getMessage());
         assertEquals(Optional.of("the state of another"), saves.load("b"));
@@ -118,7 +120,7 @@ final class SnapshotDamageTest {
         saves.folder.remove(saves.file("a", 2));
 
         assertEquals(Optional.of("the first state"), saves.load("a"));
-        assertTrue(saves.warnings.get(0).contains("it is gone"), saves.warnings::toString);
+        assertTrue(saves.warnings.get(0).contains("it is missing"), saves.warnings::toString);
     }
 
     @Test
@@ -142,7 +144,8 @@ final class SnapshotDamageTest {
             saves = saves.reopened();
 
             assertEquals(Optional.of("the second state"), saves.load("a"));
-            assertTrue(saves.warnings.get(0).contains("its name is not its own"), saves.warnings::toString);
+            assertTrue(
+                    saves.warnings.get(0).contains("its name does not match its contents"), saves.warnings::toString);
             saves.store.delete("a", key -> key.sequenceNr() == 9);
         }
     }
@@ -165,7 +168,8 @@ final class SnapshotDamageTest {
         saves.folder.put(saves.file("a", 2), other.folder.get(other.file("a", 2)));
 
         assertEquals(Optional.of("the first state"), saves.load("a"));
-        assertTrue(saves.warnings.get(0).contains("it is another store's, whose id is"), saves.warnings::toString);
+        assertTrue(
+                saves.warnings.get(0).contains("it belongs to another store, whose id is"), saves.warnings::toString);
     }
 
     @Test
@@ -179,7 +183,7 @@ final class SnapshotDamageTest {
 
         SnapshotRefusedException refused = assertThrows(SnapshotRefusedException.class, () -> saves.load("a"));
 
-        assertTrue(refused.getMessage().contains("of format 2"), refused.getMessage());
+        assertTrue(refused.getMessage().contains("has format 2"), refused.getMessage());
         assertTrue(refused.getMessage().contains(saves.file("a", 2)), refused.getMessage());
     }
 

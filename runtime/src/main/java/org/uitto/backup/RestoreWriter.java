@@ -118,7 +118,7 @@ final class RestoreWriter {
     void finish(OptionalInt skipped) {
         long nowMillis = platform.currentTimeMillis();
         long term = LogRewriter.termBehind(last.term(), nowMillis);
-        GroupIdentity identity = GroupIdentity.drawn(platform.randomLong());
+        GroupIdentity identity = GroupIdentity.fromRandom(platform.randomLong());
         int skippedCount = Math.max(1, skipped.orElse(LogRewriter.indexesToSkip(last)));
         EntriesAppended start = LogRewriter.starting(last, term, identity, skippedCount, nowMillis);
         data.write(List.of(start));

@@ -47,7 +47,8 @@ record GroupIdentityRules(NodeView node) {
                         && leader.progress().get(peer).matchIndex() >= leader.noOpIndex());
         boolean isNew = noPeerKnows || node.log().base().index() == 0;
         return reported.or(() -> isNew
-                ? Optional.of(GroupIdentity.drawn(node.storages().unusedName().value()))
+                ? Optional.of(
+                        GroupIdentity.fromRandom(node.storages().unusedName().value()))
                 : Optional.empty());
     }
 

@@ -41,7 +41,7 @@ public record EntryBatch(LogPosition first, Payloads payloads) {
         return payloads.lengthBytes();
     }
 
-    /** The part from {@code index} (inclusive, within the batch) on. */
+    /** Returns the entries from {@code index} on, inclusive, which must be within the batch. */
     public EntryBatch from(long index) {
         return index == first.index()
                 ? this
@@ -50,14 +50,14 @@ public record EntryBatch(LogPosition first, Payloads payloads) {
                         payloads.withoutFirst(Math.toIntExact(index - first.index())));
     }
 
-    /** The part up to {@code index} (inclusive, within the batch). */
+    /** Returns the entries up to {@code index}, inclusive, which must be within the batch. */
     public EntryBatch upTo(long index) {
         return index == lastIndex()
                 ? this
                 : new EntryBatch(first, payloads.first(Math.toIntExact(index - first.index() + 1)));
     }
 
-    /** How many bytes all of {@code batches} have. */
+    /** Returns the total size of {@code batches}. */
     public static long lengthBytesOf(List<EntryBatch> batches) {
         long lengthBytes = 0;
         for (EntryBatch batch : batches) {

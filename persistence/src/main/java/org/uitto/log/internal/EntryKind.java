@@ -2,15 +2,20 @@ package org.uitto.log.internal;
 
 import org.uitto.log.Configuration;
 
-/** What an entry is for. The code is part of the durable format and never changes its meaning. */
+/** The type of a log entry. Its code is part of the storage format and never changes. */
 public enum EntryKind {
-    /** Written by a new leader so that it can commit what went before (paper §8), or for its {@link EntryMetadata}. Changes no state. */
+    /**
+     * Written by a new leader so that it can commit earlier entries (paper §8), or to carry {@link EntryMetadata}.
+     * Changes no state.
+     */
     NO_OP((byte) 0),
-    /** A command's events and what goes with them, opaque to the log. */
+    /** A command's events and related data, opaque to the log. */
     EVENTS((byte) 1),
-    /** A {@link Configuration} of the group. Always alone in its {@link EntryBatch}, so that it is found at a glance. */
+    /**
+     * A {@link Configuration} of the group. Always alone in its {@link EntryBatch}, so that it is found without a scan.
+     */
     CONFIGURATION((byte) 2),
-    /** Begins a session, in which commands take effect once (thesis §6.3). */
+    /** Opens a client session, in which commands are deduplicated (thesis §6.3). */
     SESSION_OPENED((byte) 3);
 
     private final byte code;
@@ -19,12 +24,12 @@ public enum EntryKind {
         this.code = code;
     }
 
-    /** The byte that stands for this kind on disk and on the wire. */
+    /** The code of this kind on disk and on the wire. */
     public byte code() {
         return code;
     }
 
-    /** The kind of {@code code}, which came from disk or from a peer. */
+    /** Returns the kind for a {@code code} from disk or from a peer. */
     public static EntryKind of(byte code) {
         return switch (code) {
             case 0 -> NO_OP;

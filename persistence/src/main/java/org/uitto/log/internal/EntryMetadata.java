@@ -9,34 +9,33 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a node notes beside the replicated state, for those that understand it: the body of an entry of kind {@link
- * EntryKind#NO_OP}, which changes no state, and what follows the state in a snapshot. Versions that know nothing of a remark pass
- * it over, so a remark never decides what the state is.
+ * Optional tagged metadata: the body of a {@link EntryKind#NO_OP} entry, and the data that follows the state in a
+ * snapshot. Versions that do not know a tag ignore it, so metadata must never determine the state.
  *
- * <p>Layout: for each remark its tag (1 byte), the length of its content (4 bytes), its content, in the order of the tags. No
- * remark takes no bytes at all. Immutable.
+ * <p>Layout: for each item, in tag order, its tag (1 byte), the length of its content (4 bytes) and its content. Empty
+ * metadata takes no bytes. Immutable.
  */
 public final class EntryMetadata {
-    /** Which group this is the log of. */
+    /** The identity of the group that the log belongs to. */
     public static final int GROUP_IDENTITY = 1;
 
     /**
-     * The shapes of the classes by which users' values were written: in the log those of the events that follow in the term, in a
-     * snapshot those of the state.
+     * The schemas of the application's classes: in the log, for the events that follow in the term; in a snapshot, for
+     * the state.
      */
-    public static final int CLASS_SHAPES = 2;
+    public static final int CLASS_SCHEMAS = 2;
 
-    /** What the replicas' states are compared by. */
+    /** The data for the divergence check of the replicas' states. */
     public static final int STATE_COMPARISON = 3;
 
-    /** In a snapshot: the shapes that the log has noted for the term in which the snapshot ends. */
-    public static final int LOG_SHAPES = 4;
+    /** In a snapshot: the schemas that the log has recorded for the term in which the snapshot ends. */
+    public static final int LOG_SCHEMAS = 4;
 
-    /** In a snapshot: what the state lacks, since the classes of the node that took it had no place for it. */
+    /** In a snapshot: the data that the state lacks because the classes of the node that took it did not know it. */
     public static final int OMISSIONS = 5;
 
-    /** In a snapshot: the shapes that the log has noted for terms before that. */
-    public static final int EARLIER_LOG_SHAPES = 6;
+    /** In a snapshot: the schemas that the log has recorded for earlier terms. */
+    public static final int EARLIER_LOG_SCHEMAS = 6;
 
     /** In the log, from protocol version 3: the time to which the group's time is set back, in milliseconds since 1970 (8 bytes). */
     public static final int TIME_SET_BACK = 9;
@@ -53,10 +52,10 @@ public final class EntryMetadata {
     /** In a snapshot: the proxy that opened each session. */
     public static final int SESSION_OWNERS = 19;
 
-    /** None at all. */
+    /** The empty metadata. */
     public static final EntryMetadata NONE = new EntryMetadata(new TreeMap<>());
 
-    private static final int LARGEST_TAG = 255;
+    private static final int MAX_TAG = 255;
     private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
     private final SortedMap<Integer, byte[]> contents;
@@ -66,45 +65,43 @@ public final class EntryMetadata {
     }
 
     /**
-     * The same, with {@code content} as the remark of {@code tag}, in place of one that was there.
+     * Returns a copy with {@code content} for {@code tag}, replacing any previous content.
      *
-     * @param tag 1 to 255; one of the constants of this class, of which each has one meaning for ever
+     * @param tag 1 to 255; one of the constants of this class, whose meanings never change
      */
     public EntryMetadata with(int tag, byte[] content) {
-        if (tag < 1 || tag > LARGEST_TAG) {
-            throw new IllegalArgumentException("A remark's tag is 1 to " + LARGEST_TAG + ", not " + tag);
+        if (tag < 1 || tag > MAX_TAG) {
+            throw new IllegalArgumentException("A metadata tag must be 1 to " + MAX_TAG + ", not " + tag);
         }
         SortedMap<Integer, byte[]> more = new TreeMap<>(contents);
         more.put(tag, content.clone());
         return new EntryMetadata(more);
     }
 
-    /** A copy of the remark of {@code tag}; empty if there is none. */
+    /** Returns a copy of the content of {@code tag}, if present. */
     public Optional<byte[]> get(int tag) {
         return Optional.ofNullable(contents.get(tag)).map(byte[]::clone);
     }
 
-    /** The layout of the class description. */
+    /** Returns the bytes in the layout that the class documentation describes. */
     public byte[] toBytes() {
         int lengthBytes = 0;
         for (byte[] content : contents.values()) {
             lengthBytes = Math.addExact(lengthBytes, HEADER_BYTES + content.length);
         }
         ByteBuffer buffer = ByteBuffer.allocate(lengthBytes);
-        for (Map.Entry<Integer, byte[]> remark : contents.entrySet()) {
-            buffer.put(remark.getKey().byteValue())
-                    .putInt(remark.getValue().length)
-                    .put(remark.getValue());
+        for (Map.Entry<Integer, byte[]> item : contents.entrySet()) {
+            buffer.put(item.getKey().byteValue()).putInt(item.getValue().length).put(item.getValue());
         }
         return buffer.array();
     }
 
     /**
-     * What {@link #toBytes()} made, remarks of unknown tags included.
+     * Parses the result of {@link #toBytes()}, including unknown tags.
      *
-     * @param offset where it begins in {@code array}
-     * @param length how many bytes it has; 0 for no remark
-     * @throws IllegalArgumentException if the bytes are no remarks
+     * @param offset the start in {@code array}
+     * @param length the number of bytes; 0 for empty metadata
+     * @throws IllegalArgumentException if the bytes are invalid
      */
     public static EntryMetadata ofBytes(byte[] array, int offset, int length) {
         if (length == 0) {
@@ -117,15 +114,15 @@ public final class EntryMetadata {
                 int tag = Byte.toUnsignedInt(buffer.get());
                 int contentBytes = buffer.getInt();
                 if (tag == 0 || contentBytes < 0 || contentBytes > buffer.remaining()) {
-                    throw new IllegalArgumentException(
-                            "A remark of tag " + tag + " claims " + contentBytes + " bytes, of " + buffer.remaining());
+                    throw new IllegalArgumentException("The metadata with tag " + tag + " declares " + contentBytes
+                            + " bytes, but only has " + buffer.remaining());
                 }
                 int begin = buffer.arrayOffset() + buffer.position();
                 contents.put(tag, Arrays.copyOfRange(array, begin, begin + contentBytes));
                 buffer.position(buffer.position() + contentBytes);
             }
         } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("Too few bytes for a remark", e);
+            throw new IllegalArgumentException("The entry metadata is truncated", e);
         }
         return new EntryMetadata(contents);
     }

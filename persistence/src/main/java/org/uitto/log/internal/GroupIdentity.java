@@ -8,64 +8,66 @@ import org.uitto.log.GroupId;
 import org.uitto.log.StorageId;
 
 /**
- * Tells a group from every other, also from one that had the same name and the same nodes: what its logs have in common from their
- * first entries on. Not to be mixed up with the {@link GroupId}, which people choose.
+ * A random id that distinguishes a group from every other, even from one with the same name and nodes. All logs of the
+ * group share it. Not to be confused with the {@link GroupId}, which the user chooses.
  *
- * @param value drawn at random when the group began; never 0
+ * @param value generated when the group bootstraps; never 0
  */
 public record GroupIdentity(long value) {
     public GroupIdentity {
         if (value == 0) {
-            throw new IllegalArgumentException("0 is no group's identity");
+            throw new IllegalArgumentException("A group identity must not be 0");
         }
     }
 
-    /** The identity that {@code chance} gives: any number will do. */
-    public static GroupIdentity drawn(long chance) {
-        return new GroupIdentity(chance == 0 ? 1 : chance);
+    /** Returns an identity for any {@code random} number. */
+    public static GroupIdentity fromRandom(long random) {
+        return new GroupIdentity(random == 0 ? 1 : random);
     }
 
     /**
-     * An identity for a group that takes the place of this one, for good, and goes on with its data: whoever knows this one can tell so
-     * from the other, see {@link #succeeds}.
+     * Returns an identity for a group that permanently replaces this one and continues with its data. A node that knows
+     * this identity can recognize the successor, see {@link #succeeds}.
      *
-     * @param chance makes it differ from any other successor: any number will do
+     * @param random any number, to distinguish it from other successors
      */
-    public GroupIdentity successor(long chance) {
-        int lot = (int) chance;
-        long successor = (long) lot << Integer.SIZE | Integer.toUnsignedLong(seal(lot));
-        return successor == 0 ? successor(chance + 1) : new GroupIdentity(successor);
+    public GroupIdentity successor(long random) {
+        int salt = (int) random;
+        long successor = (long) salt << Integer.SIZE | Integer.toUnsignedLong(checksum(salt));
+        return successor == 0 ? successor(random + 1) : new GroupIdentity(successor);
     }
 
-    /** Whether this was made by {@link #successor} of {@code former}; true by mere chance for one in four billion others. */
+    /** Returns whether this is a {@link #successor} of {@code former}, with one false positive in four billion. */
     public boolean succeeds(GroupIdentity former) {
-        return (int) value == former.seal((int) (value >>> Integer.SIZE));
+        return (int) value == former.checksum((int) (value >>> Integer.SIZE));
     }
 
     /**
-     * What a group that goes on without {@code storage} says to its node in place of an identity: the node may have no entry yet, and so know of
-     * no group that this could succeed, but it knows where it has its data.
+     * Returns the marker that a group sends instead of its identity to a node whose {@code storage} it has declared
+     * lost. That node may have no entries, and so no identity to compare a successor with, but it knows its storage id.
      */
-    public static GroupIdentity without(StorageId storage) {
+    public static GroupIdentity fencing(StorageId storage) {
         return new GroupIdentity(storage.value()).successor(0);
     }
 
-    /** Whether this was made by {@link #without} of {@code storage}; true by mere chance for one in four billion others. */
-    public boolean isWithout(StorageId storage) {
+    /**
+     * Returns whether this is the marker {@link #fencing} for {@code storage}, with one false positive in four billion.
+     */
+    public boolean fences(StorageId storage) {
         return succeeds(new GroupIdentity(storage.value()));
     }
 
-    /** Part of what is stored and sent: never changes. */
-    private int seal(int lot) {
+    /** Part of the storage and wire format; must never change. */
+    private int checksum(int salt) {
         CRC32C sum = new CRC32C();
         sum.update(ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
                 .putLong(value)
-                .putInt(lot)
+                .putInt(salt)
                 .flip());
         return (int) sum.getValue();
     }
 
-    /** The entry by which a leader says whose log this is. It changes no state. */
+    /** Returns the entry with which a leader records this identity. It changes no state. */
     public Payloads toEntry() {
         byte[] content = ByteBuffer.allocate(Long.BYTES).putLong(value).array();
         return Payloads.single(
@@ -73,7 +75,9 @@ public record GroupIdentity(long value) {
                 EntryMetadata.NONE.with(EntryMetadata.GROUP_IDENTITY, content).toBytes());
     }
 
-    /** What the body of an entry of kind {@link EntryKind#NO_OP} says; empty if it says nothing of this, or nothing that this version reads. */
+    /**
+     * Parses the body of a {@link EntryKind#NO_OP} entry; empty if it contains no identity that this version can read.
+     */
     static Optional<GroupIdentity> ofEntry(byte[] body) {
         try {
             return EntryMetadata.ofBytes(body, 0, body.length)
@@ -84,7 +88,7 @@ public record GroupIdentity(long value) {
         }
     }
 
-    /** Decodes the content of a remark; empty if it has another length. */
+    /** Decodes the content of a metadata item; empty if it has the wrong length. */
     static Optional<GroupIdentity> ofBytes(byte[] content) {
         return content.length == Long.BYTES
                 ? Optional.of(new GroupIdentity(ByteBuffer.wrap(content).getLong()))

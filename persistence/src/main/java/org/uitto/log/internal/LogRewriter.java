@@ -27,7 +27,7 @@ public final class LogRewriter {
         EntryMetadata.GROUP_IDENTITY,
         EntryMetadata.FORMER_IDENTITY,
         EntryMetadata.HISTORY_START,
-        EntryMetadata.CLASS_SHAPES,
+        EntryMetadata.CLASS_SCHEMAS,
         EntryMetadata.TIME_SET_BACK
     };
 

@@ -22,7 +22,7 @@ class RemarksTest {
     @Test
     void noRemarkTakesNoBytes() {
         assertEquals(0, EntryMetadata.NONE.toBytes().length);
-        assertEquals(Optional.empty(), read("").get(EntryMetadata.CLASS_SHAPES));
+        assertEquals(Optional.empty(), read("").get(EntryMetadata.CLASS_SCHEMAS));
     }
 
     @Test
@@ -43,7 +43,7 @@ class RemarksTest {
         EntryMetadata remarks = read(written);
 
         assertArrayEquals(
-                new byte[] {9}, remarks.get(EntryMetadata.CLASS_SHAPES).orElseThrow());
+                new byte[] {9}, remarks.get(EntryMetadata.CLASS_SCHEMAS).orElseThrow());
         assertEquals(Optional.empty(), remarks.get(EntryMetadata.GROUP_IDENTITY));
         assertEquals(written, HEX.formatHex(remarks.toBytes()));
     }

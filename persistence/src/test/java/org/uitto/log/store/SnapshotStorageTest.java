@@ -234,7 +234,7 @@ class SnapshotStorageTest {
         byte[] changed = written.clone();
         changed[changed.length - 1] ^= 4;
         parts.put(part, changed);
-        assertTrue(assertUnreadable(kept).reason().contains("not those that were written"));
+        assertTrue(assertUnreadable(kept).reason().contains("its checksum does not match"));
         assertTrue(assertUnreadable(kept).damaged());
         parts.put(part, new byte[written.length + 1]);
         assertTrue(assertUnreadable(kept).reason().contains("part " + part + " of 4 is missing"));

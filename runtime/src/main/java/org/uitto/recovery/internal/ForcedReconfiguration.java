@@ -67,7 +67,7 @@ final class ForcedReconfiguration {
         StorageId storage = StorageId.drawn(platform.randomLong());
         GroupIdentity successor = identity()
                 .map(former -> former.successor(platform.randomLong()))
-                .orElseGet(() -> GroupIdentity.drawn(platform.randomLong()));
+                .orElseGet(() -> GroupIdentity.fromRandom(platform.randomLong()));
         SortedMap<NodeId, Member> members = new TreeMap<>();
         survivors.forEach((node, contact) -> members.put(node, Member.at(contact)));
         int version =

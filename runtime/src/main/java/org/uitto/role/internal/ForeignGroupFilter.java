@@ -88,7 +88,7 @@ final class ForeignGroupFilter {
         Optional<GroupIdentity> other =
                 envelope.allegiance().group().filter(group -> !known.equals(Optional.of(group)));
         boolean isSuccessor = other.filter(group ->
-                        group.isWithout(own) || known.filter(group::succeeds).isPresent())
+                        group.fences(own) || known.filter(group::succeeds).isPresent())
                 .isPresent();
         if (isSuccessor) {
             successor = Optional.of(envelope.message().from());
@@ -120,7 +120,7 @@ final class ForeignGroupFilter {
         StorageId lost = lostStorages.get(peer);
         return !understands
                 ? SenderInfo.SILENT
-                : SenderInfo.declaring(lost == null ? own : Optional.of(GroupIdentity.without(lost)));
+                : SenderInfo.declaring(lost == null ? own : Optional.of(GroupIdentity.fencing(lost)));
     }
 
     /** Returns whether {@code peer} has reported its group identity, or that it knows of none. */

@@ -50,7 +50,7 @@ class FencingTest {
     @Test
     void aRecoveredNodeTellsALostNodeToHalt() {
         assertEquals(
-                SenderInfo.declaring(Optional.of(GroupIdentity.without(storageOf(B)))),
+                SenderInfo.declaring(Optional.of(GroupIdentity.fencing(storageOf(B)))),
                 replyToB(RECORD.fencing(List.of(storageOf(B)))));
     }
 

@@ -308,7 +308,7 @@ public final class CommittedState<Event, State> {
         byte[] schemaBytes = length == 0
                 ? NO_BYTES
                 : metadata(array, offset, length)
-                        .get(EntryMetadata.CLASS_SHAPES)
+                        .get(EntryMetadata.CLASS_SCHEMAS)
                         .orElse(NO_BYTES);
         return codec.shapes(schemaBytes, 0, schemaBytes.length);
     }
@@ -479,11 +479,11 @@ public final class CommittedState<Event, State> {
         // A snapshot from Uitto 0.2 has no lineage; the one that was applied here describes a prefix of it.
         lineage =
                 metadata.get(EntryMetadata.LINEAGE).map(LineageFormat::ofBytes).orElse(lineage);
-        Optional<byte[]> logSchemas = metadata.get(EntryMetadata.LOG_SHAPES);
+        Optional<byte[]> logSchemas = metadata.get(EntryMetadata.LOG_SCHEMAS);
         schemas = logSchemas.isEmpty()
                 ? TermSchemas.unknown(position.term())
                 : TermSchemas.ofBytes(logSchemas.get(), codec);
-        earlierSchemas.restore(metadata.get(EntryMetadata.EARLIER_LOG_SHAPES), schemas, codec);
+        earlierSchemas.restore(metadata.get(EntryMetadata.EARLIER_LOG_SCHEMAS), schemas, codec);
         skipped = new SkippedData();
         index = position.index();
         for (Omission omission :

@@ -383,7 +383,7 @@ public final class Leadership<Command, Event, State> {
                 proposals.add(
                         EntryKind.NO_OP,
                         EntryMetadata.NONE
-                                .with(EntryMetadata.CLASS_SHAPES, shapes.toBytes())
+                                .with(EntryMetadata.CLASS_SCHEMAS, shapes.toBytes())
                                 .toBytes());
             }
         }

@@ -127,7 +127,7 @@ public final class SnapshotLayout {
      * @throws UncheckedIOException if the disk fails
      */
     Object stateOf(Opened opened, Consumer<Omission> omissions) throws CodecException {
-        byte[] shapes = opened.remarks().get(EntryMetadata.CLASS_SHAPES).orElse(new byte[0]);
+        byte[] shapes = opened.remarks().get(EntryMetadata.CLASS_SCHEMAS).orElse(new byte[0]);
         ClassShapes writtenAs = codec.shapes(shapes, 0, shapes.length);
         return codec.readInPieces(opened.writer(), opened.state(), opened.stateBytes(), writtenAs, omissions);
     }

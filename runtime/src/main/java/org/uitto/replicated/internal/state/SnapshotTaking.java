@@ -230,7 +230,7 @@ public final class SnapshotTaking {
                 layout.write(
                         content,
                         anySize,
-                        shapes -> shapes.isEmpty() ? ofLog : ofLog.with(EntryMetadata.CLASS_SHAPES, shapes.toBytes()),
+                        shapes -> shapes.isEmpty() ? ofLog : ofLog.with(EntryMetadata.CLASS_SCHEMAS, shapes.toBytes()),
                         draft);
             } catch (CodecException e) {
                 throw new CompletionException(e);
@@ -245,9 +245,9 @@ public final class SnapshotTaking {
             remarks = remarks.with(EntryMetadata.LINEAGE, LineageFormat.toBytes(applied.lineage()));
         }
         if (applied.schemas().isWhole()) {
-            remarks = remarks.with(EntryMetadata.LOG_SHAPES, applied.schemas().toBytes())
+            remarks = remarks.with(EntryMetadata.LOG_SCHEMAS, applied.schemas().toBytes())
                     .with(
-                            EntryMetadata.EARLIER_LOG_SHAPES,
+                            EntryMetadata.EARLIER_LOG_SCHEMAS,
                             applied.earlierSchemas().toBytes());
         }
         byte[] omissions = applied.skipped().toBytes();

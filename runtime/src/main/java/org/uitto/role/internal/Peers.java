@@ -195,7 +195,7 @@ final class Peers {
                         "a forced recovery has declared most of its nodes lost, including this one, and the group continues without them, as reported by "
                                 + survivor
                                 + ". This node's data of this group is unchanged, but can no longer be used. See"
-                                + " \"recover\" in docs/operate/runbook.md for how the node can rejoin. Its folder has the data of all its groups:"
+                                + " \"recover\" in docs/operate/backup.md for how the node can rejoin. Its folder has the data of all its groups:"
                                 + " empty it only if no other group needs it");
     }
 

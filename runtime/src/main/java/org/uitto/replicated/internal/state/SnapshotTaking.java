@@ -310,7 +310,7 @@ public final class SnapshotTaking {
                 .error(
                         "The state after index {} can't be turned to bytes, so its log can't be compacted. If a class of it is not known to"
                                 + " Pekko Serialization, give it an id in uitto.kryo.registrations. If it is too large, have the group agree on"
-                                + " version 2, with which a state may have any size: see docs/operate/runbook.md.",
+                                + " version 2, with which a state may have any size: see docs/operate/upgrade.md.",
                         underWayIndex,
                         failure);
         probe.record(Optional.of(String.valueOf(failure.getMessage())));

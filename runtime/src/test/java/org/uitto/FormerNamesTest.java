@@ -13,7 +13,7 @@ import org.apache.pekko.serialization.Serializers;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.Test;
 import org.uitto.kryo.KryoSerializer;
-import org.uitto.replicated.internal.protocol.ReplicaInput.WhoLeads;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
 import org.uitto.replicated.internal.proxy.ProxyMailbox;
 
 /** Settings that name classes as the first release did are in force. */
@@ -34,7 +34,7 @@ class FormerNamesTest {
         try {
             assertInstanceOf(ProxyMailbox.class, system.mailboxes().lookup(ProxyMailbox.CONFIG));
             var serialization = SerializationExtension.get(system);
-            WhoLeads question = new WhoLeads(Adapter.toTyped(system.deadLetters()));
+            GetLeader question = new GetLeader(Adapter.toTyped(system.deadLetters()));
             assertInstanceOf(KryoSerializer.class, serialization.findSerializerFor(question));
             Serializer serializer = serialization.findSerializerFor(question);
             Object read = serialization

@@ -80,7 +80,7 @@ final class OperatorCommands implements BackupCluster, Recovery.Access {
                             "keeper-" + node,
                             BackupSource.create(
                                     group -> nodes.cluster().replicaOf(node).map(ActorRef::path),
-                                    group -> askReplica(node, ReplicaInput.GetStateTrouble::new),
+                                    group -> askReplica(node, ReplicaInput.GetStateError::new),
                                     (group, index) -> keptEvents(node, index))));
             recoverers.put(
                     node,

@@ -41,12 +41,12 @@ import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
-import org.uitto.replicated.internal.protocol.ReplicaInput.HandOver;
 import org.uitto.replicated.internal.protocol.ReplicaInput.OpenSession;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
-import org.uitto.replicated.internal.protocol.ReplicaInput.WhoLeads;
+import org.uitto.replicated.internal.protocol.ReplicaInput.RequestTransfer;
 import org.uitto.replicated.internal.proxy.Proxy;
 import org.uitto.replicated.internal.proxy.Proxy.ProxySetup;
 import org.uitto.replicated.internal.proxy.ProxySettings;
@@ -475,7 +475,7 @@ final class SimulatedCluster {
     void handOver(NodeId node, Optional<NodeId> target, ActorRef<TransferOutcome> replyTo) {
         ActorRef<ReplicaInput> replica = replicas.get(node);
         if (replica != null && world.node(node).isUp()) {
-            replica.tell(new HandOver(target, replyTo));
+            replica.tell(new RequestTransfer(target, replyTo));
         }
     }
 
@@ -572,7 +572,7 @@ final class SimulatedCluster {
         private ReplicaInput answeredOver(NodeId node, ReplicaInput message) {
             ActorRef<ProxyInput> back = fromReplicas.get(node);
             if (back != null && message instanceof CommandBatch batch) {
-                return new CommandBatch(back, batch.sending(), batch.payload());
+                return new CommandBatch(back, batch.header(), batch.payload());
             } else if (back != null && message instanceof OpenSession) {
                 return new OpenSession(back);
             }
@@ -585,9 +585,9 @@ final class SimulatedCluster {
                         reads.firstNumber(),
                         reads.minIndex(),
                         reads.payload(),
-                        reads.takesPieces());
+                        reads.acceptsChunks());
             }
-            return back != null && message instanceof WhoLeads ? new WhoLeads(back) : message;
+            return back != null && message instanceof GetLeader ? new GetLeader(back) : message;
         }
 
         @Override

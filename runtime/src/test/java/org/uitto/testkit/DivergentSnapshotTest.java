@@ -17,8 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.behavior.WatchedBehavior;
-import org.uitto.replicated.internal.protocol.ProxyInput.ReadAnswers;
-import org.uitto.replicated.internal.protocol.ProxyInput.RepliedHere;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
+import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 
 /** A divergent state gets into a snapshot while a third node is down, so that no majority can replace it. Nothing is written afterwards. */
@@ -59,7 +59,7 @@ class DivergentSnapshotTest extends ScriptedGroup {
     }
 
     private Behavior<Object> received(Object message) {
-        if (message instanceof ReadAnswers answers && answers.answers().get(0) instanceof RepliedHere reply) {
+        if (message instanceof ReadResults answers && answers.results().get(0) instanceof RepliedLocally reply) {
             values.add(reply.reply());
         } else if (message instanceof String objection) {
             backupObjections.add(objection);
@@ -82,7 +82,7 @@ class DivergentSnapshotTest extends ScriptedGroup {
 
     private String backupObjection() {
         backupObjections.clear();
-        cluster.tellReplica(divergent, new ReplicaInput.GetStateTrouble(reader().narrow()));
+        cluster.tellReplica(divergent, new ReplicaInput.GetStateError(reader().narrow()));
         await("a reply", () -> !backupObjections.isEmpty());
         return backupObjections.get(0);
     }

@@ -10,7 +10,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.TransferOutcome.Result;
-import org.uitto.replicated.internal.protocol.ReplicaInput.HandOver;
+import org.uitto.replicated.internal.protocol.ReplicaInput.RequestTransfer;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.PeerStatus;
 
@@ -46,7 +46,12 @@ public final class TransferOperation {
 
     private CompletionStage<TransferOutcome> transfer(Leader leader) {
         return adminClient
-                .ask(group, leader.contact(), TransferOutcome.class, replyTo -> new HandOver(target, replyTo), timeout)
+                .ask(
+                        group,
+                        leader.contact(),
+                        TransferOutcome.class,
+                        replyTo -> new RequestTransfer(target, replyTo),
+                        timeout)
                 .thenCompose(outcome -> {
                     boolean isStillLeader =
                             outcome.result() == Result.NO_SUCCESSOR || outcome.result() == Result.ABANDONED;

@@ -28,7 +28,7 @@ import org.uitto.node.Members;
 import org.uitto.node.ReplicaAddress;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.protocol.ReplicaInput.HandOver;
+import org.uitto.replicated.internal.protocol.ReplicaInput.RequestTransfer;
 import org.uitto.replicated.internal.protocol.ReplicaInput.StopReplica;
 
 /** Starts, stops and tracks the replicas of one node, each independently of the others. Thread-safe. */
@@ -171,7 +171,7 @@ final class HostedGroups {
                         system,
                         AskPattern.<ReplicaInput, TransferOutcome>ask(
                                 replica,
-                                replyTo -> new HandOver(Optional.empty(), replyTo),
+                                replyTo -> new RequestTransfer(Optional.empty(), replyTo),
                                 deadline.remaining(),
                                 system.scheduler()))
                 .handle((outcome, failure) -> outcome != null

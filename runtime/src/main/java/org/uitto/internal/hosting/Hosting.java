@@ -193,7 +193,7 @@ public final class Hosting {
                 : Stages.of(
                         system,
                         AskPattern.ask(
-                                replica, ReplicaInput.GetStateTrouble::new, REPLICA_ASK_TIMEOUT, system.scheduler()));
+                                replica, ReplicaInput.GetStateError::new, REPLICA_ASK_TIMEOUT, system.scheduler()));
     }
 
     private CompletionStage<Optional<EventPage>> retainedEvents(GroupId group, long index) {

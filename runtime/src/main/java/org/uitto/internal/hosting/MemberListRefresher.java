@@ -7,7 +7,7 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.uitto.replicated.internal.protocol.ProxyInput.AskAround;
+import org.uitto.replicated.internal.protocol.ProxyInput.RefreshMembers;
 
 /**
  * Periodically makes the proxies of groups that this system is not a member of refresh their member lists. Otherwise an
@@ -30,7 +30,7 @@ final class MemberListRefresher {
             timers.startTimerWithFixedDelay(Tick.INSTANCE, interval);
             return Behaviors.receive(Object.class)
                     .onMessageEquals(Tick.INSTANCE, () -> {
-                        proxies.get().forEach(proxy -> proxy.tell(AskAround.INSTANCE));
+                        proxies.get().forEach(proxy -> proxy.tell(RefreshMembers.INSTANCE));
                         return Behaviors.same();
                     })
                     .build();

@@ -81,7 +81,7 @@ final class RemoteReplicas implements ReplicaLocator {
     }
 
     @Override
-    public String findings() {
+    public String diagnosis() {
         return reachability.map(probe -> probe.report(contacts.all())).orElse("");
     }
 

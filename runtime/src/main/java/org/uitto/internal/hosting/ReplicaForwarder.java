@@ -12,7 +12,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.uitto.log.store.SnapshotTransfer;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.protocol.ReplicaInput.WhoLeads;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
 import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
@@ -50,7 +50,7 @@ final class ReplicaForwarder extends AbstractBehavior<Object> {
                     replica = switchTo.replica().path();
                     return this;
                 })
-                .onMessage(WhoLeads.class, request -> {
+                .onMessage(GetLeader.class, request -> {
                     onDemand.accept(replica.child(PeerTransport.RAFT));
                     return forward(replica, request);
                 })

@@ -17,7 +17,7 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
-import org.uitto.replicated.internal.protocol.ReplicaInput.HandOver;
+import org.uitto.replicated.internal.protocol.ReplicaInput.RequestTransfer;
 import org.uitto.role.GroupStatus;
 
 /**
@@ -103,7 +103,7 @@ public final class LeaderMover extends AbstractBehavior<LeaderMover.Input> {
                                 status.node(),
                                 status.group(),
                                 successor);
-                replica.tell(new HandOver(Optional.of(successor), outcomes));
+                replica.tell(new RequestTransfer(Optional.of(successor), outcomes));
             }
         });
         return this;

@@ -9,26 +9,27 @@ import org.slf4j.event.Level;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
 /**
- * Says why commands were rejected: with the whole stack the first time that one fails in this way at this place, and then in a line, since
- * whoever sends one such command sends many. Not thread-safe.
+ * Logs rejected commands: with a stack trace the first time that a command class fails with this exception at this
+ * location, and as a single line afterwards, because such commands usually repeat. Not thread-safe.
  */
 public final class RejectionLog {
     private final Supplier<Logger> log;
-    private final Set<String> told = new HashSet<>();
+    private final Set<String> logged = new HashSet<>();
 
     public RejectionLog(Supplier<Logger> log) {
         this.log = log;
     }
 
-    /** @param why follows the command's name */
-    public void tell(Object command, String why, Throwable reason) {
+    /** @param problem the text that follows the command's class name */
+    public void logRejection(Object command, String problem, Throwable reason) {
         String name = command.getClass().getName();
         Level level = reason instanceof CodecException ? Level.ERROR : Level.WARN;
-        String place = Arrays.stream(reason.getStackTrace()).limit(1).toList().toString();
-        if (told.add(name + reason.getClass() + place)) {
-            log.get().atLevel(level).setCause(reason).log("Command {} {}", name, why);
+        String location =
+                Arrays.stream(reason.getStackTrace()).limit(1).toList().toString();
+        if (logged.add(name + reason.getClass() + location)) {
+            log.get().atLevel(level).setCause(reason).log("Command {} {}", name, problem);
         } else {
-            log.get().atLevel(level).log("Command {} {}: {}", name, why, reason.getMessage());
+            log.get().atLevel(level).log("Command {} {}: {}", name, problem, reason.getMessage());
         }
     }
 }

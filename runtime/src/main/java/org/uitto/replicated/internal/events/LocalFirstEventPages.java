@@ -24,8 +24,8 @@ import org.uitto.log.Lineage;
 import org.uitto.pieces.PatientAsk;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.internal.protocol.PageOrigin;
-import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
-import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexIs;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
@@ -281,9 +281,9 @@ public final class LocalFirstEventPages implements EventPages {
                         REQUEST_TIMEOUT)
                 .<CompletionStage<Long>>handleAsync(
                         (response, failure) -> {
-                            if (response instanceof ReadIndexIs index) {
+                            if (response instanceof ReadIndexReply index) {
                                 return CompletableFuture.completedFuture(index.index());
-                            } else if (response instanceof LeaderIs info) {
+                            } else if (response instanceof LeaderInfo info) {
                                 setup.onMembers().accept(info.members());
                                 info.contact()
                                         .filter(leader -> remaining.remove(leader) || !leader.equals(contact))

@@ -10,59 +10,60 @@ import org.uitto.log.Lineage;
 import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicationException;
 
-/** What a proxy hears beside the commands of its user. */
+/** The messages of a proxy other than the user's commands. */
 public sealed interface ProxyInput extends NoSerializationVerificationNeeded, DeadLetterSuppression {
-    /** What replicas say. */
+    /** A message from a replica. */
     sealed interface FromReplica extends ProxyInput {}
 
     /**
-     * What became of some commands, in any order.
+     * The results of some commands, in any order.
      *
-     * @param appliedIndex what they did is in the log up to here
+     * @param appliedIndex an index that covers the events of these commands
      */
-    record Answers(List<Answer> answers, long appliedIndex) implements FromReplica {
-        public Answers {
-            answers = List.copyOf(answers);
+    record CommandResults(List<CommandResult> results, long appliedIndex) implements FromReplica {
+        public CommandResults {
+            results = List.copyOf(results);
         }
     }
 
     /**
-     * Which node leads, as one replica knows it.
+     * The leader, as known to one replica.
      *
      * @param term the latest term that the replica knows
-     * @param contact where the leader of that term is found; empty if the replica knows of none
-     * @param members where the members of the group are found, as the replica knows them
-     * @param takesPieces whether the group takes commands that are larger than a message
-     * @param lineage of the replica's log, which may be {@link Lineage#UNKNOWN}; empty if the replica or the proxy is of Uitto 0.1 or 0.2
+     * @param contact the address of the leader of that term; empty if the replica knows of none
+     * @param members the addresses of the group's members, as known to the replica
+     * @param acceptsChunks whether the group accepts chunked commands
+     * @param lineage the lineage of the replica's log, which may be {@link Lineage#UNKNOWN}; empty if the replica or
+     *     the proxy runs Uitto 0.1 or 0.2
      */
-    record LeaderIs(
-            long term, Optional<String> contact, List<String> members, boolean takesPieces, Optional<Lineage> lineage)
+    record LeaderInfo(
+            long term, Optional<String> contact, List<String> members, boolean acceptsChunks, Optional<Lineage> lineage)
             implements FromReplica {
-        public LeaderIs {
+        public LeaderInfo {
             members = List.copyOf(members);
         }
 
         /** Creates one without a lineage. */
-        public LeaderIs(long term, Optional<String> contact, List<String> members, boolean takesPieces) {
-            this(term, contact, members, takesPieces, Optional.empty());
+        public LeaderInfo(long term, Optional<String> contact, List<String> members, boolean acceptsChunks) {
+            this(term, contact, members, acceptsChunks, Optional.empty());
         }
 
         /** Returns this as {@code proxy} can read it. */
-        public LeaderIs readableBy(ActorRef<?> proxy) {
-            return ProxyAddress.readsLineage(proxy) ? this : new LeaderIs(term, contact, members, takesPieces);
+        public LeaderInfo readableBy(ActorRef<?> proxy) {
+            return ProxyAddress.readsLineage(proxy) ? this : new LeaderInfo(term, contact, members, acceptsChunks);
         }
 
-        /** Of a group that takes no pieces. */
-        public LeaderIs(long term, Optional<String> contact, List<String> members) {
+        /** Creates one for a group without chunking. */
+        public LeaderInfo(long term, Optional<String> contact, List<String> members) {
             this(term, contact, members, false);
         }
     }
 
     /**
-     * Commands one after the other, of a stream; never travels.
+     * Consecutive commands of a stream. Local only.
      *
-     * @param firstTicket the stream's number of the first of them; the others follow
-     * @param stream is told what became of each
+     * @param firstTicket the stream's number for the first command; the others follow consecutively
+     * @param stream receives the result of each command
      */
     record StreamedCommands(List<Object> commands, long firstTicket, ActorRef<StreamAnswers> stream)
             implements ProxyInput {
@@ -71,76 +72,83 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
         }
     }
 
-    /** Asks for a token of all that was acknowledged through this proxy; never travels. */
+    /** Requests a token that covers everything acknowledged through this proxy. Local only. */
     record GetToken(ActorRef<ReadToken> replyTo) implements ProxyInput {}
 
-    /** Time to send what has gathered; from the proxy to itself. */
+    /** Triggers sending the waiting commands. The proxy sends it to itself. */
     enum Flush implements ProxyInput {
         INSTANCE
     }
 
-    /** Time to look after what got lost; from the proxy to itself. */
+    /** Triggers the check for retries and timeouts. The proxy sends it to itself. */
     enum Tick implements ProxyInput {
         INSTANCE
     }
 
     /**
-     * What became of some reads, in any order.
+     * The results of some reads, in any order.
      *
-     * @param appliedIndex what they have seen is in the log up to here
-     * @param lineage of the entries that they have seen; unknown if the replica or the proxy is of Uitto 0.1 or 0.2
+     * @param appliedIndex an index that covers everything that the reads have seen
+     * @param lineage the lineage of the entries that they have seen; unknown if the replica or the proxy runs Uitto 0.1
+     *     or 0.2
      */
-    record ReadAnswers(List<Answer> answers, long appliedIndex, Lineage lineage) implements FromReplica {
-        public ReadAnswers {
-            answers = List.copyOf(answers);
+    record ReadResults(List<CommandResult> results, long appliedIndex, Lineage lineage) implements FromReplica {
+        public ReadResults {
+            results = List.copyOf(results);
         }
 
         /** Creates one without a lineage. */
-        public ReadAnswers(List<Answer> answers, long appliedIndex) {
-            this(answers, appliedIndex, Lineage.UNKNOWN);
+        public ReadResults(List<CommandResult> results, long appliedIndex) {
+            this(results, appliedIndex, Lineage.UNKNOWN);
         }
     }
 
     /**
-     * All that was acknowledged before the question of this ticket is in the log up to {@code index} (thesis §6.4).
+     * The read index: it covers every write that was acknowledged before the request with this ticket (thesis §6.4).
      *
      * @param ticket as in {@link ReplicaInput.GetReadIndex}
      */
-    record ReadIndexIs(long ticket, long index) implements FromReplica {}
+    record ReadIndexReply(long ticket, long index) implements FromReplica {}
 
-    /** Time to ask who leads and where the members are, whether or not anything is to be sent; from whoever keeps the proxy. */
-    enum AskAround implements ProxyInput {
+    /** Makes the proxy query the leader and the members, even if it has nothing to send. */
+    enum RefreshMembers implements ProxyInput {
         INSTANCE
     }
 
-    /** Time to decide whether to move to a later history; from the proxy to itself. */
+    /** Triggers the decision whether to move to a later history. The proxy sends it to itself. */
     enum GracePeriodOver implements ProxyInput {
         INSTANCE
     }
 
-    /** The session that the proxy asked for has begun. */
+    /** The requested session is open. */
     record SessionOpened(long session) implements FromReplica {}
 
-    /** The commands of this attempt were not handled: the group has forgotten their session, or never knew it. */
+    /** The commands of this attempt were not handled, because their session has expired or never existed. */
     record SessionUnknown(long attempt) implements FromReplica {}
 
-    /** What became of one command. */
-    sealed interface Answer {
-        /** The attempt of an answer that is right for all of them: the command has taken effect, which it does once. */
+    /** The result of one command. */
+    sealed interface CommandResult {
+        /**
+         * Marks a result that is valid for every attempt, because the command has taken effect, which happens only
+         * once.
+         */
         long ANY_ATTEMPT = 0;
 
-        /** The proxy's number of the command. */
+        /** Returns the command's sequence number. */
         long number();
 
-        /** The attempt that is answered, or {@link #ANY_ATTEMPT}: one that changed nothing says nothing of the others. */
+        /**
+         * Returns the attempt that this result is for, or {@link #ANY_ATTEMPT}. An attempt without an effect implies
+         * nothing about the others.
+         */
         long attempt();
 
         /**
-         * Of command {@code number}, which is committed with {@code reply}.
+         * Creates the result of a committed command.
          *
-         * @param reply as {@code ValueCodec} writes it; empty if there is none
+         * @param reply the reply as serialized by {@code ValueCodec}; empty if there is none
          */
-        static Answer ofCommitted(long number, byte[] reply) {
+        static CommandResult ofCommitted(long number, byte[] reply) {
             return reply.length == 0
                     ? new Done(number, ANY_ATTEMPT)
                     : new Replied(number, ANY_ATTEMPT, ByteString.fromArrayUnsafe(reply));
@@ -148,30 +156,32 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
     }
 
     /**
-     * The command was handled and this is the reply.
+     * The command was handled and has a reply.
      *
-     * @param value the reply, as {@code ValueCodec} writes it
+     * @param value the reply as serialized by {@code ValueCodec}
      */
-    record Replied(long number, long attempt, ByteString value) implements Answer {}
+    record Replied(long number, long attempt, ByteString value) implements CommandResult {}
 
-    /** The command was handled and this is the reply; never travels. */
-    record RepliedHere(long number, long attempt, Object reply) implements Answer {}
+    /** The command was handled and has a reply, which is not serialized. Local only. */
+    record RepliedLocally(long number, long attempt, Object reply) implements CommandResult {}
 
-    /** The command was handled, and the proxy has nothing to do for it. */
-    record Done(long number, long attempt) implements Answer {}
+    /** The command was handled and has no reply for the proxy to deliver. */
+    record Done(long number, long attempt) implements CommandResult {}
 
-    /** The command was not handled, or nobody can tell. */
-    record Failed(long number, long attempt, Failure failure, String message) implements Answer {}
+    /** The command was not handled, or its outcome is unknown. */
+    record Failed(long number, long attempt, Failure failure, String message) implements CommandResult {}
 
-    /** Why a command got no reply; see {@link ReplicationException}. */
+    /** The reason why a command failed; see {@link ReplicationException}. */
     enum Failure {
-        /** It was not handled: this node does not lead. */
+        /** Not handled, because this node is not the leader. */
         NOT_LEADER,
-        /** It was not handled: too much waits. */
+        /** Not handled, because too many commands are pending. */
         OVERLOADED,
-        /** It has changed nothing and never will by this attempt or an earlier one. */
+        /** Rejected. Neither this attempt nor an earlier one will ever take effect. */
         REJECTED,
-        /** It was handled, and leadership was lost before the commit was known: the next leader knows. */
+        /**
+         * Handled, but leadership was lost before the commit was confirmed. The next leader can determine the outcome.
+         */
         LEADERSHIP_LOST
     }
 }

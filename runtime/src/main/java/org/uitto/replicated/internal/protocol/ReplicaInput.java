@@ -18,65 +18,68 @@ import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.RaftInput.TransferReply;
 import org.uitto.role.internal.RaftNotice;
 
-/** All that can reach the actor that runs a replicated behavior on one node. */
+/** The messages of the actor that runs a replicated behavior on one node. */
 public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, DeadLetterSuppression {
     /**
-     * Asks the leader to begin a session, in which the proxy's commands take effect once however often they are sent. Answered
-     * by {@link ProxyInput.SessionOpened}, or {@link ProxyInput.LeaderIs} if this node does not lead.
+     * Asks the leader to open a session, in which the proxy's commands are deduplicated. The reply is
+     * {@link ProxyInput.SessionOpened}, or {@link ProxyInput.LeaderInfo} if this node is not the leader.
      */
     record OpenSession(ActorRef<ProxyInput> proxy) implements ReplicaInput {}
 
     /**
      * Consecutive commands of one proxy.
      *
-     * @param proxy gets the answers
+     * @param proxy receives the results
      */
-    record CommandBatch(ActorRef<ProxyInput> proxy, Sending sending, CommandPayload payload) implements ReplicaInput {}
+    record CommandBatch(ActorRef<ProxyInput> proxy, BatchHeader header, CommandPayload payload)
+            implements ReplicaInput {}
 
     /**
-     * How a proxy sends commands.
+     * The header of a command batch.
      *
      * @param session the proxy's session
-     * @param term for the leader of this term only: a message that was held up on the way must not reach a later one
-     * @param attempt the proxy's number of this message; a leader handles a session's messages in this order only
-     * @param firstNumber the proxy's number of the first command; the others count up from it
-     * @param firstUnanswered the lowest number for which the proxy awaits an answer; at most {@code firstNumber}
-     * @param again whether any of the commands may have been handled before
-     * @param takesPieces whether replies may be larger than a message
+     * @param term the term of the intended leader; a delayed batch must not be handled by a later leader
+     * @param attempt the sequence number of this batch; a leader handles a session's batches only in this order
+     * @param firstNumber the sequence number of the first command; the others follow consecutively
+     * @param firstUnanswered the lowest sequence number that still awaits a reply; at most {@code firstNumber}
+     * @param isRetry whether any of the commands may have been handled before
+     * @param acceptsChunks whether the proxy accepts chunked replies
      */
-    record Sending(
+    record BatchHeader(
             long session,
             long term,
             long attempt,
             long firstNumber,
             long firstUnanswered,
-            boolean again,
-            boolean takesPieces) {
-        /** How far a proxy may go ahead of its first unanswered command: replies are kept for as many. */
+            boolean isRetry,
+            boolean acceptsChunks) {
+        /** How far a proxy may run ahead of its oldest command without a reply. Replicas keep this many replies. */
         public static final int MAX_AHEAD = 1 << 16;
 
-        /** By a proxy of version 0.1, which takes no pieces. */
-        public Sending(long session, long term, long attempt, long firstNumber, long firstUnanswered, boolean again) {
-            this(session, term, attempt, firstNumber, firstUnanswered, again, false);
+        /** Creates the header of a 0.1 proxy, which does not support chunking. */
+        public BatchHeader(
+                long session, long term, long attempt, long firstNumber, long firstUnanswered, boolean isRetry) {
+            this(session, term, attempt, firstNumber, firstUnanswered, isRetry, false);
         }
     }
 
     /**
-     * Asks the leader up to which index the log holds all that was acknowledged before now. Answered by {@link
-     * ProxyInput.ReadIndexIs}, or {@link ProxyInput.LeaderIs} if this node does not lead.
+     * Asks the leader for a read index that covers every write acknowledged so far. The reply is
+     * {@link ProxyInput.ReadIndexReply}, or {@link ProxyInput.LeaderInfo} if this node is not the leader.
      *
-     * @param ticket comes back in the answer
+     * @param ticket echoed in the reply
      */
     record GetReadIndex(ActorRef<ProxyInput> proxy, long ticket) implements ReplicaInput {}
 
     /**
      * Consecutive reads of one proxy, for any replica.
      *
-     * @param proxy gets the answers
-     * @param attempt the proxy's number of this message
-     * @param firstNumber the proxy's number of the first read; the others count up from it
-     * @param minIndex the replica must have applied as much of the log before it answers; {@link #BY_LEASE} if it must lead
-     * @param takesPieces whether replies may be larger than a message
+     * @param proxy receives the results
+     * @param attempt the sequence number of this batch
+     * @param firstNumber the sequence number of the first read; the others follow consecutively
+     * @param minIndex the index that the replica must have applied before it replies; {@link #BY_LEASE} if it must be
+     *     the leader
+     * @param acceptsChunks whether the proxy accepts chunked replies
      */
     record ReadBatch(
             ActorRef<ProxyInput> proxy,
@@ -84,35 +87,37 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
             long firstNumber,
             long minIndex,
             CommandPayload payload,
-            boolean takesPieces)
+            boolean acceptsChunks)
             implements ReplicaInput {
-        /** Stands for whatever index the leader has when its lease, or else a quorum, says that it leads. */
+        /**
+         * Stands for the leader's applied index at the time that its lease, or else a quorum, confirms its leadership.
+         */
         public static final long BY_LEASE = Long.MAX_VALUE;
 
-        /** Of a proxy of version 0.1, which takes no pieces. */
+        /** Creates the batch of a 0.1 proxy, which does not support chunking. */
         public ReadBatch(
                 ActorRef<ProxyInput> proxy, long attempt, long firstNumber, long minIndex, CommandPayload payload) {
             this(proxy, attempt, firstNumber, minIndex, payload, false);
         }
 
         public ReadBatch withMinIndex(long newMinIndex) {
-            return new ReadBatch(proxy, attempt, firstNumber, newMinIndex, payload, takesPieces);
+            return new ReadBatch(proxy, attempt, firstNumber, newMinIndex, payload, acceptsChunks);
         }
     }
 
-    /** Commands, as objects or as bytes. */
+    /** The commands of a batch, as objects or serialized. */
     sealed interface CommandPayload {
-        /** How many; at least 1. */
+        /** Returns the number of commands; at least 1. */
         int count();
     }
 
-    /** Commands that stay in this process, and what goes with them for those who follow them. */
+    /** Commands that stay in this process, with their trace contexts. */
     record LocalCommands(List<Object> commands, CommandContexts contexts) implements CommandPayload {
         public LocalCommands {
             commands = List.copyOf(commands);
         }
 
-        /** Commands that nobody follows. */
+        /** Creates a payload without trace contexts. */
         public LocalCommands(List<Object> commands) {
             this(commands, CommandContexts.NONE);
         }
@@ -124,85 +129,91 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
     }
 
     /**
-     * Commands that travel.
+     * Commands for another node.
      *
-     * @param count how many; at least 1
-     * @param bytes the commands one after the other, each as {@code ValueCodec} writes it; then {@link CommandContexts} and the shapes of
-     *     their classes
+     * @param count the number of commands; at least 1
+     * @param bytes the commands as serialized by {@code ValueCodec}, followed by the {@link CommandContexts} and the
+     *     schemas of their classes
      */
     record SerializedCommands(int count, ByteString bytes) implements CommandPayload {}
 
-    /** Asks which node leads. Answered at once, and once more when that has changed. */
-    record WhoLeads(ActorRef<ProxyInput> replyTo) implements ReplicaInput {}
+    /** Requests the current leader. The replica replies immediately, and once more after the next leader change. */
+    record GetLeader(ActorRef<ProxyInput> replyTo) implements ReplicaInput {}
 
     /**
-     * Asks how this replica stands.
+     * Requests the status of this replica.
      *
-     * @param withDigest whether to give a checksum of the state, which takes as long as turning all of it to bytes
+     * @param withDigest whether to include a checksum of the state, which takes as long as serializing all of it
      */
     record GetReplicaStatus(ActorRef<ReplicaStatus> replyTo, boolean withDigest) implements ReplicaInput {
-        /** Asks for all, the checksum included. */
+        /** Requests the status including the checksum. */
         public GetReplicaStatus(ActorRef<ReplicaStatus> replyTo) {
             this(replyTo, true);
         }
     }
 
-    /** Why this replica's state should not be copied to others; an empty text if it may. For whoever is on the same node. */
-    record GetStateTrouble(ActorRef<String> replyTo) implements ReplicaInput {}
+    /**
+     * Requests the reason why this replica's state must not be copied to others; the reply is empty if it may be. Local
+     * only.
+     */
+    record GetStateError(ActorRef<String> replyTo) implements ReplicaInput {}
 
     /**
-     * Has this replica's node hand leadership over, if it leads.
+     * Makes this node transfer leadership, if it is the leader.
      *
-     * @param target to whom; empty for the one that can take over soonest
+     * @param target the new leader; empty for the node that can take over soonest
      */
-    record HandOver(Optional<NodeId> target, ActorRef<TransferOutcome> replyTo) implements ReplicaInput {}
+    record RequestTransfer(Optional<NodeId> target, ActorRef<TransferOutcome> replyTo) implements ReplicaInput {}
 
-    /** Has this replica's node begin to change who takes part in the group, if it leads. */
+    /** Makes this node start a membership change, if it is the leader. */
     record ChangeMembers(MembershipChange change, ActorRef<MembershipOutcome> replyTo) implements ReplicaInput {}
 
-    /** Has this replica take a snapshot of its state now, whether or not it would take one by itself. */
+    /** Makes this replica take a snapshot now, even if none is due. */
     record TakeSnapshot(ActorRef<SnapshotOutcome> replyTo) implements ReplicaInput {}
 
-    /** Time to have a better leader of {@code term} than this node, whose classes are older; from the replica to itself. */
-    record GiveWay(long term) implements ReplicaInput {}
+    /**
+     * Retries the leadership transfer of a leader of {@code term} whose classes are outdated. The replica sends it to
+     * itself.
+     */
+    record RetryOutdatedTransfer(long term) implements ReplicaInput {}
 
-    /** Ends this replica; its data stays. Never travels. */
+    /** Stops this replica and keeps its data. Local only. */
     record StopReplica() implements ReplicaInput {}
 
-    /** What the node says to {@code asker}'s wish that leadership be handed over; never travels. */
-    record FromTransfer(ActorRef<TransferOutcome> asker, TransferReply reply) implements ReplicaInput {}
+    /** Raft's reply to the transfer request of {@code replyTo}. Local only. */
+    record FromTransfer(ActorRef<TransferOutcome> replyTo, TransferReply reply) implements ReplicaInput {}
 
-    /** Raft has something to tell; never travels. */
+    /** A notice from Raft. Local only. */
     record FromRaft(RaftNotice notice) implements ReplicaInput {}
 
-    /** How this node stands in the group; never travels. */
+    /** Raft's status of this node in the group. Local only. */
     record FromRaftStatus(GroupStatus status) implements ReplicaInput {}
 
-    /** The checksum for those who asked for it is known; never travels. */
-    record StateDigested(ReplicaStatus status, List<ActorRef<ReplicaStatus>> askers) implements ReplicaInput {
+    /** The requested state checksum has been computed. Local only. */
+    record StateDigested(ReplicaStatus status, List<ActorRef<ReplicaStatus>> requesters) implements ReplicaInput {
         public void tell() {
-            askers.forEach(asker -> asker.tell(status));
+            requesters.forEach(replyTo -> replyTo.tell(status));
         }
     }
 
     /**
-     * A snapshot can go to the disk; never travels.
+     * A snapshot is ready to be written to disk. Local only.
      *
-     * @param failure null unless its bytes can't be made
+     * @param failure null unless serialization failed
      */
-    record SnapshotDrafted(@Nullable Throwable failure) implements ReplicaInput {}
+    record SnapshotPrepared(@Nullable Throwable failure) implements ReplicaInput {}
 
-    /** Time for the next step of a {@code ClockCorrection}; from the replica to itself. */
+    /** Triggers the next step of a {@link ClockCorrection}. The replica sends it to itself. */
     record ContinueClockCorrection() implements ReplicaInput {}
 
-    /** A timer of the behavior has run for as long as it was to; from the replica to itself. */
-    record TimerRings(Object key) implements ReplicaInput {}
+    /** A timer of the behavior has fired. The replica sends it to itself. */
+    record TimerFired(Object key) implements ReplicaInput {}
 
     /**
-     * Asks for committed events. Answered by some of them, as soon as there are any; by a page that begins later if this replica has nothing
-     * older; by an empty page if there is nothing for a while.
+     * Requests committed events. The reply is a page of events as soon as there are any; a page that starts later if
+     * this replica has nothing older; or an empty page if nothing is committed for a while.
      *
-     * @param firstIndex from which entry of the log on
+     * @param firstIndex the first log index to read
      * @param wantsOrigin whether {@code replyTo} also accepts a {@link SourcedPage}
      */
     record GetEvents(long firstIndex, ActorRef<EventPage> replyTo, boolean wantsOrigin) implements ReplicaInput {
@@ -212,9 +223,9 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
         }
     }
 
-    /** The group takes messages in pieces from now on; never travels. */
-    record PiecesAgreed() implements ReplicaInput {}
+    /** The group now accepts chunked messages. Local only. */
+    record ChunkingEnabled() implements ReplicaInput {}
 
-    /** Replicas compare their states. */
+    /** A message of the state comparison between replicas. */
     record Comparison(ComparisonMessage message) implements ReplicaInput {}
 }

@@ -25,52 +25,55 @@ import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.TransferOutcome;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answer;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answers;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
-import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
-import org.uitto.replicated.internal.protocol.ProxyInput.ReadAnswers;
-import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexIs;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
+import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ChangeMembers;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandPayload;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
-import org.uitto.replicated.internal.protocol.ReplicaInput.HandOver;
 import org.uitto.replicated.internal.protocol.ReplicaInput.OpenSession;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
-import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
+import org.uitto.replicated.internal.protocol.ReplicaInput.RequestTransfer;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.TakeSnapshot;
-import org.uitto.replicated.internal.protocol.ReplicaInput.WhoLeads;
 
-/** The layouts of what proxies and replicas say to each other; named in {@code uitto.kryo.registrars}. */
+/**
+ * Registers the Kryo serializers for the messages between proxies and replicas. Named in {@code uitto.kryo.registrars}.
+ */
 public final class ReplicatedRegistrar implements KryoRegistrar {
     private static final int COMMAND_BATCH =
-            153; // 120, 124 and 141 were what it, the answers and the status looked like without sessions.
-    private static final int WHO_LEADS = 121;
-    private static final int ANSWERS = 156;
-    private static final int HAND_OVER = 126;
+            153; // Retired ids: 120, 124 and 141 were the batch, results and status without sessions.
+    private static final int GET_LEADER = 121;
+    private static final int COMMAND_RESULTS = 156;
+    private static final int REQUEST_TRANSFER = 126;
     private static final int TRANSFER_OUTCOME = 127;
     private static final int OPEN_SESSION = 150;
     private static final int SESSION_OPENED = 151;
     private static final int SESSION_UNKNOWN = 152;
     private static final int GET_READ_INDEX = 157;
-    private static final int READ_INDEX_IS = 158;
+    private static final int READ_INDEX_REPLY = 158;
     private static final int READ_BATCH = 159;
-    private static final int READ_ANSWERS = 161;
-    private static final int GET_REPLICA_STATUS = 140; // 122 and 123 were its first layout and that of the answer.
+    private static final int READ_RESULTS = 161;
+    private static final int GET_REPLICA_STATUS =
+            140; // Retired ids: 122 and 123 were the first formats of this request and its reply.
     private static final int REPLICA_STATUS = 155;
     private static final int TAKE_SNAPSHOT = 142;
     private static final int SNAPSHOT_OUTCOME = 143;
-    private static final int LEADER_IS = 144; // 125 was its first layout.
+    private static final int LEADER_INFO = 144; // Retired id: 125 was its first format.
     private static final int CHANGE_MEMBERS = 145;
     private static final int MEMBERSHIP_OUTCOME = 146;
     private static final int COMPARISON = 162;
@@ -78,8 +81,8 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
     private static final int EVENT_PAGE = 164;
     private static final int SOURCED_PAGE = 169;
 
-    // Bits of the note on the term of a LeaderIs.
-    private static final int TAKES_PIECES = 1;
+    // Flags in the varint padding of the term of a LeaderInfo.
+    private static final int ACCEPTS_CHUNKS = 1;
     private static final int HAS_LINEAGE = 2;
 
     /** Called when the actor system starts. */
@@ -92,69 +95,69 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
         registrations.register(
                 CommandBatch.class,
                 COMMAND_BATCH,
-                new Layout<>(
+                new FunctionSerializer<>(
                         (output, batch) -> writeCommands(output, refs, batch),
                         input -> readCommands(input, refs, limits)));
         registrations.register(OpenSession.class, OPEN_SESSION, onlyRef(refs, OpenSession::proxy, OpenSession::new));
         registrations.register(
                 SessionOpened.class,
                 SESSION_OPENED,
-                new Layout<>(
+                new FunctionSerializer<>(
                         (output, opened) -> output.writeVarLong(opened.session(), true),
                         input -> new SessionOpened(input.readVarLong(true))));
         registrations.register(
                 SessionUnknown.class,
                 SESSION_UNKNOWN,
-                new Layout<>(
+                new FunctionSerializer<>(
                         (output, unknown) -> output.writeVarLong(unknown.attempt(), true),
                         input -> new SessionUnknown(input.readVarLong(true))));
         registrations.register(
                 GetReadIndex.class,
                 GET_READ_INDEX,
-                new Layout<>(
+                new FunctionSerializer<>(
                         (output, question) -> {
                             refs.writeRef(output, question.proxy());
                             output.writeVarLong(question.ticket(), true);
                         },
                         input -> new GetReadIndex(refs.readRef(input), input.readVarLong(true))));
         registrations.register(
-                ReadIndexIs.class,
-                READ_INDEX_IS,
-                new Layout<>(
-                        (output, answer) -> {
-                            output.writeVarLong(answer.ticket(), true);
-                            output.writeVarLong(answer.index(), true);
+                ReadIndexReply.class,
+                READ_INDEX_REPLY,
+                new FunctionSerializer<>(
+                        (output, result) -> {
+                            output.writeVarLong(result.ticket(), true);
+                            output.writeVarLong(result.index(), true);
                         },
-                        input -> new ReadIndexIs(input.readVarLong(true), input.readVarLong(true))));
+                        input -> new ReadIndexReply(input.readVarLong(true), input.readVarLong(true))));
         registrations.register(
                 ReadBatch.class,
                 READ_BATCH,
-                new Layout<>(
+                new FunctionSerializer<>(
                         (output, batch) -> writeReads(output, refs, batch), input -> readReads(input, refs, limits)));
         registrations.register(
-                ReadAnswers.class,
-                READ_ANSWERS,
-                new Layout<>(
+                ReadResults.class,
+                READ_RESULTS,
+                new FunctionSerializer<>(
                         (output, read) -> {
                             boolean hasLineage = read.lineage().isKnown();
                             new NotedNumber(read.appliedIndex(), hasLineage ? 1 : 0).write(output);
-                            writeAnswers(output, limits, read.answers());
+                            writeResults(output, limits, read.results());
                             if (hasLineage) {
                                 LineageSerializer.write(output, read.lineage());
                             }
                         },
                         input -> {
                             NotedNumber index = NotedNumber.read(input);
-                            return new ReadAnswers(
-                                    readAnswers(input, limits),
+                            return new ReadResults(
+                                    readResults(input, limits),
                                     index.value(),
                                     index.note() > 0 ? LineageSerializer.read(input, limits) : Lineage.UNKNOWN);
                         }));
-        registrations.register(WhoLeads.class, WHO_LEADS, onlyRef(refs, WhoLeads::replyTo, WhoLeads::new));
+        registrations.register(GetLeader.class, GET_LEADER, onlyRef(refs, GetLeader::replyTo, GetLeader::new));
         registrations.register(
                 GetReplicaStatus.class,
                 GET_REPLICA_STATUS,
-                new Layout<>(
+                new FunctionSerializer<>(
                         (output, question) -> {
                             refs.writeRef(output, question.replyTo());
                             output.writeBoolean(question.withDigest());
@@ -163,40 +166,40 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
         registrations.register(
                 ReplicaStatus.class,
                 REPLICA_STATUS,
-                new Layout<>(
+                new FunctionSerializer<>(
                         (output, status) -> StatusLayout.write(output, limits, status),
                         input -> StatusLayout.read(input, limits)));
         registrations.register(
-                Answers.class,
-                ANSWERS,
-                new Layout<>(
-                        (output, answers) -> {
-                            output.writeVarLong(answers.appliedIndex(), true);
-                            writeAnswers(output, limits, answers.answers());
+                CommandResults.class,
+                COMMAND_RESULTS,
+                new FunctionSerializer<>(
+                        (output, results) -> {
+                            output.writeVarLong(results.appliedIndex(), true);
+                            writeResults(output, limits, results.results());
                         },
                         input -> {
                             long index = input.readVarLong(true);
-                            return new Answers(readAnswers(input, limits), index);
+                            return new CommandResults(readResults(input, limits), index);
                         }));
         registrations.register(
-                LeaderIs.class,
-                LEADER_IS,
-                new Layout<>(
-                        (output, news) -> {
-                            int note = (news.takesPieces() ? TAKES_PIECES : 0)
-                                    | (news.lineage().isPresent() ? HAS_LINEAGE : 0);
-                            new NotedNumber(news.term(), note).write(output);
-                            StatusLayout.writeOptional(output, news.contact());
-                            MembershipCodec.writeStrings(output, limits, news.members());
-                            news.lineage().ifPresent(lineage -> LineageSerializer.write(output, lineage));
+                LeaderInfo.class,
+                LEADER_INFO,
+                new FunctionSerializer<>(
+                        (output, info) -> {
+                            int flags = (info.acceptsChunks() ? ACCEPTS_CHUNKS : 0)
+                                    | (info.lineage().isPresent() ? HAS_LINEAGE : 0);
+                            new NotedNumber(info.term(), flags).write(output);
+                            StatusLayout.writeOptional(output, info.contact());
+                            MembershipCodec.writeStrings(output, limits, info.members());
+                            info.lineage().ifPresent(lineage -> LineageSerializer.write(output, lineage));
                         },
                         input -> {
                             NotedNumber term = NotedNumber.read(input);
-                            return new LeaderIs(
+                            return new LeaderInfo(
                                     term.value(),
                                     StatusLayout.readOptional(input),
                                     MembershipCodec.readStrings(input, limits),
-                                    (term.note() & TAKES_PIECES) != 0,
+                                    (term.note() & ACCEPTS_CHUNKS) != 0,
                                     (term.note() & HAS_LINEAGE) != 0
                                             ? Optional.of(LineageSerializer.read(input, limits))
                                             : Optional.empty());
@@ -204,7 +207,7 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
         registrations.register(
                 ChangeMembers.class,
                 CHANGE_MEMBERS,
-                new Layout<>(
+                new FunctionSerializer<>(
                         (output, request) -> {
                             MembershipCodec.writeChange(output, limits, request.change());
                             refs.writeRef(output, request.replyTo());
@@ -213,17 +216,18 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
         registrations.register(
                 MembershipOutcome.class,
                 MEMBERSHIP_OUTCOME,
-                new Layout<>(MembershipCodec::writeOutcome, input -> MembershipCodec.readOutcome(input, limits)));
+                new FunctionSerializer<>(
+                        MembershipCodec::writeOutcome, input -> MembershipCodec.readOutcome(input, limits)));
         registrations.register(
                 Comparison.class,
                 COMPARISON,
-                new Layout<>(
+                new FunctionSerializer<>(
                         (output, comparison) -> ComparisonCodec.write(output, limits, comparison),
                         input -> ComparisonCodec.read(input, limits)));
         registrations.register(
                 GetEvents.class,
                 GET_EVENTS,
-                new Layout<>(
+                new FunctionSerializer<>(
                         (output, question) -> {
                             new NotedNumber(question.firstIndex(), question.wantsOrigin() ? 1 : 0).write(output);
                             refs.writeRef(output, question.replyTo());
@@ -235,15 +239,18 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
         registrations.register(
                 SourcedPage.class,
                 SOURCED_PAGE,
-                new Layout<>(LineageSerializer::writePage, input -> LineageSerializer.readPage(input, limits)));
+                new FunctionSerializer<>(
+                        LineageSerializer::writePage, input -> LineageSerializer.readPage(input, limits)));
         registrations.register(
-                EventPage.class, EVENT_PAGE, new Layout<>((output, page) -> page.write(output), EventPage::read));
+                EventPage.class,
+                EVENT_PAGE,
+                new FunctionSerializer<>((output, page) -> page.write(output), EventPage::read));
         registrations.register(
                 TakeSnapshot.class, TAKE_SNAPSHOT, onlyRef(refs, TakeSnapshot::replyTo, TakeSnapshot::new));
         registrations.register(
                 SnapshotOutcome.class,
                 SNAPSHOT_OUTCOME,
-                new Layout<>(
+                new FunctionSerializer<>(
                         (output, outcome) -> {
                             output.writeString(outcome.result().name());
                             output.writeVarLong(outcome.index(), true);
@@ -254,18 +261,18 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
                                 input.readVarLong(true),
                                 StatusLayout.readOptional(input))));
         registrations.register(
-                HandOver.class,
-                HAND_OVER,
-                new Layout<>(
+                RequestTransfer.class,
+                REQUEST_TRANSFER,
+                new FunctionSerializer<>(
                         (output, request) -> {
                             StatusLayout.writeOptional(output, request.target().map(NodeId::value));
                             refs.writeRef(output, request.replyTo());
                         },
-                        input -> new HandOver(StatusLayout.readNode(input), refs.readRef(input))));
+                        input -> new RequestTransfer(StatusLayout.readNode(input), refs.readRef(input))));
         registrations.register(
                 TransferOutcome.class,
                 TRANSFER_OUTCOME,
-                new Layout<>(
+                new FunctionSerializer<>(
                         (output, outcome) -> {
                             output.writeString(outcome.result().name());
                             StatusLayout.writeOptional(output, outcome.leader().map(NodeId::value));
@@ -275,20 +282,20 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
                                 StatusLayout.readNode(input))));
     }
 
-    /** The layout of a message that is a reference and nothing else. */
-    private static <T, M> Layout<T> onlyRef(
-            ActorRefSerializer refs, Function<T, ActorRef<M>> ref, Function<ActorRef<M>, T> made) {
-        return new Layout<>(
+    /** Returns the serializer of a message that consists of one actor reference. */
+    private static <T, M> FunctionSerializer<T> onlyRef(
+            ActorRefSerializer refs, Function<T, ActorRef<M>> ref, Function<ActorRef<M>, T> constructor) {
+        return new FunctionSerializer<>(
                 (output, message) -> refs.writeRef(output, ref.apply(message)),
-                input -> made.apply(refs.readRef(input)));
+                input -> constructor.apply(refs.readRef(input)));
     }
 
-    /** A layout of two functions. */
-    private static final class Layout<T> extends ImmutableSerializer<T> {
+    /** A serializer made of a write function and a read function. */
+    private static final class FunctionSerializer<T> extends ImmutableSerializer<T> {
         private final BiConsumer<Output, T> writer;
         private final Function<Input, T> reader;
 
-        Layout(BiConsumer<Output, T> writer, Function<Input, T> reader) {
+        FunctionSerializer(BiConsumer<Output, T> writer, Function<Input, T> reader) {
             this.writer = writer;
             this.reader = reader;
         }
@@ -306,24 +313,24 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
 
     private static void writeCommands(Output output, ActorRefSerializer refs, CommandBatch batch) {
         refs.writeRef(output, batch.proxy());
-        Sending sending = batch.sending();
-        output.writeVarLong(sending.session(), true);
-        output.writeVarLong(sending.term(), true);
-        writeAttempt(output, sending.attempt(), sending.takesPieces());
-        output.writeVarLong(sending.firstNumber(), true);
-        output.writeVarLong(sending.firstNumber() - sending.firstUnanswered(), true);
-        output.writeBoolean(sending.again());
+        BatchHeader header = batch.header();
+        output.writeVarLong(header.session(), true);
+        output.writeVarLong(header.term(), true);
+        writeAttempt(output, header.attempt(), header.acceptsChunks());
+        output.writeVarLong(header.firstNumber(), true);
+        output.writeVarLong(header.firstNumber() - header.firstUnanswered(), true);
+        output.writeBoolean(header.isRetry());
         writePayload(output, batch.payload());
     }
 
-    /** Whether the proxy takes pieces stands where version 0.1 does not look. */
-    private static void writeAttempt(Output output, long attempt, boolean takesPieces) {
-        new NotedNumber(attempt, takesPieces ? 1 : 0).write(output);
+    /** The chunking flag is hidden in the varint's padding, which 0.1 ignores. */
+    private static void writeAttempt(Output output, long attempt, boolean acceptsChunks) {
+        new NotedNumber(attempt, acceptsChunks ? 1 : 0).write(output);
     }
 
     private static void writePayload(Output output, CommandPayload payload) {
         if (!(payload instanceof SerializedCommands serialized)) {
-            throw new KryoException("Commands for a replica in this process were to be sent to another");
+            throw new KryoException("A batch of local commands cannot be sent to another node");
         }
         output.writeVarInt(serialized.count(), true);
         writeBytes(output, serialized.bytes());
@@ -331,7 +338,7 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
 
     private static void writeReads(Output output, ActorRefSerializer refs, ReadBatch batch) {
         refs.writeRef(output, batch.proxy());
-        writeAttempt(output, batch.attempt(), batch.takesPieces());
+        writeAttempt(output, batch.attempt(), batch.acceptsChunks());
         output.writeVarLong(batch.firstNumber(), true);
         output.writeVarLong(batch.minIndex(), true);
         writePayload(output, batch.payload());
@@ -351,30 +358,31 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
 
     private static CommandBatch readCommands(Input input, ActorRefSerializer refs, KryoLimits limits) {
         var proxy = refs.<ProxyInput>readRef(input);
-        Sending sending = readSending(input);
-        return new CommandBatch(proxy, sending, readPayload(input, limits));
+        BatchHeader header = readHeader(input);
+        return new CommandBatch(proxy, header, readPayload(input, limits));
     }
 
     private static SerializedCommands readPayload(Input input, KryoLimits limits) {
         int count = input.readVarInt(true);
         ByteString bytes = readBytes(input, limits);
         if (count < 1 || count > bytes.length()) {
-            throw new KryoException(bytes.length() + " bytes can't be " + count + " commands");
+            throw new KryoException(
+                    "Invalid command batch: " + bytes.length() + " bytes cannot hold " + count + " commands");
         }
         return new SerializedCommands(count, bytes);
     }
 
-    private static Sending readSending(Input input) {
+    private static BatchHeader readHeader(Input input) {
         long session = input.readVarLong(true);
         long term = input.readVarLong(true);
         NotedNumber attempt = NotedNumber.read(input);
         long firstNumber = input.readVarLong(true);
         long ahead = input.readVarLong(true);
-        if (ahead < 0 || ahead > Math.min(firstNumber, Sending.MAX_AHEAD)) {
-            throw new KryoException("Commands from number " + firstNumber + " on can't be " + ahead
-                    + " ahead of the first unanswered one; " + Sending.MAX_AHEAD + " are allowed");
+        if (ahead < 0 || ahead > Math.min(firstNumber, BatchHeader.MAX_AHEAD)) {
+            throw new KryoException("Invalid command batch: number " + firstNumber + " cannot be " + ahead
+                    + " ahead of the oldest pending command; the limit is " + BatchHeader.MAX_AHEAD);
         }
-        return new Sending(
+        return new BatchHeader(
                 session,
                 term,
                 attempt.value(),
@@ -384,34 +392,34 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
                 attempt.note() > 0);
     }
 
-    private static void writeAnswers(Output output, KryoLimits limits, List<Answer> answers) {
-        limits.writeCount(output, answers.size());
-        for (Answer answer : answers) {
-            output.writeVarLong(answer.number(), true);
-            output.writeVarLong(answer.attempt(), true);
-            if (answer instanceof Replied replied) {
+    private static void writeResults(Output output, KryoLimits limits, List<CommandResult> results) {
+        limits.writeCount(output, results.size());
+        for (CommandResult result : results) {
+            output.writeVarLong(result.number(), true);
+            output.writeVarLong(result.attempt(), true);
+            if (result instanceof Replied replied) {
                 output.writeByte(1);
                 writeBytes(output, replied.value());
-            } else if (answer instanceof Done) {
+            } else if (result instanceof Done) {
                 output.writeByte(2);
-            } else if (answer instanceof Failed failed) {
+            } else if (result instanceof Failed failed) {
                 output.writeByte(3);
                 output.writeString(failed.failure().name());
                 output.writeString(failed.message());
             } else {
-                throw new KryoException("A reply for a proxy in this process was to be sent to another");
+                throw new KryoException("A local reply cannot be sent to another node");
             }
         }
     }
 
-    private static List<Answer> readAnswers(Input input, KryoLimits limits) {
+    private static List<CommandResult> readResults(Input input, KryoLimits limits) {
         int count = limits.readCount(input, 3);
-        List<Answer> answers = new ArrayList<>(count);
+        List<CommandResult> results = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             long number = input.readVarLong(true);
             long attempt = input.readVarLong(true);
             byte kind = input.readByte();
-            answers.add(
+            results.add(
                     switch (kind) {
                         case 1 -> new Replied(number, attempt, readBytes(input, limits));
                         case 2 -> new Done(number, attempt);
@@ -421,10 +429,10 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
                                     attempt,
                                     LogLayout.valid(() -> Failure.valueOf(LogLayout.text(input))),
                                     LogLayout.text(input));
-                        default -> throw new KryoException("An answer of kind " + kind + " is not known");
+                        default -> throw new KryoException("Unknown command result type " + kind);
                     });
         }
-        return answers;
+        return results;
     }
 
     private static void writeBytes(Output output, ByteString bytes) {

@@ -12,71 +12,75 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.Envelope;
 
 /**
- * Finds whom a command wants answered: the one {@link ActorRef} that a method without arguments of it returns, such as a record's
- * component, or else the one that is in a field of it. With it, the reply can travel with others, and a failure can be told to whoever asks.
+ * Finds the reply-to reference of a command: the single {@link ActorRef} returned by one of its no-argument methods,
+ * such as a record accessor, or else the single one in its fields. Knowing it lets Uitto batch the reply with others,
+ * and fail the caller's ask.
  */
 public final class ReplyTargets {
-    /** Takes the ref out of a command. */
+    /** Extracts the reference from a command. */
     private interface Getter {
         @Nullable
         Object get(Object command) throws ReflectiveOperationException;
     }
 
-    /** @param isMethod whether the first release finds it too */
-    private record Way(Getter getter, boolean isMethod) {}
+    /** @param isMethod whether it is a method, which 0.1 recognizes too */
+    private record Accessor(Getter getter, boolean isMethod) {}
 
-    private static final ClassValue<Optional<Way>> WAYS = new ClassValue<>() {
+    private static final ClassValue<Optional<Accessor>> ACCESSORS = new ClassValue<>() {
         @Override
-        protected Optional<Way> computeValue(Class<?> type) {
+        protected Optional<Accessor> computeValue(Class<?> type) {
             return methodOf(type).or(() -> fieldOf(type));
         }
     };
 
     private ReplyTargets() {}
 
-    /** The ref in {@code command}; empty if it has none or several. */
+    /** Returns the reference in {@code command}; empty if it has none or several. */
     public static Optional<ActorRef<Object>> of(Object command) {
-        Object told = carried(command);
-        return WAYS.get(told.getClass()).flatMap(way -> get(way, told));
+        Object unwrapped = unwrap(command);
+        return ACCESSORS.get(unwrapped.getClass()).flatMap(accessor -> get(accessor, unwrapped));
     }
 
-    /** The ref that a method of {@code command} returns; empty if none or several do. */
+    /** Returns the reference that a method of {@code command} returns; empty if none or several do. */
     public static Optional<ActorRef<Object>> returnedBy(Object command) {
-        Object told = carried(command);
-        return WAYS.get(told.getClass()).filter(Way::isMethod).flatMap(way -> get(way, told));
+        Object unwrapped = unwrap(command);
+        return ACCESSORS
+                .get(unwrapped.getClass())
+                .filter(Accessor::isMethod)
+                .flatMap(accessor -> get(accessor, unwrapped));
     }
 
     @SuppressWarnings("unchecked")
-    private static Optional<ActorRef<Object>> get(Way way, Object command) {
+    private static Optional<ActorRef<Object>> get(Accessor accessor, Object command) {
         try {
-            return Optional.ofNullable((ActorRef<Object>) way.getter().get(command));
+            return Optional.ofNullable((ActorRef<Object>) accessor.getter().get(command));
         } catch (ReflectiveOperationException e) {
-            return Optional.empty(); // A command that won't say is one that has none.
+            return Optional.empty(); // A failing accessor counts as no reference.
         }
     }
 
-    /** Whether {@code command} is of a class in which {@link #of} finds one. */
-    public static boolean isIn(Object command) {
-        return WAYS.get(carried(command).getClass()).isPresent();
+    /** Returns whether the class of {@code command} has a reference that {@link #of} can find. */
+    public static boolean hasReplyTo(Object command) {
+        return ACCESSORS.get(unwrap(command).getClass()).isPresent();
     }
 
-    /** What the actor is told, without what is around it. */
-    public static Object carried(Object command) {
+    /** Returns the command without its envelope. */
+    public static Object unwrap(Object command) {
         return command instanceof Envelope envelope ? envelope.message() : command;
     }
 
-    private static Optional<Way> methodOf(Class<?> type) {
+    private static Optional<Accessor> methodOf(Class<?> type) {
         List<Method> found = Arrays.stream(type.getMethods())
                 .filter(method -> method.getParameterCount() == 0
                         && !Modifier.isStatic(method.getModifiers())
                         && ActorRef.class.isAssignableFrom(method.getReturnType()))
                 .toList();
         return found.size() == 1 && found.get(0).trySetAccessible()
-                ? Optional.of(new Way(found.get(0)::invoke, true))
+                ? Optional.of(new Accessor(found.get(0)::invoke, true))
                 : Optional.empty();
     }
 
-    private static Optional<Way> fieldOf(Class<?> type) {
+    private static Optional<Accessor> fieldOf(Class<?> type) {
         List<Field> found = new ArrayList<>();
         for (Class<?> declaring = type; declaring != null; declaring = declaring.getSuperclass()) {
             for (Field field : declaring.getDeclaredFields()) {
@@ -86,7 +90,7 @@ public final class ReplyTargets {
             }
         }
         return found.size() == 1 && found.get(0).trySetAccessible()
-                ? Optional.of(new Way(found.get(0)::get, false))
+                ? Optional.of(new Accessor(found.get(0)::get, false))
                 : Optional.empty();
     }
 }

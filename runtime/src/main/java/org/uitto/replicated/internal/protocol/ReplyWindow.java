@@ -5,62 +5,62 @@ import com.esotericsoftware.kryo.io.Output;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The replies of one session for which its proxy may ask again, by the proxy's numbers. Bounded by what a proxy has under way
- * at a time: numbers below the first unanswered one are forgotten.
+ * The stored replies of one session, by sequence number, for retries by its proxy. Bounded by the proxy's commands in
+ * flight: replies below its oldest pending number are discarded.
  */
 public final class ReplyWindow {
     private static final int LARGE_BYTES = 256 * 1024;
 
-    /** Stands for a reply that is forgotten. No value is so short. */
-    private static final byte[] FORGOTTEN = {0};
+    /** Marks an evicted reply. No serialized value is this short. */
+    private static final byte[] EVICTED = {0};
 
     private long firstNumber;
-    /** The reply to number {@code n} is at {@code n} modulo the length, a power of 2; null if that took no effect so far. */
+    /** A ring buffer whose length is a power of 2. An element is null if that command has not taken effect. */
     private byte[][] replies = new byte[8][];
 
     private long endNumber;
     private long largeBytes;
 
-    /** A window that expects nothing below {@code firstNumber}. */
+    /** Creates an empty window that starts at {@code firstNumber}. */
     public ReplyWindow(long firstNumber) {
         this.firstNumber = firstNumber;
         this.endNumber = firstNumber;
     }
 
-    /** Whether {@code reply} is so large that a group keeps only a few such. */
+    /** Returns whether {@code reply} is so large that a group keeps only a few of its kind. */
     public static boolean isLarge(byte[] reply) {
         return reply.length > LARGE_BYTES;
     }
 
-    /** Whether {@code reply} says that the command took effect, and that its reply is forgotten. */
-    public static boolean isForgotten(ByteString reply) {
-        return reply.length() == FORGOTTEN.length;
+    /** Returns whether {@code reply} marks a command that took effect, but whose reply was evicted. */
+    public static boolean isEvicted(ByteString reply) {
+        return reply.length() == EVICTED.length;
     }
 
-    /** The lowest number for which the proxy may ask again. */
+    /** Returns the lowest sequence number that the proxy may retry. */
     public long firstNumber() {
         return firstNumber;
     }
 
-    /** Returns one more than the highest number that has taken effect or was forgotten. */
+    /** Returns one more than the highest number that has taken effect or was discarded. */
     public long endNumber() {
         return endNumber;
     }
 
-    /** Whether the command of this number has taken effect and its reply is kept. */
+    /** Returns whether this command has taken effect and its reply is stored. */
     public boolean contains(long number) {
-        return number >= firstNumber && number < endNumber && replies[at(number)] != null;
+        return number >= firstNumber && number < endNumber && replies[indexOf(number)] != null;
     }
 
-    /** The reply to {@code number}, which is contained; an empty one if it has none. */
+    /** Returns the stored reply to {@code number}, which must be in the window; empty if the command had no reply. */
     public byte[] reply(long number) {
         if (!contains(number)) {
             throw new IllegalArgumentException("No reply to " + number);
         }
-        return replies[at(number)];
+        return replies[indexOf(number)];
     }
 
-    /** Keeps the reply to {@code number}, unless the proxy has it for certain; an empty one if there is none. */
+    /** Stores the reply to {@code number}, unless the proxy has acknowledged it. An empty array means no reply. */
     public void put(long number, byte[] reply) {
         if (number < firstNumber) {
             return;
@@ -68,49 +68,54 @@ public final class ReplyWindow {
         while (number - firstNumber >= replies.length) {
             grow();
         }
-        replies[at(number)] = reply;
+        replies[indexOf(number)] = reply;
         largeBytes += isLarge(reply) ? reply.length : 0;
         endNumber = Math.max(endNumber, number + 1);
     }
 
-    /** Forgets what is below {@code number}. */
-    public void forgetBelow(long number) {
+    /** Discards the replies below {@code number}. */
+    public void discardBelow(long number) {
         long end = Math.min(number, endNumber);
         for (long n = firstNumber; n < end; n++) {
-            if (largeBytes > 0 && contains(n) && isLarge(reply(n))) { // Mostly none is, and none need be fetched.
+            if (largeBytes > 0
+                    && contains(n)
+                    && isLarge(reply(n))) { // Usually there is no large reply, which saves loading the arrays.
                 largeBytes -= reply(n).length;
             }
-            replies[at(n)] = null;
+            replies[indexOf(n)] = null;
         }
         firstNumber = Math.max(firstNumber, number);
         endNumber = Math.max(endNumber, firstNumber);
     }
 
-    /** How many bytes the large replies have. */
+    /** Returns the total size of the large replies. */
     public long largeBytes() {
         return largeBytes;
     }
 
-    /** Forgets large replies, the first of them first, until {@code bytes} are free or none is left. Returns how many are. */
-    public long forgetLarge(long bytes) {
+    /**
+     * Evicts large replies, oldest first, until {@code bytes} are freed or none is left. Returns the number of bytes
+     * freed.
+     */
+    public long evictLarge(long bytes) {
         long before = largeBytes;
         for (long n = firstNumber; n < endNumber && largeBytes > 0 && before - largeBytes < bytes; n++) {
             if (contains(n) && isLarge(reply(n))) {
                 largeBytes -= reply(n).length;
-                replies[at(n)] = FORGOTTEN;
+                replies[indexOf(n)] = EVICTED;
             }
         }
         return before - largeBytes;
     }
 
-    private int at(long number) {
+    private int indexOf(long number) {
         return (int) (number & (replies.length - 1));
     }
 
     private void grow() {
         byte[][] larger = new byte[Math.multiplyExact(replies.length, 2)][];
         for (long n = firstNumber; n < endNumber; n++) {
-            larger[(int) (n & (larger.length - 1))] = replies[at(n)];
+            larger[(int) (n & (larger.length - 1))] = replies[indexOf(n)];
         }
         replies = larger;
     }

@@ -13,12 +13,12 @@ import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.Backoff;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answer;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandPayload;
 import org.uitto.replicated.internal.protocol.ReplicaInput.OpenSession;
-import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.proxy.CommandPacker.Packed;
 
@@ -127,7 +127,7 @@ final class CommandQueue {
 
     private void send(ActorRef<ReplicaInput> leader, boolean isLocal, long term, long inSession, long nowNanos) {
         while (canSend()
-                && firstNumberWaiting() - firstUnanswered() < Sending.MAX_AHEAD
+                && firstNumberWaiting() - firstUnanswered() < BatchHeader.MAX_AHEAD
                 && hasTransportCapacity(leader)) {
             Optional<Packed> packed =
                     isLocal ? Optional.of(packer.local(waiting)) : packer.serialized(waiting, maxCommandSize);
@@ -143,7 +143,7 @@ final class CommandQueue {
                 }
                 SentBatch batch = new SentBatch(nextAttempt++, term, nowNanos, commands);
                 sent.add(batch);
-                Sending sending = new Sending(
+                BatchHeader sending = new BatchHeader(
                         inSession, term, batch.attempt(), commands.get(0).number(), firstUnanswered(), isRetry, true);
                 CommandPayload payload = packed.get().payload();
                 int lengthBytes = payload instanceof SerializedCommands serialized
@@ -180,14 +180,14 @@ final class CommandQueue {
      * Removes and returns the command that {@code reply} belongs to; empty if it already has a reply or was retried
      * since.
      */
-    Optional<PendingCommand> takeFor(Answer reply) {
+    Optional<PendingCommand> takeFor(CommandResult reply) {
         for (SentBatch batch : sent) {
             Optional<PendingCommand> command = batch.take(reply);
             if (command.isPresent()) {
                 return command;
             }
         }
-        return reply.attempt() == Answer.ANY_ATTEMPT ? takeFromWaiting(reply.number()) : Optional.empty();
+        return reply.attempt() == CommandResult.ANY_ATTEMPT ? takeFromWaiting(reply.number()) : Optional.empty();
     }
 
     /** Handles a late reply from an earlier leader, for a command that is waiting to be retried. */
@@ -299,10 +299,10 @@ final class CommandQueue {
 
     /** Removes and returns the commands that have timed out. */
     List<PendingCommand> takeTimedOut(long nowNanos) {
-        timeouts.look(nowNanos);
+        timeouts.sampleTransfer(nowNanos);
         List<PendingCommand> timedOut = new ArrayList<>();
         long limitNanos = settings.giveUpAfter().toNanos();
-        while (!waiting.isEmpty() && timeouts.isOver(waiting.element().acceptedAtNanos(), limitNanos, nowNanos)) {
+        while (!waiting.isEmpty() && timeouts.isTimedOut(waiting.element().acceptedAtNanos(), limitNanos, nowNanos)) {
             timedOut.add(waiting.remove());
         }
         sent.forEach(batch -> timedOut.addAll(batch.takeLate(timeouts, limitNanos, nowNanos)));
@@ -312,7 +312,7 @@ final class CommandQueue {
 
     /** Requeues the batches whose retry timeout has expired. Returns whether there were any. */
     boolean resendOverdue(long nowNanos) {
-        List<PendingCommand> overdue = recallIf(batch -> timeouts.isOver(
+        List<PendingCommand> overdue = recallIf(batch -> timeouts.isTimedOut(
                 batch.sentAtNanos(), Backoff.nanosAfter(settings.resendAfter(), batch.sendings()), nowNanos));
         requeue(overdue);
         return !overdue.isEmpty();

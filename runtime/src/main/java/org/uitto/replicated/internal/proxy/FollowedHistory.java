@@ -2,7 +2,7 @@ package org.uitto.replicated.internal.proxy;
 
 import java.util.Optional;
 import org.uitto.log.Lineage;
-import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 
 /**
  * Decides which history of a group a proxy follows. The proxy keeps to the history of the first leader that it finds. It moves only to a
@@ -10,7 +10,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
  * node does not draw clients away from a healthy majority. Not thread-safe.
  */
 final class FollowedHistory {
-    /** The treatment of one {@link LeaderIs}. */
+    /** The treatment of one {@link LeaderInfo}. */
     enum Verdict {
         /** It is from the followed history, or nothing suggests otherwise. */
         ACCEPT,
@@ -24,7 +24,7 @@ final class FollowedHistory {
 
     private Lineage lineage = Lineage.UNKNOWN;
     private long confirmedAtNanos;
-    private Optional<LeaderIs> successor = Optional.empty();
+    private Optional<LeaderInfo> successor = Optional.empty();
     private boolean isConfirmedInGracePeriod;
     private int refusedId = Lineage.NO_ID;
     private String refusal = "";
@@ -34,7 +34,7 @@ final class FollowedHistory {
         return lineage;
     }
 
-    Verdict judge(LeaderIs info) {
+    Verdict judge(LeaderInfo info) {
         if (!lineage.isKnown() || info.lineage().isEmpty()) {
             return Verdict.ACCEPT;
         }
@@ -49,7 +49,7 @@ final class FollowedHistory {
         return other.supersedes(lineage) ? considerSuccessor(info, other) : refuse(info, other);
     }
 
-    private Verdict considerSuccessor(LeaderIs info, Lineage other) {
+    private Verdict considerSuccessor(LeaderInfo info, Lineage other) {
         if (successor.isEmpty()) {
             successor = Optional.of(info);
             isConfirmedInGracePeriod = false;
@@ -60,7 +60,7 @@ final class FollowedHistory {
         return Verdict.IGNORE;
     }
 
-    private Verdict refuse(LeaderIs info, Lineage other) {
+    private Verdict refuse(LeaderInfo info, Lineage other) {
         refusal = "The leader at " + info.contact().orElseThrow().replaceFirst("~.*", "") + " is in history "
                 + other.currentId() + ", which is "
                 + (other.lastSharedIndex(lineage).isPresent() ? "older than" : "unrelated to") + " history "
@@ -72,7 +72,7 @@ final class FollowedHistory {
     }
 
     /** Records that the proxy follows the leader that {@code info} names. */
-    void confirm(LeaderIs info, long nowNanos) {
+    void confirm(LeaderInfo info, long nowNanos) {
         lineage = info.lineage().filter(Lineage::isKnown).orElse(lineage);
         confirmedAtNanos = nowNanos;
         isConfirmedInGracePeriod = true;
@@ -85,10 +85,10 @@ final class FollowedHistory {
     }
 
     /** Moves to the later history and returns the report of its leader, unless the followed history turned out to have a leader. */
-    Optional<LeaderIs> endGracePeriod() {
-        Optional<LeaderIs> next = successor.filter(info -> !isConfirmedInGracePeriod);
+    Optional<LeaderInfo> endGracePeriod() {
+        Optional<LeaderInfo> next = successor.filter(info -> !isConfirmedInGracePeriod);
         successor = Optional.empty();
-        lineage = next.flatMap(LeaderIs::lineage).orElse(lineage);
+        lineage = next.flatMap(LeaderInfo::lineage).orElse(lineage);
         return next;
     }
 

@@ -4,8 +4,8 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.replicated.internal.protocol.Backoff;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
-import org.uitto.replicated.internal.protocol.ReplicaInput.WhoLeads;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
 
 /** Tracks the leader for a proxy, and queries the replicas when it is unknown. Not thread-safe. */
 final class LeaderFinder {
@@ -42,9 +42,9 @@ final class LeaderFinder {
      * <p>Only a term that has a leader is recorded, because a quorum then has it on disk. A term without a leader may
      * be lost in a crash, and a proxy that had recorded it would ignore all leaders of earlier terms forever.
      */
-    boolean onLeaderInfo(LeaderIs info) {
+    boolean onLeaderInfo(LeaderInfo info) {
         locator.learn(info.members());
-        supportsChunking |= info.takesPieces(); // A group never disables chunking again.
+        supportsChunking |= info.acceptsChunks(); // A group never disables chunking again.
         if (info.contact().isEmpty() && leader.isEmpty()) {
             search.postpone(); // That replica notifies the proxy when a leader is elected.
         }
@@ -104,6 +104,6 @@ final class LeaderFinder {
     }
 
     void search() {
-        locator.contacts().forEach(contact -> locator.ask(contact, new WhoLeads(returnAddress)));
+        locator.contacts().forEach(contact -> locator.ask(contact, new GetLeader(returnAddress)));
     }
 }

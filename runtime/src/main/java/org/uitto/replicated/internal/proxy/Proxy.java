@@ -22,18 +22,18 @@ import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answer;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answers;
-import org.uitto.replicated.internal.protocol.ProxyInput.AskAround;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Flush;
 import org.uitto.replicated.internal.protocol.ProxyInput.GetToken;
 import org.uitto.replicated.internal.protocol.ProxyInput.GracePeriodOver;
-import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
-import org.uitto.replicated.internal.protocol.ProxyInput.ReadAnswers;
-import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexIs;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
+import org.uitto.replicated.internal.protocol.ProxyInput.RefreshMembers;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
-import org.uitto.replicated.internal.protocol.ProxyInput.RepliedHere;
+import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
 import org.uitto.replicated.internal.protocol.ProxyInput.StreamedCommands;
@@ -42,16 +42,17 @@ import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplyWindow;
 
 /**
- * Stands for a replicated actor in one actor system: whatever is no {@link ProxyInput} is a command. It finds the leader,
- * sends it what has gathered, at most a few messages at a time, and hands the replies out.
+ * The client-side proxy of a replicated actor in one actor system. Every message that is not a {@link ProxyInput} is a
+ * command. The proxy finds the leader, sends it the commands in batches with a limited number in flight, and delivers
+ * the replies.
  */
 public final class Proxy extends AbstractBehavior<Object> {
     /**
-     * What a proxy is given.
+     * The parameters of a proxy.
      *
-     * @param group the name of the replicated actor, for messages
+     * @param group the name of the replicated actor, for error messages
      * @param clock monotonic nanoseconds
-     * @param returnAddress under which ref replicas reach this proxy
+     * @param returnAddress maps the proxy's own ref to the one that replicas reply to
      */
     public record ProxySetup(
             String group,
@@ -70,10 +71,10 @@ public final class Proxy extends AbstractBehavior<Object> {
     private final ValueCodec codec;
     private final LeaderFinder leaders;
     private final CommandQueue commands;
-    private final Reads reads;
+    private final ReadQueue reads;
     private final RejectionLog rejections;
-    /** Streams with answers that they have not been told. */
-    private final List<ReplyHandler.Stream> answered = new ArrayList<>();
+    /** The streams that have replies waiting to be flushed. */
+    private final List<ReplyHandler.Stream> streamsToFlush = new ArrayList<>();
 
     private final FollowedHistory history = new FollowedHistory();
     private final ReadTokens tokens;
@@ -88,11 +89,11 @@ public final class Proxy extends AbstractBehavior<Object> {
         this.timers = timers;
         this.returnAddress = setup.returnAddress().apply(context.getSelf().narrow());
         this.codec = new ValueCodec(context.getSystem());
-        CommandPacker packer = new CommandPacker(codec, AskHome.of(returnAddress), settings, this::onRejectedHere);
+        CommandPacker packer = new CommandPacker(codec, AskHome.of(returnAddress), settings, this::onUnsendable);
         this.leaders = new LeaderFinder(setup.locator(), settings, returnAddress);
         LargeMessages messages = LargeMessages.get(context.getSystem());
         this.commands = new CommandQueue(setup.group(), settings, packer, returnAddress, messages);
-        this.reads = new Reads(
+        this.reads = new ReadQueue(
                 setup.locator(),
                 settings,
                 packer,
@@ -103,7 +104,7 @@ public final class Proxy extends AbstractBehavior<Object> {
         this.rejections = new RejectionLog(context::getLog);
     }
 
-    /** The actor. */
+    /** Creates the behavior. */
     public static Behavior<Object> create(ProxySetup setup) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> new Proxy(context, timers, setup)));
     }
@@ -111,20 +112,23 @@ public final class Proxy extends AbstractBehavior<Object> {
     @Override
     public Receive<Object> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Object.class, Proxy::isCommand, this::onCommand) // First, for there are the most of them.
-                .onMessage(Answers.class, this::onAnswers)
+                .onMessage(
+                        Object.class,
+                        Proxy::isCommand,
+                        this::onCommand) // First, because commands are the most frequent messages.
+                .onMessage(CommandResults.class, this::onResults)
                 .onMessageEquals(Flush.INSTANCE, this::onFlush)
-                .onMessage(LeaderIs.class, this::onLeaderIs)
+                .onMessage(LeaderInfo.class, this::onLeaderInfo)
                 .onMessage(SessionOpened.class, this::onSessionOpened)
                 .onMessage(Read.class, read -> onRead(read, ReplyHandler.of(read.command())))
                 .onMessage(StreamedCommands.class, this::onStreamedCommands)
-                .onMessage(ReadAnswers.class, this::onReadAnswers)
-                .onMessage(ReadIndexIs.class, this::onReadIndex)
+                .onMessage(ReadResults.class, this::onReadResults)
+                .onMessage(ReadIndexReply.class, this::onReadIndex)
                 .onMessage(GetToken.class, this::onGetToken)
                 .onMessage(SessionUnknown.class, this::onSessionUnknown)
-                .onMessage(TracedCommand.class, this::onFollowedCommand)
+                .onMessage(TracedCommand.class, this::onTracedCommand)
                 .onMessageEquals(Tick.INSTANCE, this::onTick)
-                .onMessageEquals(AskAround.INSTANCE, this::onAskAround)
+                .onMessageEquals(RefreshMembers.INSTANCE, this::onRefreshMembers)
                 .onMessageEquals(GracePeriodOver.INSTANCE, this::onGracePeriodOver)
                 .build();
     }
@@ -137,98 +141,99 @@ public final class Proxy extends AbstractBehavior<Object> {
         return onCommand(command, ReplyHandler.of(command));
     }
 
-    private Behavior<Object> onCommand(Object command, ReplyHandler asker) {
-        accept(command, asker);
+    private Behavior<Object> onCommand(Object command, ReplyHandler replyHandler) {
+        accept(command, replyHandler);
         scheduleFlush();
         return this;
     }
 
-    private Behavior<Object> onFollowedCommand(TracedCommand followed) {
-        return followed.command() instanceof Read read
-                ? onRead(read, followed.with(ReplyHandler.of(read.command())))
-                : onCommand(followed.command(), followed.with(ReplyHandler.of(followed.command())));
+    private Behavior<Object> onTracedCommand(TracedCommand traced) {
+        return traced.command() instanceof Read read
+                ? onRead(read, traced.with(ReplyHandler.of(read.command())))
+                : onCommand(traced.command(), traced.with(ReplyHandler.of(traced.command())));
     }
 
-    private void accept(Object command, ReplyHandler asker) {
-        if (hasRoomFor(asker)) {
-            commands.add(new PendingCommand(command, asker, now()));
+    private void accept(Object command, ReplyHandler replyHandler) {
+        if (checkCapacity(replyHandler)) {
+            commands.add(new PendingCommand(command, replyHandler, now()));
         }
     }
 
     private Behavior<Object> onStreamedCommands(StreamedCommands run) {
-        ReplyHandler.Stream stream = new ReplyHandler.Stream(run.stream(), answered::add);
+        ReplyHandler.Stream stream = new ReplyHandler.Stream(run.stream(), streamsToFlush::add);
         long ticket = run.firstTicket();
         for (Object command : run.commands()) {
             accept(command, stream.command(ticket++));
         }
-        tellStreams();
+        flushStreams();
         scheduleFlush();
         return this;
     }
 
-    private void tellStreams() {
-        answered.forEach(ReplyHandler.Stream::flush);
-        answered.clear();
+    private void flushStreams() {
+        streamsToFlush.forEach(ReplyHandler.Stream::flush);
+        streamsToFlush.clear();
     }
 
-    private boolean hasRoomFor(ReplyHandler asker) {
+    private boolean checkCapacity(ReplyHandler replyHandler) {
         int held = commands.waitingCount() + reads.waitingCount();
         if (held >= settings.maxWaitingCommands()) {
             OverloadCounters.of(getContext(), setup.group()).run();
-            asker.failed(new ReplicationException.Overloaded("The proxy of " + setup.group() + " holds back " + held
-                    + " commands already (uitto.proxy.max-waiting-commands)"));
+            replyHandler.failed(new ReplicationException.Overloaded("The proxy of " + setup.group() + " is overloaded: "
+                    + held + " commands are already waiting (uitto.proxy.max-waiting-commands)"));
         }
         return held < settings.maxWaitingCommands();
     }
 
-    private Behavior<Object> onRead(Read read, ReplyHandler asker) {
-        if (hasRoomFor(asker)) {
-            reads.add(read.consistency(), new PendingCommand(read.command(), asker, now()));
+    private Behavior<Object> onRead(Read read, ReplyHandler replyHandler) {
+        if (checkCapacity(replyHandler)) {
+            reads.add(read.consistency(), new PendingCommand(read.command(), replyHandler, now()));
             scheduleFlush();
         }
         return this;
     }
 
-    private Behavior<Object> onReadAnswers(ReadAnswers answers) {
-        Lineage source = answers.lineage();
-        if (!tokens.isFollowed(source, answers.appliedIndex())) {
+    private Behavior<Object> onReadResults(ReadResults results) {
+        Lineage source = results.lineage();
+        if (!tokens.isFollowed(source, results.appliedIndex())) {
             return this; // The reads become overdue, and go to another replica.
         }
-        for (Answer answer : answers.answers()) {
-            if (reads.peek(answer.number())
+        for (CommandResult result : results.results()) {
+            if (reads.peek(result.number())
                     .filter(read -> tokens.covers(source, read))
                     .isPresent()) {
-                tokens.seen(answers.appliedIndex(), source);
-                reads.taken(answer).ifPresent(read -> onReadAnswer(read, answer));
+                tokens.seen(results.appliedIndex(), source);
+                reads.takeFor(result).ifPresent(read -> onReadResult(read, result));
             }
         }
-        reads.forgetAnswered();
+        reads.removeCompleted();
         scheduleFlush();
         return this;
     }
 
-    private void onReadAnswer(PendingCommand read, Answer answer) {
-        if (answer instanceof Failed failed && failed.failure() == ProxyInput.Failure.NOT_LEADER) {
+    private void onReadResult(PendingCommand read, CommandResult result) {
+        if (result instanceof Failed failed && failed.failure() == ProxyInput.Failure.NOT_LEADER) {
             if (reads.wentToLeader(failed.attempt())) {
-                leaders.forget(); // The replica says who leads, if it knows.
+                leaders.forget(); // The replica reports the leader, if it knows one.
             }
-            reads.askNextLeader(read);
-        } else if (answer instanceof Failed failed && failed.failure() == ProxyInput.Failure.OVERLOADED) {
+            reads.retryAtLeader(read);
+        } else if (result instanceof Failed failed && failed.failure() == ProxyInput.Failure.OVERLOADED) {
             read.replyHandler()
-                    .failed(new ReplicationException.Overloaded(failed.message())); // However often it was sent.
+                    .failed(new ReplicationException.Overloaded(
+                            failed.message())); // Safe even after retries, because a read has no effect.
         } else {
-            onAnswer(read, answer, List.of());
+            onResult(read, result, List.of());
         }
     }
 
-    private Behavior<Object> onReadIndex(ReadIndexIs answer) {
-        reads.onReadIndex(answer.ticket(), answer.index());
+    private Behavior<Object> onReadIndex(ReadIndexReply result) {
+        reads.onReadIndex(result.ticket(), result.index());
         scheduleFlush();
         return this;
     }
 
-    private Behavior<Object> onGetToken(GetToken question) {
-        question.replyTo().tell(tokens.current());
+    private Behavior<Object> onGetToken(GetToken request) {
+        request.replyTo().tell(tokens.current());
         return this;
     }
 
@@ -237,14 +242,15 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     /**
-     * Flushes behind what is already in the mailbox, so that it all travels together and a lone command still at once. If enough for
-     * a message has gathered, nothing waits for what is in the mailbox, which may be much more than can ever be taken.
+     * Schedules a flush behind the messages already in the mailbox, so that they form one batch and a single command is
+     * still sent immediately. A full batch is sent right away, because the mailbox may hold far more than the proxy can
+     * accept.
      */
     private void scheduleFlush() {
         if (commands.hasFullBatch() && leaders.leader().isPresent()) {
             sendCommands();
-            tellStreams();
-            keepTicking();
+            flushStreams();
+            scheduleTick();
         }
         if (!flushScheduled && (commands.canSend() || reads.waitingCount() > 0)) {
             flushScheduled = true;
@@ -259,8 +265,8 @@ public final class Proxy extends AbstractBehavior<Object> {
         }
         sendCommands();
         reads.flush(leaders.leader().map(known -> setup.locator().at(known.contact())), now());
-        tellStreams();
-        keepTicking();
+        flushStreams();
+        scheduleTick();
         return this;
     }
 
@@ -275,72 +281,72 @@ public final class Proxy extends AbstractBehavior<Object> {
         return commands.waitingCount() > 0 || reads.needsLeader();
     }
 
-    private void onRejectedHere(PendingCommand command, CodecException reason) {
+    private void onUnsendable(PendingCommand command, CodecException reason) {
         boolean isRead = command.session() == 0;
-        if (command.isInDoubt() && !isRead) { // An earlier leader, in this process, got it as it is.
+        if (command.isInDoubt() && !isRead) { // An earlier leader in this process received it unserialized.
             command.replyHandler()
                     .failed(new ReplicationException.UnknownOutcome(
-                            "A leader that was lost may have handled the command, and it can't be sent to the next one: "
+                            "A previous leader may have handled the command, and it cannot be sent to the new leader: "
                                     + reason.getMessage()));
             return;
         }
-        rejections.tell(command.command(), "for " + setup.group() + " can't be sent", reason);
+        rejections.logRejection(command.command(), "for " + setup.group() + " cannot be sent", reason);
         command.replyHandler().failed(new ReplicationException.Rejected(String.valueOf(reason.getMessage())));
     }
 
-    private Behavior<Object> onAnswers(Answers answers) {
-        List<PendingCommand> again = new ArrayList<>();
+    private Behavior<Object> onResults(CommandResults results) {
+        List<PendingCommand> retries = new ArrayList<>();
         boolean isAwaited = false; // Otherwise it may come from a history that the proxy has left.
         codec.beginRun();
         try {
-            for (Answer answer : answers.answers()) {
-                Optional<PendingCommand> command = commands.takeFor(answer);
+            for (CommandResult result : results.results()) {
+                Optional<PendingCommand> command = commands.takeFor(result);
                 if (command.isPresent()) {
                     isAwaited = true;
-                    onAnswer(command.get(), answer, again);
+                    onResult(command.get(), result, retries);
                 }
             }
         } finally {
             codec.endRun();
         }
         if (isAwaited) {
-            tokens.seen(answers.appliedIndex(), Lineage.UNKNOWN);
+            tokens.seen(results.appliedIndex(), Lineage.UNKNOWN);
         }
         commands.removeCompleted();
-        commands.requeue(again);
-        tellStreams();
+        commands.requeue(retries);
+        flushStreams();
         scheduleFlush();
         return this;
     }
 
-    private void onAnswer(PendingCommand command, Answer answer, List<PendingCommand> again) {
-        if (answer instanceof Replied replied) {
+    private void onResult(PendingCommand command, CommandResult result, List<PendingCommand> retries) {
+        if (result instanceof Replied replied) {
             reply(command, replied);
-        } else if (answer instanceof RepliedHere replied) {
+        } else if (result instanceof RepliedLocally replied) {
             command.replyHandler().replied(replied.reply());
-        } else if (answer instanceof Failed failed) {
-            onFailed(command, failed, again);
+        } else if (result instanceof Failed failed) {
+            onFailed(command, failed, retries);
         } else {
             command.replyHandler().done();
         }
     }
 
-    private void onFailed(PendingCommand command, Failed failed, List<PendingCommand> again) {
+    private void onFailed(PendingCommand command, Failed failed, List<PendingCommand> retries) {
         switch (failed.failure()) {
             case NOT_LEADER -> {
                 command.notHandled();
                 leaders.forgetUpTo(command.term());
-                again.add(command);
+                retries.add(command);
             }
             case LEADERSHIP_LOST -> {
                 leaders.forgetUpTo(command.term());
-                again.add(command);
+                retries.add(command);
             }
             case REJECTED -> command.replyHandler().failed(new ReplicationException.Rejected(failed.message()));
             case OVERLOADED -> {
                 command.notHandled();
                 if (command.isInDoubt()) { // An earlier leader may have handled it.
-                    again.add(command);
+                    retries.add(command);
                 } else {
                     command.replyHandler().failed(new ReplicationException.Overloaded(failed.message()));
                 }
@@ -349,28 +355,28 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private void reply(PendingCommand command, Replied replied) {
-        if (ReplyWindow.isForgotten(replied.value())) {
+        if (ReplyWindow.isEvicted(replied.value())) {
             command.replyHandler()
                     .failed(new ReplicationException.UnknownOutcome(
-                            "The command was handled, but its reply did not arrive, and is forgotten: it was large, and "
-                                    + setup.group() + " keeps only the latest of those"));
+                            "The command was handled, but its reply was lost and is no longer stored: it was large, and "
+                                    + setup.group() + " keeps only the most recent large replies"));
             return;
         }
         try {
             Object message = codec.readAlone(replied.value());
             command.replyHandler().replied(message);
         } catch (CodecException e) {
-            getContext().getLog().error("A reply of {} can't be read", setup.group(), e);
+            getContext().getLog().error("Cannot deserialize a reply from {}", setup.group(), e);
             command.replyHandler()
                     .failed(new ReplicationException.UnknownOutcome(
-                            "The command was handled, but its reply can't be read here: " + e.getMessage()));
+                            "The command was handled, but its reply cannot be deserialized here: " + e.getMessage()));
         }
     }
 
-    private Behavior<Object> onLeaderIs(LeaderIs news) {
-        switch (history.judge(news)) {
-            case ACCEPT -> follow(news);
-            case IGNORE -> setup.locator().learn(List.of()); // The contacts are not silent.
+    private Behavior<Object> onLeaderInfo(LeaderInfo info) {
+        switch (history.judge(info)) {
+            case ACCEPT -> follow(info);
+            case IGNORE -> setup.locator().learn(List.of()); // Records that a replica has replied.
             case REFUSE -> getContext().getLog().warn("Ignoring a leader of {}. {}.", setup.group(), history.refusal());
             case BEGIN_GRACE_PERIOD -> {
                 leaders.search();
@@ -383,34 +389,34 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onGracePeriodOver() {
-        Lineage left = history.lineage();
-        history.endGracePeriod().ifPresent(news -> {
+        Lineage previous = history.lineage();
+        history.endGracePeriod().ifPresent(info -> {
             getContext()
                     .getLog()
                     .info(
                             "{} was restored or recovered: moving from history {} to history {}",
                             setup.group(),
-                            left.currentId(),
+                            previous.currentId(),
                             history.lineage().currentId());
-            long sharedIndex = history.lineage().lastSharedIndex(left).orElse(0);
+            long sharedIndex = history.lineage().lastSharedIndex(previous).orElse(0);
             tokens.leaveHistory(sharedIndex);
             leaders.leaveHistory();
             commands.leaveHistory(sharedIndex);
             reads.leaveHistory();
-            follow(news);
+            follow(info);
         });
         return this;
     }
 
-    private void follow(LeaderIs news) {
-        boolean isLeader = leaders.onLeaderInfo(news);
+    private void follow(LeaderInfo info) {
+        boolean isLeader = leaders.onLeaderInfo(info);
         if (leaders.supportsChunking()) {
             commands.enableChunking();
         }
         if (isLeader) {
-            history.confirm(news, now());
-            commands.onLeader(news.term());
-            tellStreams();
+            history.confirm(info, now());
+            commands.onLeader(info.term());
+            flushStreams();
             scheduleFlush();
         }
     }
@@ -424,7 +430,7 @@ public final class Proxy extends AbstractBehavior<Object> {
 
     private Behavior<Object> onSessionUnknown(SessionUnknown unknown) {
         commands.onSessionUnknown(unknown.attempt());
-        tellStreams();
+        flushStreams();
         scheduleFlush();
         return this;
     }
@@ -432,59 +438,60 @@ public final class Proxy extends AbstractBehavior<Object> {
     private Behavior<Object> onTick() {
         ticking = false;
         long now = now();
-        commands.takeTimedOut(now).forEach(this::giveUp);
+        commands.takeTimedOut(now).forEach(this::failTimedOut);
         if (commands.resendOverdue(now)) {
-            keepTicking();
+            scheduleTick();
         }
-        reads.tick(now).forEach(this::giveUpOnRead);
+        reads.tick(now).forEach(this::failTimedOutRead);
         reads.takeWaitingIf(read -> tokens.refusalOf(read).isPresent())
                 .forEach(read -> read.replyHandler()
                         .failed(new ReplicationException.Rejected(
                                 tokens.refusalOf(read).orElseThrow())));
-        tellStreams();
+        flushStreams();
         scheduleFlush();
         boolean lacksLeader = needsLeader() && leaders.leader().isEmpty();
-        if (tokens.takeDoubt() || lacksLeader || commands.suspectsLeader(now) || reads.isAskingInVain(now)) {
+        if (tokens.takeLeaderCheckRequest()
+                || lacksLeader
+                || commands.suspectsLeader(now)
+                || reads.suspectsLeader(now)) {
             leaders.searchIfDue(now);
         }
-        keepTicking();
+        scheduleTick();
         return this;
     }
 
-    private void giveUp(PendingCommand command) {
+    private void failTimedOut(PendingCommand command) {
         command.replyHandler()
                 .failed(
                         command.isInDoubt()
-                                ? new ReplicationException.UnknownOutcome("The leader of term " + command.term()
-                                        + " did not answer, nor a later one, within " + settings.giveUpAfter()
+                                ? new ReplicationException.UnknownOutcome("Neither the leader of term " + command.term()
+                                        + " nor a later one replied within "
+                                        + org.uitto.text.internal.Durations.format(settings.giveUpAfter())
                                         + " (uitto.proxy.give-up-after)")
-                                : new ReplicationException.NotLeader(
-                                        "No leader of " + setup.group() + " took the command within "
-                                                + settings.giveUpAfter() + "; asked "
-                                                + setup.locator().contacts()
-                                                + " (uitto.proxy.give-up-after)"
-                                                + findings()));
+                                : new ReplicationException.NotLeader("No leader of " + setup.group()
+                                        + " accepted the command within "
+                                        + org.uitto.text.internal.Durations.format(settings.giveUpAfter()) + "; asked "
+                                        + setup.locator().contacts() + " (uitto.proxy.give-up-after)" + diagnosis()));
     }
 
-    private void giveUpOnRead(PendingCommand read) {
+    private void failTimedOutRead(PendingCommand read) {
         read.replyHandler()
-                .failed(new ReplicationException.NotLeader(
-                        "No replica of " + setup.group() + " answered the read within " + settings.giveUpAfter()
-                                + "; asked " + setup.locator().contacts() + " (uitto.proxy.give-up-after)"
-                                + findings()));
+                .failed(new ReplicationException.NotLeader("No replica of " + setup.group() + " served the read within "
+                        + org.uitto.text.internal.Durations.format(settings.giveUpAfter()) + "; asked "
+                        + setup.locator().contacts() + " (uitto.proxy.give-up-after)" + diagnosis()));
     }
 
-    private String findings() {
-        return history.refusal().isEmpty() ? setup.locator().findings() : ". " + history.refusal();
+    private String diagnosis() {
+        return history.refusal().isEmpty() ? setup.locator().diagnosis() : ". " + history.refusal();
     }
 
-    private Behavior<Object> onAskAround() {
+    private Behavior<Object> onRefreshMembers() {
         leaders.search();
         return this;
     }
 
-    /** Ticks while there is anything to look after, and not otherwise. */
-    private void keepTicking() {
+    /** Schedules the next tick, but only while commands or reads are pending. */
+    private void scheduleTick() {
         if (!ticking && (!commands.isIdle() || !reads.isIdle())) {
             ticking = true;
             long waitNanos = Math.max(settings.shortestWait().toNanos(), leaders.idleNanos());

@@ -22,24 +22,25 @@ import org.uitto.replicated.internal.tracing.CommandTracing;
 import scala.Option;
 
 /**
- * The mailbox of a {@link Proxy}: holds as many commands that await a reply as the proxy itself may hold back, and has each further
- * one fail as overload at once, on the thread that sends it. So whoever asks faster than the machine can even refuse is told, and its
- * memory is bounded. What else the proxy is told is never refused, nor is a command that nobody awaits: its sender could not be told.
+ * The mailbox of a {@link Proxy}. It holds as many commands that expect a reply as the proxy itself may buffer, and
+ * fails each further one immediately as overload, on the sender's thread. This bounds memory use and informs callers
+ * even if they send faster than the proxy could reject. Other messages are never rejected, nor are commands that expect
+ * no reply, because their sender could not be informed.
  *
- * <p>What replicas say comes before all commands, however many there are: it is what makes room for them.
+ * <p>Messages from replicas have priority over all commands, because they free capacity for them.
  */
 public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<MessageQueue> {
-    /** How the names of proxies begin; the group follows. */
+    /** The prefix of a proxy's actor name. The group name follows. */
     public static final String PROXY = "uitto-proxy-";
 
-    /** Where the configuration of this mailbox is. */
+    /** The configuration path of this mailbox. */
     public static final String CONFIG = "uitto.proxy.mailbox";
 
     private static final String MAX_WAITING_COMMANDS = "uitto.proxy.max-waiting-commands";
 
     private final int capacity;
 
-    /** How Pekko makes one. */
+    /** Called by Pekko to create the mailbox type. */
     public ProxyMailbox(ActorSystem.Settings settings, Config config) {
         this(settings.config().getInt(MAX_WAITING_COMMANDS));
     }
@@ -57,20 +58,21 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
                         : OverloadCounters.of(Adapter.toTyped(system.get()), group(owner.get())),
                 system.isEmpty() || owner.isEmpty()
                         ? (command, isRead) -> Optional.empty()
-                        : callsOf(CommandTracing.of(Adapter.toTyped(system.get())), new GroupId(group(owner.get()))));
+                        : traceStarterFor(
+                                CommandTracing.of(Adapter.toTyped(system.get())), new GroupId(group(owner.get()))));
     }
 
-    /** Behind the group stands how many proxies of this system have ended, if one has. */
+    /** Extracts the group from a proxy's name, which may have suffixes after a '~'. */
     private static String group(ActorRef proxy) {
         return proxy.path().name().replaceFirst("^" + PROXY, "").replaceFirst("~.*", "");
     }
 
-    /** Is told what callers send, on their threads. */
-    private interface Calls {
+    /** Starts the trace of a command, on the sender's thread. */
+    private interface TraceStarter {
         Optional<Call> begin(Object command, boolean isRead);
     }
 
-    private static Calls callsOf(CommandTracing tracing, GroupId group) {
+    private static TraceStarter traceStarterFor(CommandTracing tracing, GroupId group) {
         return (command, isRead) -> tracing.tracer().called(group, command, isRead);
     }
 
@@ -80,12 +82,12 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
         private final AtomicInteger commands = new AtomicInteger();
         private final int capacity;
         private final Runnable overloaded;
-        private final Calls calls;
+        private final TraceStarter traceStarter;
 
-        Queue(int capacity, Runnable overloaded, Calls calls) {
+        Queue(int capacity, Runnable overloaded, TraceStarter traceStarter) {
             this.capacity = capacity;
             this.overloaded = overloaded;
-            this.calls = calls;
+            this.traceStarter = traceStarter;
         }
 
         @Override
@@ -95,17 +97,17 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
                 return;
             }
             Object message = envelope.message();
-            if (!isAwaited(message)) {
+            if (!expectsReply(message)) {
                 others.enqueue(receiver, envelope);
                 return;
             }
-            Optional<Call> call = calls.begin(ReplyTargets.carried(command(message)), message instanceof Read);
+            Optional<Call> call = traceStarter.begin(ReplyTargets.unwrap(command(message)), message instanceof Read);
             if (commands.get() >= capacity) {
                 overloaded.run();
-                ReplicationException reason =
-                        new ReplicationException.Overloaded(receiver.path().name() + " has " + capacity
-                                + " commands that it has not looked at yet (" + MAX_WAITING_COMMANDS + ")");
-                call.ifPresent(followed -> followed.ended(Optional.of(reason)));
+                ReplicationException reason = new ReplicationException.Overloaded(
+                        receiver.path().name() + " is overloaded: its mailbox holds " + capacity + " commands ("
+                                + MAX_WAITING_COMMANDS + ")");
+                call.ifPresent(traced -> traced.ended(Optional.of(reason)));
                 ReplyHandler.of(command(message)).failed(reason);
                 return;
             }
@@ -124,14 +126,14 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
                 return first;
             }
             Envelope next = others.dequeue();
-            if (next != null && isAwaited(TracedCommand.sent(next.message()))) {
+            if (next != null && expectsReply(TracedCommand.sent(next.message()))) {
                 commands.decrementAndGet();
             }
             return next;
         }
 
-        private static boolean isAwaited(Object message) {
-            return message instanceof Read || (!(message instanceof ProxyInput) && ReplyTargets.isIn(message));
+        private static boolean expectsReply(Object message) {
+            return message instanceof Read || (!(message instanceof ProxyInput) && ReplyTargets.hasReplyTo(message));
         }
 
         private static Object command(Object message) {

@@ -5,19 +5,18 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The bounds of a proxy.
+ * The limits and timeouts of a proxy.
  *
- * @param maxWaitingCommands how many commands may wait to be sent; more fail as overload
- * @param maxBatchCommands the most commands that one message carries
- * @param maxBatchBytes the most bytes of commands that one message carries, unless a single command is larger
- * @param maxCommandBytes the largest command that can be carried to another node; a larger one is rejected
- * @param maxBatchesInFlight how many messages may be under way; what comes meanwhile gathers for the next
- * @param searchInterval how often to ask for the leader while none is known or an answer is overdue
- * @param suspectAfter after how long without an answer to ask whether there is a new leader
- * @param resendAfter how long after commands were sent to the leader they are sent to it again if no answer has come; twice as
- *     long each time
- * @param giveUpAfter how long a command may take in all: then it fails, as not handled if no leader can have handled it, and
- *     else as of unknown outcome
+ * @param maxWaitingCommands the maximum number of commands waiting to be sent; further ones fail as overload
+ * @param maxBatchCommands the maximum number of commands in a batch
+ * @param maxBatchBytes the maximum size of a batch, unless a single command is larger
+ * @param maxCommandBytes the maximum size of a command that is sent to another node; a larger one is rejected
+ * @param maxBatchesInFlight the maximum number of batches in flight; commands that arrive meanwhile join the next batch
+ * @param searchInterval how often to query the leader while none is known or a reply is overdue
+ * @param suspectAfter the time without a reply after which the proxy checks for a new leader
+ * @param resendAfter the time without a reply after which commands are retried; doubles with each retry
+ * @param giveUpAfter the total timeout of a command. It then fails as not handled if no leader can have handled it, and
+ *     otherwise with an unknown outcome
  */
 public record ProxySettings(
         int maxWaitingCommands,
@@ -29,7 +28,7 @@ public record ProxySettings(
         Duration suspectAfter,
         Duration resendAfter,
         Duration giveUpAfter) {
-    /** How soon something may be due. */
+    /** Returns the shortest of the intervals and timeouts. */
     Duration shortestWait() {
         return Collections.min(List.of(searchInterval, suspectAfter, resendAfter, giveUpAfter));
     }

@@ -3,5 +3,5 @@ package org.uitto.replicated.internal.proxy;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.uitto.replicated.Consistency;
 
-/** A command that is to change nothing, as one's own proxy is told it; never travels. */
+/** A read-only command, sent to the local proxy. Local only. */
 public record Read(Consistency consistency, Object command) implements NoSerializationVerificationNeeded {}

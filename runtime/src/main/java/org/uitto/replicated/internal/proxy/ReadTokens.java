@@ -11,13 +11,13 @@ final class ReadTokens {
     private final String group;
     private final FollowedHistory followed;
 
-    /** All that was acknowledged or read through the proxy is in the log up to here. */
+    /** An index that covers everything acknowledged or read through the proxy. */
     private long latestIndex;
 
     /** The lineage of the read that set {@link #latestIndex}; used until the proxy follows a history. */
     private Lineage readFrom = Lineage.UNKNOWN;
 
-    private boolean isInDoubt;
+    private boolean needsLeaderCheck;
 
     ReadTokens(String group, FollowedHistory followed) {
         this.group = group;
@@ -47,11 +47,14 @@ final class ReadTokens {
         boolean isFollowed = !source.isKnown()
                 || !followed.lineage().isKnown()
                 || followed.lineage().contains(source.currentId(), index);
-        isInDoubt |= !isFollowed;
+        needsLeaderCheck |= !isFollowed;
         return isFollowed;
     }
 
-    /** Returns whether {@code source} has all that the token of {@code read} stands for, as far as either names a history. */
+    /**
+     * Returns whether {@code source} contains everything that the token of {@code read} covers, as far as either names
+     * a history.
+     */
     boolean covers(Lineage source, PendingCommand read) {
         return !source.isKnown()
                 || read.token().filter(token -> !isIn(source, token)).isEmpty();
@@ -61,13 +64,13 @@ final class ReadTokens {
         return token.history() == Lineage.NO_ID || lineage.contains(token.history(), token.index());
     }
 
-    /** Returns why {@code read} can never be answered; empty if it can, or if only a leader can decide that. */
+    /** Returns why {@code read} can never be served; empty if it can, or if only a leader can decide that. */
     Optional<String> refusalOf(PendingCommand read) {
         Lineage lineage = followed.lineage();
         return read.token().filter(token -> !isIn(lineage, token)).flatMap(token -> {
             OptionalLong end = lineage.lastIndexOf(token.history());
             if (end.isEmpty() && !followed.isConfirmedSince(read.acceptedAtNanos())) {
-                isInDoubt = true;
+                needsLeaderCheck = true;
                 return Optional.empty();
             }
             return Optional.of(
@@ -75,14 +78,14 @@ final class ReadTokens {
                             + (end.isPresent()
                                     ? "a restore or recovery cut after index " + end.getAsLong()
                                     : "is not part of the current history " + lineage.currentId())
-                            + ". The writes that it stands for may be lost. Read with Consistency.linearizable(), and take a new token");
+                            + ". The writes that it covers may be lost. Read with Consistency.linearizable(), and take a new token");
         });
     }
 
     /** Returns whether a check since the last call has shown that the proxy should ask which history has a leader. */
-    boolean takeDoubt() {
-        boolean wasInDoubt = isInDoubt;
-        isInDoubt = false;
-        return wasInDoubt;
+    boolean takeLeaderCheckRequest() {
+        boolean wasNeeded = needsLeaderCheck;
+        needsLeaderCheck = false;
+        return wasNeeded;
     }
 }

@@ -5,36 +5,42 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 
-/** Finds the replicas of one group. A contact is a text that names a node to whoever uses the same kind of locator. */
+/**
+ * Locates the replicas of one group. A contact is a node's address, as a string whose format depends on the kind of
+ * locator.
+ */
 public interface ReplicaLocator {
-    /** The nodes to ask when no leader is known; at least one. */
+    /** Returns the nodes to query when no leader is known; at least one. */
     List<String> contacts();
 
-    /** The contact of this process, if it may have a replica of the group itself. */
+    /** Returns the address of this process, if it may host a replica of the group. */
     default Optional<String> own() {
         return Optional.empty();
     }
 
-    /** The group has members at {@code members}: they are among those to ask from now on. */
+    /** Adds the reported addresses of the group's members to those to query. */
     default void learn(List<String> members) {}
 
-    /** What is known of why none of the {@link #contacts} answers, as the end of a sentence; empty if nothing is. */
-    default String findings() {
+    /**
+     * Returns a diagnosis of why none of the {@link #contacts} replies, to append to an error message; empty if there
+     * is none.
+     */
+    default String diagnosis() {
         return "";
     }
 
-    /** The group's replica at {@code contact}, as a node has told it; whether or not there is one. */
+    /** Returns a reference to the replica at an address that a node has reported. The replica need not exist. */
     ActorRef<ReplicaInput> at(String contact);
 
     /**
-     * Asks the replica at {@code contact}, if there is one, in a way that also reaches a node which has stopped and started again
-     * since it was last heard of.
+     * Sends a request to the replica at {@code contact}, in a way that also reaches a node that has restarted since the
+     * last contact.
      */
-    default void ask(String contact, ReplicaInput question) {
-        at(contact).tell(question);
+    default void ask(String contact, ReplicaInput request) {
+        at(contact).tell(request);
     }
 
-    /** Whether {@code replica} is in this process, so that commands need not be serialized. */
+    /** Returns whether {@code replica} is in this process, so that commands need not be serialized. */
     default boolean isLocal(ActorRef<ReplicaInput> replica) {
         return replica.path().address().hasLocalScope();
     }

@@ -12,89 +12,90 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.protocol.StreamAnswers;
 
-/** Who waits in this process for what becomes of a command. */
+/** Receives the outcome of a command in the sender's process. */
 public interface ReplyHandler {
-    /** Nobody follows the command. */
+    /** The trace context of an untraced command. */
     byte[] NO_CONTEXT = new byte[0];
 
-    /** The command has this reply. */
+    /** Called with the command's reply. */
     void replied(Object reply);
 
-    /** The command has no reply, for this reason. */
+    /** Called when the command has failed. */
     void failed(ReplicationException reason);
 
-    /** The command was handled, and there is no reply. */
+    /** Called when the command was handled without a reply. */
     default void done() {}
 
-    /** The command leaves for the leader of {@code term}. */
+    /** Called each time the command is sent to the leader of {@code term}. */
     default void sent(long term, long session, long number) {}
 
-    /** What travels with the command for those who follow it, see {@code CommandContexts}. */
+    /** Returns the command's trace context; see {@link CommandContexts}. */
     default byte[] context() {
         return NO_CONTEXT;
     }
 
-    /** Whoever {@code command} says is to be replied to. */
+    /** Returns a handler for the reply-to reference of {@code command}. */
     static ReplyHandler of(Object command) {
         return new Actor(ReplyTargets.of(command));
     }
 
-    /** The actor that a command names, if it names one. */
+    /** Delivers the reply to the command's reply-to reference, if it has one. */
     record Actor(Optional<ActorRef<Object>> replyTo) implements ReplyHandler {
         @Override
         public void replied(Object reply) {
             replyTo.ifPresent(target -> target.tell(reply));
         }
 
-        /** Fails the ask that waits for the reply. A reply to any other actor has no way to fail: it just does not come. */
+        /** Fails the ask that waits for the reply. Any other actor cannot be notified, and just gets no reply. */
         @Override
         public void failed(ReplicationException reason) {
             replyTo.map(Adapter::toClassic)
                     .filter(
                             PromiseActorRef.class
-                                    ::isInstance) // Its path is made, and kept, only when someone looks at it.
+                                    ::isInstance) // Checks the class, because reading an ask's path would create and
+                    // register it.
                     .ifPresent(ask -> ask.tell(new Status.Failure(reason), org.apache.pekko.actor.ActorRef.noSender()));
         }
     }
 
-    /** A stream, whose answers gather, so that it is told of many at a time. Not thread-safe. */
+    /** Batches the results of a stream's commands into one message. Not thread-safe. */
     final class Stream {
         private final ActorRef<StreamAnswers> stream;
-        private final Consumer<Stream> gathers;
-        private List<StreamAnswers.StreamAnswer> gathered = new ArrayList<>();
+        private final Consumer<Stream> onFirstResult;
+        private List<StreamAnswers.StreamAnswer> batch = new ArrayList<>();
 
-        /** @param gathers is told when the first answer is there, and has it {@linkplain #flush sent} soon */
-        Stream(ActorRef<StreamAnswers> stream, Consumer<Stream> gathers) {
+        /** @param onFirstResult called when the batch becomes non-empty; must arrange a {@link #flush} soon */
+        Stream(ActorRef<StreamAnswers> stream, Consumer<Stream> onFirstResult) {
             this.stream = stream;
-            this.gathers = gathers;
+            this.onFirstResult = onFirstResult;
         }
 
-        /** The command of this number. */
+        /** Returns the handler for the command with this ticket. */
         ReplyHandler command(long ticket) {
             return new ReplyHandler() {
                 @Override
                 public void replied(Object reply) {
-                    gather(new StreamAnswers.Reply(ticket, reply));
+                    add(new StreamAnswers.Reply(ticket, reply));
                 }
 
                 @Override
                 public void failed(ReplicationException reason) {
-                    gather(new StreamAnswers.Failure(ticket, reason));
+                    add(new StreamAnswers.Failure(ticket, reason));
                 }
             };
         }
 
-        private void gather(StreamAnswers.StreamAnswer answer) {
-            gathered.add(answer);
-            if (gathered.size() == 1) {
-                gathers.accept(this);
+        private void add(StreamAnswers.StreamAnswer result) {
+            batch.add(result);
+            if (batch.size() == 1) {
+                onFirstResult.accept(this);
             }
         }
 
-        /** Sends what has gathered. */
+        /** Sends the batch. */
         void flush() {
-            stream.tell(new StreamAnswers(gathered));
-            gathered = new ArrayList<>();
+            stream.tell(new StreamAnswers(batch));
+            batch = new ArrayList<>();
         }
     }
 }

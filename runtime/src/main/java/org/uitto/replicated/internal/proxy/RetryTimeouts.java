@@ -4,33 +4,33 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * Says what a proxy has waited for in vain. While a large message is on its way to it or from it, nothing is late, for a minute at most.
- * Not thread-safe.
+ * Decides when a proxy's request has timed out. Timeouts are suspended for up to a minute while a large message is in
+ * transit. Not thread-safe.
  */
 final class RetryTimeouts {
-    static final long MOST_NANOS = Duration.ofMinutes(1).toNanos();
+    static final long MAX_SUSPENSION_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final BooleanSupplier isBusy;
     private boolean wasBusy;
     private long busyAtNanos;
 
-    /** @param isBusy whether a large message is on its way now */
+    /** @param isBusy whether a large message is in transit */
     RetryTimeouts(BooleanSupplier isBusy) {
         this.isBusy = isBusy;
     }
 
-    /** To be called now and then while anything is waited for. */
-    void look(long nowNanos) {
+    /** Samples the transfer state. Call it periodically while requests are pending. */
+    void sampleTransfer(long nowNanos) {
         if (isBusy.getAsBoolean()) {
             wasBusy = true;
             busyAtNanos = nowNanos;
         }
     }
 
-    /** Whether what was begun at {@code sinceNanos}, and may take {@code limitNanos}, is late. */
-    boolean isOver(long sinceNanos, long limitNanos, long nowNanos) {
+    /** Returns whether a request that started at {@code sinceNanos} has exceeded its timeout of {@code limitNanos}. */
+    boolean isTimedOut(long sinceNanos, long limitNanos, long nowNanos) {
         long ageNanos = nowNanos - sinceNanos;
-        boolean wasHeldUp = wasBusy && busyAtNanos - sinceNanos > 0 && nowNanos - busyAtNanos < limitNanos;
-        return ageNanos >= (wasHeldUp ? limitNanos + MOST_NANOS : limitNanos);
+        boolean wasSuspended = wasBusy && busyAtNanos - sinceNanos > 0 && nowNanos - busyAtNanos < limitNanos;
+        return ageNanos >= (wasSuspended ? limitNanos + MAX_SUSPENSION_NANOS : limitNanos);
     }
 }

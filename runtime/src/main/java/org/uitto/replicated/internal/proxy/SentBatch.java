@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answer;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 
 /** Commands with consecutive numbers that were sent together and are not all answered. Not thread-safe. */
 final class SentBatch {
@@ -74,8 +74,8 @@ final class SentBatch {
     }
 
     /** The command that {@code answer} is for, if it is of this message and was not answered before. */
-    Optional<PendingCommand> take(Answer answer) {
-        boolean isOurs = answer.attempt() == attempt || answer.attempt() == Answer.ANY_ATTEMPT;
+    Optional<PendingCommand> take(CommandResult answer) {
+        boolean isOurs = answer.attempt() == attempt || answer.attempt() == CommandResult.ANY_ATTEMPT;
         return isOurs ? takeNumber(answer.number()) : Optional.empty();
     }
 
@@ -103,8 +103,8 @@ final class SentBatch {
 
     /** All that were not answered before and may take {@code limitNanos} since the proxy took them, which are over. */
     List<PendingCommand> takeLate(RetryTimeouts patience, long limitNanos, long nowNanos) {
-        return patience.isOver(oldestAcceptedAtNanos, limitNanos, nowNanos)
-                ? takeIf(command -> patience.isOver(command.acceptedAtNanos(), limitNanos, nowNanos))
+        return patience.isTimedOut(oldestAcceptedAtNanos, limitNanos, nowNanos)
+                ? takeIf(command -> patience.isTimedOut(command.acceptedAtNanos(), limitNanos, nowNanos))
                 : List.of();
     }
 

@@ -10,7 +10,7 @@ import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ChangeMembers;
 import org.uitto.replicated.internal.protocol.ReplicaInput.FromTransfer;
-import org.uitto.replicated.internal.protocol.ReplicaInput.HandOver;
+import org.uitto.replicated.internal.protocol.ReplicaInput.RequestTransfer;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.ChangeReply;
 import org.uitto.role.internal.RaftInput.TransferLeadership;
@@ -35,7 +35,7 @@ final class AdminRequestHandler {
         this.raft = raft;
     }
 
-    void transferLeadership(HandOver request) {
+    void transferLeadership(RequestTransfer request) {
         raft.tell(new TransferLeadership(
                 request.target(), reply -> replica.tell(new FromTransfer(request.replyTo(), reply))));
     }
@@ -47,10 +47,10 @@ final class AdminRequestHandler {
      */
     void onTransferReply(FromTransfer result, Optional<NodeId> leader) {
         switch (result.reply()) {
-            case BEGUN -> transferWaiters.add(result.asker());
-            case NOT_LEADER -> result.asker().tell(new TransferOutcome(TransferOutcome.Result.NOT_LEADER, leader));
+            case BEGUN -> transferWaiters.add(result.replyTo());
+            case NOT_LEADER -> result.replyTo().tell(new TransferOutcome(TransferOutcome.Result.NOT_LEADER, leader));
             case NO_SUCCESSOR ->
-                result.asker().tell(new TransferOutcome(TransferOutcome.Result.NO_SUCCESSOR, Optional.of(self)));
+                result.replyTo().tell(new TransferOutcome(TransferOutcome.Result.NO_SUCCESSOR, Optional.of(self)));
         }
     }
 

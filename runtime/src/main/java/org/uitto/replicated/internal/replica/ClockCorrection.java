@@ -65,7 +65,8 @@ final class ClockCorrection<Command> {
                             setbackMillis,
                             setup.self());
             term = leadership.term();
-            remaining = host == null ? Collections.emptyIterator() : host.timerCorrections(leadership.ahead());
+            remaining =
+                    host == null ? Collections.emptyIterator() : host.timerCorrections(leadership.speculativeState());
             continueLater();
         }
     }
@@ -85,7 +86,7 @@ final class ClockCorrection<Command> {
             continueLater();
         } else if (commands.hasNext()) {
             for (int i = 0; i < TIMERS_PER_STEP && commands.hasNext() && !leadership.isFull(); i++) {
-                leadership.handleOwn(
+                leadership.handleInternal(
                         (Command) commands.next(), context.getSystem().ignoreRef());
             }
             continueLater();

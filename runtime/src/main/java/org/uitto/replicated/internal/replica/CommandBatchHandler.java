@@ -11,9 +11,9 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.CommandContexts;
+import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
-import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.session.CommandOrigin;
@@ -49,8 +49,8 @@ final class CommandBatchHandler<Command, Event, State> {
 
     private void handleEach(Leadership<Command, Event, State> leadership, CommandBatch batch) {
         if (batch.payload() instanceof LocalCommands local) {
-            long number = batch.sending().firstNumber();
-            leadership.expect(local.commands());
+            long number = batch.header().firstNumber();
+            leadership.prefetch(local.commands());
             for (Object command : local.commands()) {
                 handle(leadership, origin(batch, number++, command, local.contexts()), command);
             }
@@ -63,7 +63,7 @@ final class CommandBatchHandler<Command, Event, State> {
             Leadership<Command, Event, State> leadership, CommandBatch batch, SerializedCommands serialized) {
         Input input = new Input(serialized.bytes().toArrayUnsafe());
         AskHome home = AskHome.of(batch.proxy());
-        long number = batch.sending().firstNumber();
+        long number = batch.header().firstNumber();
         long end = number + serialized.count();
         try {
             int start = input.position();
@@ -72,7 +72,7 @@ final class CommandBatchHandler<Command, Event, State> {
             ClassShapes shapes = codec.shapes(input.getBuffer(), input.position(), input.limit() - input.position());
             input.setPosition(start);
             List<Object> commands = codec.readCommands(input, serialized.count(), shapes, home);
-            leadership.expect(commands);
+            leadership.prefetch(commands);
             for (Object command : commands) {
                 if (command instanceof CodecException unreadable) {
                     reject(leadership, batch, number, unreadable);
@@ -90,7 +90,7 @@ final class CommandBatchHandler<Command, Event, State> {
 
     private void reject(
             Leadership<Command, Event, State> leadership, CommandBatch batch, long number, CodecException reason) {
-        CommandOrigin unreadable = new CommandOrigin(batch.proxy(), batch.sending(), number, Optional.empty(), false);
+        CommandOrigin unreadable = new CommandOrigin(batch.proxy(), batch.header(), number, Optional.empty(), false);
         if (isNew(leadership, unreadable)) {
             leadership.reject(unreadable, String.valueOf(reason.getMessage()));
         }
@@ -98,14 +98,14 @@ final class CommandBatchHandler<Command, Event, State> {
 
     private CommandOrigin origin(CommandBatch batch, long number, Object command, CommandContexts contexts) {
         boolean isLocal = batch.payload() instanceof LocalCommands;
-        Handling handling = contexts.isEmpty() ? Handling.NONE : startTrace(batch.sending(), number, contexts);
+        Handling handling = contexts.isEmpty() ? Handling.NONE : startTrace(batch.header(), number, contexts);
         // 0.1 does not recognize a reply target in a field, and would drop a reply to it.
         Optional<ActorRef<Object>> replyTo =
-                isLocal || batch.sending().takesPieces() ? ReplyTargets.of(command) : ReplyTargets.returnedBy(command);
-        return new CommandOrigin(batch.proxy(), batch.sending(), number, replyTo, isLocal, handling);
+                isLocal || batch.header().acceptsChunks() ? ReplyTargets.of(command) : ReplyTargets.returnedBy(command);
+        return new CommandOrigin(batch.proxy(), batch.header(), number, replyTo, isLocal, handling);
     }
 
-    private Handling startTrace(Sending sending, long number, CommandContexts contexts) {
+    private Handling startTrace(BatchHeader sending, long number, CommandContexts contexts) {
         byte[] context = contexts.at((int) (number - sending.firstNumber()));
         return context.length == 0
                 ? Handling.NONE
@@ -118,7 +118,7 @@ final class CommandBatchHandler<Command, Event, State> {
      * leader had other classes.
      */
     private static boolean isNew(Leadership<?, ?, ?> leadership, CommandOrigin origin) {
-        return !origin.sending().again() || !leadership.repeats().isDuplicate(origin.key(), origin.proxy());
+        return !origin.sending().isRetry() || !leadership.deduplicator().isDuplicate(origin.key(), origin.proxy());
     }
 
     @SuppressWarnings("unchecked")

@@ -14,13 +14,13 @@ import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
-import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
+import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
 import org.uitto.replicated.internal.protocol.ReplicaInput.OpenSession;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
-import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
-import org.uitto.replicated.internal.protocol.ReplicaInput.WhoLeads;
 import org.uitto.replicated.internal.session.ReplyBatcher;
 import org.uitto.replicated.internal.state.Leadership;
 import org.uitto.replicated.internal.state.ValueLimits;
@@ -168,7 +168,7 @@ final class CommandEndpoint<Command, Event, State> {
     }
 
     void handle(CommandBatch batch) {
-        if (leadership == null || leadership.term() != batch.sending().term()) {
+        if (leadership == null || leadership.term() != batch.header().term()) {
             refuse(batch);
         } else if (isTransferring || mustHoldCommands.getAsBoolean()) {
             held.add(batch);
@@ -180,7 +180,7 @@ final class CommandEndpoint<Command, Event, State> {
     }
 
     private void refuse(CommandBatch batch) {
-        Sending sending = batch.sending();
+        BatchHeader sending = batch.header();
         for (int i = 0; i < batch.payload().count(); i++) {
             replies.add(
                     batch.proxy(),
@@ -207,7 +207,7 @@ final class CommandEndpoint<Command, Event, State> {
         if (leadership == null) {
             sendLeaderInfo(request.proxy());
         } else {
-            leadership.askReadIndex(request.proxy(), request.ticket());
+            leadership.requestReadIndex(request.proxy(), request.ticket());
             flushToRaft(leadership);
         }
     }
@@ -226,7 +226,7 @@ final class CommandEndpoint<Command, Event, State> {
     }
 
     /** Replies with the current leader, and notifies the proxy of the next leader change. */
-    void onLeaderQuery(WhoLeads request) {
+    void onLeaderQuery(GetLeader request) {
         sendLeaderInfo(request.replyTo());
         watch.add(request.replyTo());
     }
@@ -235,9 +235,9 @@ final class CommandEndpoint<Command, Event, State> {
         watch.send(proxy, leaderIs());
     }
 
-    private LeaderIs leaderIs() {
+    private LeaderInfo leaderIs() {
         Optional<NodeId> leading = leadership == null ? leader : Optional.of(setup.self());
-        return new LeaderIs(
+        return new LeaderInfo(
                 term,
                 leading.flatMap(setup.contactOf()),
                 setup.contacts().get(),

@@ -7,7 +7,7 @@ import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.log.Lineage;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 
 /**
  * Notifies proxies of the next leader change, so that they need not poll. A proxy subscribes by asking this replica for
@@ -47,21 +47,21 @@ final class LeaderNotifier {
     }
 
     /** Notifies the proxies that the group now accepts chunked messages. */
-    void chunkingEnabled(LeaderIs info) {
+    void chunkingEnabled(LeaderInfo info) {
         chunkingEnabled = true;
         awaitingChunking.forEach(proxy -> send(proxy, info));
         awaitingChunking.clear();
     }
 
     /** Notifies the subscribers of a new leader. */
-    void send(LeaderIs info) {
+    void send(LeaderInfo info) {
         proxies.forEach(proxy -> send(proxy, info));
         proxies.clear();
     }
 
     /** Sends {@code info} to {@code proxy}, and remembers the proxy if it names a leader but no lineage yet. */
-    void send(ActorRef<ProxyInput> proxy, LeaderIs info) {
-        LeaderIs readable = info.readableBy(proxy);
+    void send(ActorRef<ProxyInput> proxy, LeaderInfo info) {
+        LeaderInfo readable = info.readableBy(proxy);
         proxy.tell(readable);
         if (readable.contact().isPresent() && readable.lineage().equals(Optional.of(Lineage.UNKNOWN))) {
             add(proxy, awaitingLineage, MAX_PROXIES);
@@ -69,7 +69,7 @@ final class LeaderNotifier {
     }
 
     /** Sends {@code info}, which has a lineage, to the proxies that received a leader without one. */
-    void sendLineage(LeaderIs info) {
+    void sendLineage(LeaderInfo info) {
         awaitingLineage.forEach(proxy -> {
             proxy.tell(info);
             if (info.contact().isEmpty()) {

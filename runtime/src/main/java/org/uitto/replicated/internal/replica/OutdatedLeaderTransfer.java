@@ -6,7 +6,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.protocol.ReplicaInput.GiveWay;
+import org.uitto.replicated.internal.protocol.ReplicaInput.RetryOutdatedTransfer;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.TransferLeadership;
@@ -44,7 +44,7 @@ final class OutdatedLeaderTransfer {
         Optional<NodeId> writer = applied.skipped().knower().filter(node -> targetsWriter && !node.equals(self));
         targetsWriter = !targetsWriter;
         raft.tell(new TransferLeadership(writer));
-        context.scheduleOnce(RETRY_INTERVAL, context.getSelf(), new GiveWay(term));
+        context.scheduleOnce(RETRY_INTERVAL, context.getSelf(), new RetryOutdatedTransfer(term));
     }
 
     /** Returns the error to report to the operator, if any. */

@@ -10,71 +10,75 @@ import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.ConfirmReads;
 
 /**
- * A replica's door to readers. Lets those in whom this replica may answer, and tells the others who leads. Not thread-safe.
+ * Handles the read requests that proxies send to a replica. Accepts those that this replica may serve, and redirects
+ * the others to the leader. Not thread-safe.
  */
 final class ReadEndpoint<Command, Event, State> {
     private final WaitingReads<Command, Event, State> waiting;
     private final CommittedState<Event, State> applied;
     private final CommandEndpoint<Command, Event, State> commands;
-    private final BooleanSupplier isLeftOut;
+    private final BooleanSupplier isNonMember;
     private final StateRepair repair;
     private final ActorRef<RaftInput> raft;
 
     /**
-     * @param waiting has those who were let in
-     * @param commands knows whether this node leads
-     * @param isLeftOut whether this replica's state gets nothing new since the node is no member
+     * @param waiting holds the accepted reads
+     * @param commands knows whether this node is the leader
+     * @param isNonMember whether the node is not a member, so that its state is no longer updated
      */
     ReadEndpoint(
             WaitingReads<Command, Event, State> waiting,
             CommittedState<Event, State> applied,
             CommandEndpoint<Command, Event, State> commands,
-            BooleanSupplier isLeftOut,
+            BooleanSupplier isNonMember,
             StateRepair repair,
             ActorRef<RaftInput> raft) {
         this.waiting = waiting;
         this.applied = applied;
         this.commands = commands;
-        this.isLeftOut = isLeftOut;
+        this.isNonMember = isNonMember;
         this.repair = repair;
         this.raft = raft;
     }
 
-    void ask(ReadBatch batch) {
-        Leadership<Command, Event, State> leading = commands.leadership();
+    void handle(ReadBatch batch) {
+        Leadership<Command, Event, State> leadership = commands.leadership();
         boolean isByLease = batch.minIndex() == ReadBatch.BY_LEASE;
-        if (othersKnowBetter() || (leading == null && isByLease)) {
+        if (mustRedirect() || (leadership == null && isByLease)) {
             waiting.refuse(batch);
             commands.sendLeaderInfo(batch.proxy());
-        } else if (leading != null && isByLease) {
-            raft.tell(new ConfirmReads(leading.term(), leading.awaitLease(batch), true));
+        } else if (leadership != null && isByLease) {
+            raft.tell(new ConfirmReads(leadership.term(), leadership.awaitLease(batch), true));
         } else {
             waiting.add(batch, repair.holdsRequests());
         }
     }
 
-    /** Whether this replica's state is astray, or lacks what its classes have no place for. Such a node does not lead for long. */
-    private boolean othersKnowBetter() {
+    /**
+     * Returns whether reads must go to another replica, because this one's state is stale, has diverged or lacks
+     * skipped data. Such a node does not stay leader for long.
+     */
+    private boolean mustRedirect() {
         return commands.leadership() == null
-                && (isLeftOut.getAsBoolean()
+                && (isNonMember.getAsBoolean()
                         || repair.redirectsReads(commands.leader().isPresent())
                         || applied.skipped().isBehind()
                         || applied.isBroken());
     }
 
-    /** This node leads still, for which {@code batch} has waited. */
-    void confirmed(ReadBatch batch) {
+    /** Serves {@code batch}, for which this node's leadership is now confirmed. */
+    void onConfirmed(ReadBatch batch) {
         waiting.add(batch.withMinIndex(applied.index()), repair.holdsRequests());
     }
 
-    /** This node does not lead any more, for which {@code batch} has waited. */
+    /** Refuses {@code batch}, because this node lost leadership while it was waiting. */
     void refuse(ReadBatch batch) {
         waiting.refuse(batch);
     }
 
-    /** More is applied, or it has turned out whether the state is right. */
-    void stateChanged() {
-        if (othersKnowBetter()) {
+    /** Called when more entries are applied, or the state was found to be valid or diverged. */
+    void onStateChanged() {
+        if (mustRedirect()) {
             waiting.refuseAll();
         } else if (!repair.holdsRequests()) {
             waiting.onApplied();

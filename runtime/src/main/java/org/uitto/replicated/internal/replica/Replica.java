@@ -35,29 +35,29 @@ import org.uitto.replicated.internal.divergence.StateComparison.ComparisonSetup;
 import org.uitto.replicated.internal.divergence.StateRepair;
 import org.uitto.replicated.internal.protocol.ComparisonMessage;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answers;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ChangeMembers;
+import org.uitto.replicated.internal.protocol.ReplicaInput.ChunkingEnabled;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
 import org.uitto.replicated.internal.protocol.ReplicaInput.FromRaft;
 import org.uitto.replicated.internal.protocol.ReplicaInput.FromRaftStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput.FromTransfer;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
-import org.uitto.replicated.internal.protocol.ReplicaInput.GetStateTrouble;
-import org.uitto.replicated.internal.protocol.ReplicaInput.GiveWay;
-import org.uitto.replicated.internal.protocol.ReplicaInput.HandOver;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetStateError;
 import org.uitto.replicated.internal.protocol.ReplicaInput.OpenSession;
-import org.uitto.replicated.internal.protocol.ReplicaInput.PiecesAgreed;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
-import org.uitto.replicated.internal.protocol.ReplicaInput.SnapshotDrafted;
+import org.uitto.replicated.internal.protocol.ReplicaInput.RequestTransfer;
+import org.uitto.replicated.internal.protocol.ReplicaInput.RetryOutdatedTransfer;
+import org.uitto.replicated.internal.protocol.ReplicaInput.SnapshotPrepared;
 import org.uitto.replicated.internal.protocol.ReplicaInput.StateDigested;
 import org.uitto.replicated.internal.protocol.ReplicaInput.StopReplica;
 import org.uitto.replicated.internal.protocol.ReplicaInput.TakeSnapshot;
-import org.uitto.replicated.internal.protocol.ReplicaInput.TimerRings;
-import org.uitto.replicated.internal.protocol.ReplicaInput.WhoLeads;
+import org.uitto.replicated.internal.protocol.ReplicaInput.TimerFired;
 import org.uitto.replicated.internal.session.ReplyBatcher;
 import org.uitto.replicated.internal.session.SpeculativeState;
 import org.uitto.replicated.internal.state.CommittedState;
@@ -165,7 +165,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         this.comparison = new StateComparison(setup.self(), comparisonSetup(own, askRaft), applied, context);
 
         ActorRef<ReplicaInput> self = context.getSelf();
-        setup.version().whenAtLeast(ProtocolVersion.SECOND, () -> self.tell(new PiecesAgreed()));
+        setup.version().whenAtLeast(ProtocolVersion.SECOND, () -> self.tell(new ChunkingEnabled()));
         context.watch(raft); // Without it this replica is of no use: let it end too.
     }
 
@@ -181,8 +181,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     private ReplyBatcher newReplyBatcher(Runnable overloaded) {
         return new ReplyBatcher(
-                setup.settings().maxAnswerBytes(),
-                gathered -> new Answers(gathered, applied.index()),
+                setup.settings().maxReplyBytes(),
+                gathered -> new CommandResults(gathered, applied.index()),
                 overloaded,
                 limits);
     }
@@ -266,22 +266,22 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 .onMessage(CommandBatch.class, stays(door::handle))
                 .onMessage(OpenSession.class, stays(door::openSession))
                 .onMessage(GetReadIndex.class, stays(door::requestReadIndex))
-                .onMessage(WhoLeads.class, stays(door::onLeaderQuery))
-                .onMessage(ReadBatch.class, stays(reads::ask))
-                .onMessage(PiecesAgreed.class, stays(agreed -> onPiecesAgreed()))
+                .onMessage(GetLeader.class, stays(door::onLeaderQuery))
+                .onMessage(ReadBatch.class, stays(reads::handle))
+                .onMessage(ChunkingEnabled.class, stays(agreed -> onPiecesAgreed()))
                 .onMessage(GetEvents.class, stays(events::request))
                 .onMessage(FromRaftStatus.class, stays(answer -> onRaftStatus(answer.status())))
                 .onMessage(GetReplicaStatus.class, stays(statuses::ask))
-                .onMessage(GetStateTrouble.class, stays(statuses::tellStateTrouble))
+                .onMessage(GetStateError.class, stays(statuses::tellStateTrouble))
                 .onMessage(StateDigested.class, stays(StateDigested::tell))
                 .onMessage(TakeSnapshot.class, stays(request -> snapshots.ask(request.replyTo())))
-                .onMessage(SnapshotDrafted.class, stays(snapshots::onDrafted))
-                .onMessage(HandOver.class, stays(requests::transferLeadership))
+                .onMessage(SnapshotPrepared.class, stays(snapshots::onDrafted))
+                .onMessage(RequestTransfer.class, stays(requests::transferLeadership))
                 .onMessage(FromTransfer.class, stays(answer -> requests.onTransferReply(answer, door.leader())))
                 .onMessage(ChangeMembers.class, stays(requests::changeMembers))
                 .onMessage(Comparison.class, stays(message -> onComparison(message.message())))
-                .onMessage(GiveWay.class, stays(this::onGiveWay))
-                .onMessage(TimerRings.class, stays(this::onTimerRings))
+                .onMessage(RetryOutdatedTransfer.class, stays(this::onGiveWay))
+                .onMessage(TimerFired.class, stays(this::onTimerRings))
                 .onMessage(ReplicaInput.ContinueClockCorrection.class, stays(tick -> onClockCorrection()))
                 .onMessage(StopReplica.class, stop -> onStop())
                 .onSignal(PostStop.class, stays(stopped -> snapshots.end()))
@@ -396,7 +396,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     private void onApplied() {
         updateLineage();
         events.applied();
-        reads.stateChanged();
+        reads.onStateChanged();
     }
 
     /** Says once of each thing that this node's classes have no place for it. */
@@ -414,7 +414,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                                 .orElse(""));
     }
 
-    private void onTimerRings(TimerRings timer) {
+    private void onTimerRings(TimerFired timer) {
         Leadership<Command, Event, State> leading = door.leadership();
         if (leading == null) {
             return; // It runs on the next leader.
@@ -423,9 +423,9 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             return;
         }
         clockCorrection.check();
-        timers.ring(timer.key(), leading.ahead())
+        timers.ring(timer.key(), leading.speculativeState())
                 .ifPresent(command ->
-                        leading.handleOwn(command, getContext().getSystem().ignoreRef()));
+                        leading.handleInternal(command, getContext().getSystem().ignoreRef()));
         door.flushToRaft(leading);
         answers.send();
     }
@@ -436,7 +436,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         answers.send();
     }
 
-    private void onGiveWay(GiveWay reminder) {
+    private void onGiveWay(RetryOutdatedTransfer reminder) {
         if (reminder.term() == door.term() && door.leader().isEmpty()) {
             givingWay.onLeading(door.term());
         }
@@ -502,7 +502,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         if (!holdsCommands()) {
             door.handleHeld();
         }
-        reads.stateChanged();
+        reads.onStateChanged();
     }
 
     /** What is committed can't be taken into the state here: this replica must not pretend to have the state. */
@@ -515,7 +515,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         raft.tell(new StateMachineFailed(reason));
         applied.markBroken();
         endLeadership();
-        reads.stateChanged();
+        reads.onStateChanged();
         return this;
     }
 
@@ -527,7 +527,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 if (ticket > 0) {
                     leading.confirmed(ticket);
                 } else {
-                    leading.leaseConfirmed(ticket).ifPresent(reads::confirmed);
+                    leading.leaseConfirmed(ticket).ifPresent(reads::onConfirmed);
                 }
             }
         }
@@ -539,7 +539,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         if (leading == null) {
             return this;
         }
-        leading.release();
+        leading.runReadyEffects();
         answers.send();
         if (leading.stopRequested()) {
             getContext()
@@ -593,7 +593,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         endLeadership();
         applied.setLeader(changed.leader());
         door.onLeaderChanged(changed.term(), changed.leader());
-        reads.stateChanged();
+        reads.onStateChanged();
         updateLineage();
         if (changed.leader().isPresent()) {
             answerHandOvers(TransferOutcome.Result.TRANSFERRED);
@@ -618,7 +618,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             signals.leadershipLost(ended.term());
             comparison.leadershipLost();
             repair.leads(false);
-            reads.stateChanged();
+            reads.onStateChanged();
         }
     }
 

@@ -18,7 +18,7 @@ import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.effect.Timer;
 import org.uitto.replicated.internal.protocol.Backoff;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.protocol.ReplicaInput.TimerRings;
+import org.uitto.replicated.internal.protocol.ReplicaInput.TimerFired;
 
 /**
  * Keeps the timers of a behavior running while its node leads: those that the committed state asks for. So whoever leads next has
@@ -56,7 +56,7 @@ final class RunningTimers<Command, State> {
 
     /**
      * @param behavior tells the timers of a state
-     * @param scheduler brings {@link TimerRings}
+     * @param scheduler brings {@link TimerFired}
      * @param clock milliseconds since 1970
      */
     RunningTimers(
@@ -129,7 +129,7 @@ final class RunningTimers<Command, State> {
         }
         Duration delay = timer.left.compareTo(longest) < 0 ? timer.left : longest;
         timer.left = timer.left.minus(delay);
-        scheduler.startSingleTimer(key, new TimerRings(key), delay);
+        scheduler.startSingleTimer(key, new TimerFired(key), delay);
     }
 
     private Duration untilDue(Instant time) {
@@ -141,7 +141,7 @@ final class RunningTimers<Command, State> {
     void postpone(Object key) {
         Running<Command> timer = running.get(key);
         if (timer != null) {
-            scheduler.startSingleTimer(key, new TimerRings(key), AGAIN_AFTER);
+            scheduler.startSingleTimer(key, new TimerFired(key), AGAIN_AFTER);
         }
     }
 

@@ -10,7 +10,7 @@ import org.uitto.replicated.internal.codec.SkippedData;
 import org.uitto.replicated.internal.divergence.StateRepair;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
-import org.uitto.replicated.internal.protocol.ReplicaInput.GetStateTrouble;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetStateError;
 import org.uitto.replicated.internal.protocol.ReplicaInput.StateDigested;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.replicated.internal.state.SnapshotTaking;
@@ -49,7 +49,7 @@ final class StatusAnswers<Event, State> {
     }
 
     /** What its classes have no place for is in no snapshot of this replica either. */
-    void tellStateTrouble(GetStateTrouble question) {
+    void tellStateTrouble(GetStateError question) {
         SkippedData gaps = applied.skipped();
         question.replyTo()
                 .tell(repair.objectionToBackup()

@@ -18,12 +18,12 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answer;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
-import org.uitto.replicated.internal.protocol.ProxyInput.ReadAnswers;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
-import org.uitto.replicated.internal.protocol.ProxyInput.RepliedHere;
+import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
@@ -72,15 +72,15 @@ final class WaitingReads<Command, Event, State> {
         this.limits = limits;
         this.clock = clock;
         this.answers = new ReplyBatcher(
-                settings.maxAnswerBytes(),
-                gathered -> new ReadAnswers(gathered, applied.index()),
+                settings.maxReplyBytes(),
+                gathered -> new ReadResults(gathered, applied.index()),
                 overloaded,
                 this::tell);
     }
 
     private void tell(ActorRef<ProxyInput> proxy, ProxyInput message, int lengthBytes) {
-        if (message instanceof ReadAnswers read && ProxyAddress.readsLineage(proxy)) {
-            limits.tell(proxy, new ReadAnswers(read.answers(), read.appliedIndex(), applied.lineage()), lengthBytes);
+        if (message instanceof ReadResults read && ProxyAddress.readsLineage(proxy)) {
+            limits.tell(proxy, new ReadResults(read.results(), read.appliedIndex(), applied.lineage()), lengthBytes);
         } else {
             limits.tell(proxy, message, lengthBytes);
         }
@@ -175,7 +175,7 @@ final class WaitingReads<Command, Event, State> {
     }
 
     @SuppressWarnings("unchecked")
-    private Answer answer(ReadBatch batch, long number, Object command) {
+    private CommandResult answer(ReadBatch batch, long number, Object command) {
         try {
             Effect<Event, State> effect = commandHandler.apply(applied.state(), (Command) command);
             if (!Inside.events(effect).isEmpty()) {
@@ -190,7 +190,8 @@ final class WaitingReads<Command, Event, State> {
         }
     }
 
-    private Answer answer(ReadBatch batch, long number, Object command, List<Step<State>> steps) throws CodecException {
+    private CommandResult answer(ReadBatch batch, long number, Object command, List<Step<State>> steps)
+            throws CodecException {
         Optional<ActorRef<Object>> replyTo = ReplyTargets.of(command);
         for (Step<State> step : steps) {
             if (step instanceof Step.Reply<State> reply
@@ -201,11 +202,11 @@ final class WaitingReads<Command, Event, State> {
         return rejected(batch, number, command.getClass().getName() + " gets no reply, so there is nothing to read");
     }
 
-    private Answer reply(ReadBatch batch, long number, Object message) throws CodecException {
+    private CommandResult reply(ReadBatch batch, long number, Object message) throws CodecException {
         if (batch.payload() instanceof LocalCommands) {
-            return new RepliedHere(number, batch.attempt(), message);
+            return new RepliedLocally(number, batch.attempt(), message);
         }
-        return new Replied(number, batch.attempt(), limits.reply(message, batch.takesPieces(), codec));
+        return new Replied(number, batch.attempt(), limits.reply(message, batch.acceptsChunks(), codec));
     }
 
     private static Failed rejected(ReadBatch batch, long number, String message) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
+import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 
 /**
  * The header of a command's log entry: the command's identity and its reply. The events follow it (thesis §6.3).
@@ -35,7 +35,7 @@ public record CommandEntry(
     private static final byte WITH_LARGE_REPLY = 2;
 
     public static CommandEntry of(CommandOrigin origin, long timeMillis, Optional<byte[]> reply, boolean isReplyLarge) {
-        Sending sending = origin.sending();
+        BatchHeader sending = origin.sending();
         return new CommandEntry(
                 sending.session(), origin.number(), sending.firstUnanswered(), timeMillis, reply, isReplyLarge);
     }

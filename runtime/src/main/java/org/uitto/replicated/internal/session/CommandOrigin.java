@@ -3,7 +3,7 @@ package org.uitto.replicated.internal.session;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
+import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 
 /**
@@ -18,7 +18,7 @@ import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
  */
 public record CommandOrigin(
         ActorRef<ProxyInput> proxy,
-        Sending sending,
+        BatchHeader sending,
         long number,
         Optional<ActorRef<Object>> replyTo,
         boolean isLocal,
@@ -26,7 +26,7 @@ public record CommandOrigin(
     /** Creates the origin of an untraced command. */
     public CommandOrigin(
             ActorRef<ProxyInput> proxy,
-            Sending sending,
+            BatchHeader sending,
             long number,
             Optional<ActorRef<Object>> replyTo,
             boolean isLocal) {

@@ -12,10 +12,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answer;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
+import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
-import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
 
 /**
  * Detects retried commands during one term of leadership, so that each takes effect once (thesis §6.3). It checks the
@@ -78,7 +78,7 @@ public final class Deduplicator {
      * gets {@code SessionUnknown}, and opens a new session.
      */
     public boolean admit(CommandBatch batch, long timeMillis) {
-        Sending sending = batch.sending();
+        BatchHeader sending = batch.header();
         long session = sending.session();
         Sender sender = senders.get(session);
         if ((sender == null || !sender.proxy.equals(batch.proxy())) && !isOwner(batch.proxy(), session, sender)) {
@@ -87,7 +87,7 @@ public final class Deduplicator {
             return false;
         } else if (!sessions.contains(session, timeMillis) && !inheritedSessions.containsKey(session)) {
             return refuse(batch);
-        } else if (!sending.again() && reusesNumber(batch, sender)) {
+        } else if (!sending.isRetry() && reusesNumber(batch, sender)) {
             return refuse(batch);
         }
         if (sender == null) {
@@ -97,12 +97,12 @@ public final class Deduplicator {
         sender.latestAttempt = sending.attempt();
         sender.endNumber = Math.max(
                 sender.endNumber, sending.firstNumber() + batch.payload().count());
-        inFlight = sending.again() ? handledHere.get() : Set.of();
+        inFlight = sending.isRetry() ? handledHere.get() : Set.of();
         return true;
     }
 
     private static boolean refuse(CommandBatch batch) {
-        batch.proxy().tell(new SessionUnknown(batch.sending().attempt()));
+        batch.proxy().tell(new SessionUnknown(batch.header().attempt()));
         return false;
     }
 
@@ -119,8 +119,8 @@ public final class Deduplicator {
      * owner is not recorded, and proposing the command would put a duplicate into the log.
      */
     private boolean reusesNumber(CommandBatch batch, @Nullable Sender sender) {
-        long session = batch.sending().session();
-        long first = batch.sending().firstNumber();
+        long session = batch.header().session();
+        long first = batch.header().firstNumber();
         if (inherited.isEmpty()
                 && !sessions.hasReached(session, first)
                 && (sender == null || first >= sender.endNumber)) {
@@ -143,7 +143,7 @@ public final class Deduplicator {
     public boolean isDuplicate(CommandKey command, ActorRef<ProxyInput> proxy) {
         Optional<byte[]> reply = sessions.reply(command.session(), command.number());
         if (reply.isPresent()) {
-            replies.add(proxy, Answer.ofCommitted(command.number(), reply.get()));
+            replies.add(proxy, CommandResult.ofCommitted(command.number(), reply.get()));
             return true;
         } else if (inherited.contains(command)) {
             retriedBy.put(command, proxy);
@@ -164,7 +164,7 @@ public final class Deduplicator {
         if (retrier != null) {
             replies.add(
                     retrier,
-                    Answer.ofCommitted(command.number(), command.reply().orElse(new byte[0])));
+                    CommandResult.ofCommitted(command.number(), command.reply().orElse(new byte[0])));
         }
     }
 

@@ -8,80 +8,84 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answer;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
 
-/** Gathers answers, so that each proxy gets those that become ready together in one message, up to a size. */
+/**
+ * Batches command results, so that each proxy gets those that become ready together in one message, up to a maximum
+ * size.
+ */
 @SuppressWarnings("ReferenceEquality")
-public // Equal refs that are not the same only take the longer way.
+public // A ref that is equal but not identical just takes the slower map look-up.
 final class ReplyBatcher {
     private static final int OVERHEAD_BYTES = 16;
 
-    private static final class Column {
-        final List<Answer> answers = new ArrayList<>();
+    private static final class Batch {
+        final List<CommandResult> results = new ArrayList<>();
         int lengthBytes;
     }
 
-    /** How answers get to a proxy. */
-    public interface Way {
-        void tell(ActorRef<ProxyInput> proxy, ProxyInput answers, int lengthBytes);
+    /** Sends a batch of results to a proxy. */
+    public interface Sender {
+        void tell(ActorRef<ProxyInput> proxy, ProxyInput results, int lengthBytes);
     }
 
     private final int maxBytes;
-    private final Function<List<Answer>, ProxyInput> message;
+    private final Function<List<CommandResult>, ProxyInput> message;
     private final Runnable overloaded;
-    private final Way way;
-    private final Map<ActorRef<ProxyInput>, Column> columns = new LinkedHashMap<>();
+    private final Sender sender;
+    private final Map<ActorRef<ProxyInput>, Batch> batches = new LinkedHashMap<>();
 
-    /** Most often an answer is for the proxy of the one before. */
+    /** Caches the last look-up, because consecutive results are usually for the same proxy. */
     private @Nullable ActorRef<ProxyInput> latestProxy;
 
-    private Column latestColumn = new Column();
+    private Batch latestBatch = new Batch();
 
     /**
-     * @param maxBytes the most that one message carries, unless a single answer is larger
-     * @param message makes one of answers
+     * @param maxBytes the maximum size of a message, unless a single result is larger
+     * @param message creates a message from results
      */
-    public ReplyBatcher(int maxBytes, Function<List<Answer>, ProxyInput> message) {
-        this(maxBytes, message, () -> {}, (proxy, answers, lengthBytes) -> proxy.tell(answers));
+    public ReplyBatcher(int maxBytes, Function<List<CommandResult>, ProxyInput> message) {
+        this(maxBytes, message, () -> {}, (proxy, results, lengthBytes) -> proxy.tell(results));
     }
 
-    /** @param overloaded is run for each answer that refuses a command for overload */
-    public ReplyBatcher(int maxBytes, Function<List<Answer>, ProxyInput> message, Runnable overloaded, Way way) {
+    /** @param overloaded runs for each result that rejects a command as overload */
+    public ReplyBatcher(
+            int maxBytes, Function<List<CommandResult>, ProxyInput> message, Runnable overloaded, Sender sender) {
         this.maxBytes = maxBytes;
         this.message = message;
         this.overloaded = overloaded;
-        this.way = way;
+        this.sender = sender;
     }
 
-    public void add(ActorRef<ProxyInput> proxy, Answer answer) {
+    public void add(ActorRef<ProxyInput> proxy, CommandResult result) {
         if (proxy != latestProxy) {
-            latestColumn = columns.computeIfAbsent(proxy, added -> new Column());
+            latestBatch = batches.computeIfAbsent(proxy, added -> new Batch());
             latestProxy = proxy;
         }
-        Column column = latestColumn;
+        Batch batch = latestBatch;
         int lengthBytes = OVERHEAD_BYTES
-                + (answer instanceof Replied replied ? replied.value().length() : 0)
-                + (answer instanceof Failed failed ? failed.message().length() : 0);
-        if (!column.answers.isEmpty() && column.lengthBytes + lengthBytes > maxBytes) {
-            way.tell(proxy, message.apply(column.answers), column.lengthBytes);
-            column.answers.clear();
-            column.lengthBytes = 0;
+                + (result instanceof Replied replied ? replied.value().length() : 0)
+                + (result instanceof Failed failed ? failed.message().length() : 0);
+        if (!batch.results.isEmpty() && batch.lengthBytes + lengthBytes > maxBytes) {
+            sender.tell(proxy, message.apply(batch.results), batch.lengthBytes);
+            batch.results.clear();
+            batch.lengthBytes = 0;
         }
-        if (answer instanceof Failed failed && failed.failure() == Failure.OVERLOADED) {
+        if (result instanceof Failed failed && failed.failure() == Failure.OVERLOADED) {
             overloaded.run();
         }
-        column.answers.add(answer);
-        column.lengthBytes += lengthBytes;
+        batch.results.add(result);
+        batch.lengthBytes += lengthBytes;
     }
 
-    /** Sends what has gathered. */
+    /** Sends all pending batches. */
     public void send() {
-        columns.forEach((proxy, column) -> way.tell(proxy, message.apply(column.answers), column.lengthBytes));
-        columns.clear();
+        batches.forEach((proxy, batch) -> sender.tell(proxy, message.apply(batch.results), batch.lengthBytes));
+        batches.clear();
         latestProxy = null;
-        latestColumn = new Column();
+        latestBatch = new Batch();
     }
 }

@@ -122,7 +122,7 @@ public final class Sessions {
             throw new IllegalStateException("Command " + entry.number() + " of session " + entry.session()
                     + " takes effect a second time (exactly once)");
         }
-        session.replies.forgetBelow(entry.firstUnanswered());
+        session.replies.discardBelow(entry.firstUnanswered());
         session.replies.put(entry.number(), entry.reply().orElse(NO_REPLY));
         session.lastTimeMillis = timeMillis;
         if (entry.session() != latestId) {
@@ -144,7 +144,7 @@ public final class Sessions {
         }
         Iterator<Session> eldest = byId.values().iterator();
         while (excessBytes > 0 && eldest.hasNext()) {
-            excessBytes -= eldest.next().replies.forgetLarge(excessBytes);
+            excessBytes -= eldest.next().replies.evictLarge(excessBytes);
         }
     }
 

@@ -225,16 +225,16 @@ public final class CommittedState<Event, State> {
                         record(command);
                         readEvents();
                         if (leadership != null) {
-                            leadership.repeats().onInheritedCommitted(command);
+                            leadership.deduplicator().onInheritedCommitted(command);
                         }
                     }
                 }
                 case SESSION_OPENED -> {
                     sessions.open(index, SessionOpening.read(array, offset, length));
                     if (handler == null && leadership != null) {
-                        leadership.repeats().onInheritedCommitted(index);
+                        leadership.deduplicator().onInheritedCommitted(index);
                     } else if (handler != null) {
-                        handler.sessionOpened(index);
+                        handler.onSessionOpened(index);
                     }
                 }
                 case NO_OP -> {

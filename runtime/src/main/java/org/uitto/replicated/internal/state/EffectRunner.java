@@ -11,12 +11,12 @@ import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Step;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answer;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
-import org.uitto.replicated.internal.protocol.ProxyInput.RepliedHere;
+import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.session.CommandOrigin;
 
 /** Runs the side effects of a command after its commit, and creates the reply for its proxy. Not thread-safe. */
@@ -50,8 +50,8 @@ final class EffectRunner<Event, State> {
     }
 
     /** Runs all side effects of {@code handled}, and returns the reply for its proxy. */
-    Answer run(HandledCommand<Event, State> handled) {
-        @Nullable Answer result = handled.reply.orElse(null);
+    CommandResult run(HandledCommand<Event, State> handled) {
+        @Nullable CommandResult result = handled.reply.orElse(null);
         boolean replied = false;
         for (Step<State> step : Inside.steps(handled.effect)) {
             try {
@@ -82,7 +82,7 @@ final class EffectRunner<Event, State> {
     }
 
     /** Computes the reply of a command without events. */
-    private Answer readOnlyReply(HandledCommand<Event, State> handled, Step.Reply<State> reply) {
+    private CommandResult readOnlyReply(HandledCommand<Event, State> handled, Step.Reply<State> reply) {
         CommandOrigin origin = handled.origin;
         long attempt = origin.sending().attempt();
         Object message;
@@ -98,13 +98,13 @@ final class EffectRunner<Event, State> {
                     "Its reply function failed: " + UserFailures.describe(e));
         }
         if (origin.isLocal()) {
-            return new RepliedHere(origin.number(), attempt, message);
+            return new RepliedLocally(origin.number(), attempt, message);
         }
         try {
             return new Replied(
                     origin.number(),
                     attempt,
-                    limits.reply(message, origin.sending().takesPieces(), codec));
+                    limits.reply(message, origin.sending().acceptsChunks(), codec));
         } catch (CodecException | RoundTripCheck.Refusal e) {
             log.error("Cannot serialize a reply", e);
             return new Failed(

@@ -2,7 +2,7 @@ package org.uitto.replicated.internal.state;
 
 import java.util.Optional;
 import org.uitto.replicated.Effect;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answer;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.CommandOrigin;
 
@@ -12,10 +12,10 @@ class HandledCommand<Event, State> {
     final Effect<Event, State> effect;
     final State stateAfter;
     /** The reply for the proxy; empty if it must still be computed from the state. */
-    final Optional<Answer> reply;
+    final Optional<CommandResult> reply;
 
     private HandledCommand(
-            CommandOrigin origin, Effect<Event, State> effect, State stateAfter, Optional<Answer> reply) {
+            CommandOrigin origin, Effect<Event, State> effect, State stateAfter, Optional<CommandResult> reply) {
         this.origin = origin;
         this.effect = effect;
         this.stateAfter = stateAfter;
@@ -32,7 +32,7 @@ class HandledCommand<Event, State> {
                 Effect<Event, State> effect,
                 State stateAfter,
                 long ticket,
-                Optional<Answer> reply) {
+                Optional<CommandResult> reply) {
             super(origin, effect, stateAfter, reply);
             this.ticket = ticket;
         }
@@ -49,7 +49,7 @@ class HandledCommand<Event, State> {
                 CommandOrigin origin,
                 Effect<Event, State> effect,
                 State stateAfter,
-                Answer reply,
+                CommandResult reply,
                 CommandEntry entry,
                 int lengthBytes) {
             super(origin, effect, stateAfter, Optional.of(reply));

@@ -36,16 +36,16 @@ import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answer;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
-import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexIs;
-import org.uitto.replicated.internal.protocol.ProxyInput.RepliedHere;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
+import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
+import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
-import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.protocol.ReplyWindow;
 import org.uitto.replicated.internal.session.CommandEntry;
@@ -61,46 +61,46 @@ import org.uitto.replicated.internal.state.HandledCommand.Unconfirmed;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 
 /**
- * One term of leadership, as the replica lives it: the state as it will be when everything handled so far is committed, and
- * what waits for that. Dropped as a whole when the leadership ends.
+ * The replica's state for one term as leader: the speculative state, which includes all handled commands, and the
+ * commands that wait for a commit or a leadership confirmation. Discarded when the leadership ends.
  */
 public final class Leadership<Command, Event, State> {
     /** Larger than the difference between the bounded clocks of two nodes. */
     static final long CLOCK_TOLERANCE_MILLIS = 3_000;
 
-    /** Asks for an index; waits for the confirmation of {@code ticket}. */
-    private record IndexAsker(ActorRef<ProxyInput> proxy, long theirTicket, long ticket) {}
+    /** A ReadIndex request that waits for the confirmation of {@code ticket}. */
+    private record ReadIndexRequest(ActorRef<ProxyInput> proxy, long proxyTicket, long ticket) {}
 
     /**
-     * What a leadership is given.
+     * The parameters of a leadership.
      *
-     * @param sessions the committed ones
-     * @param appliedIndex up to where the log is committed and applied
-     * @param clock milliseconds since 1970
+     * @param sessions the committed sessions
+     * @param appliedIndex supplies the last applied index
+     * @param clock milliseconds since the epoch
      */
     public record LeadershipSetup(
             ValueCodec codec,
             ReplicaSettings settings,
             Sessions sessions,
             LongSupplier appliedIndex,
-            ReplyBatcher answers,
+            ReplyBatcher replies,
             LongSupplier clock,
             Logger log,
             ValueLimits limits) {
-        /** With nothing that is larger than a message. */
+        /** Creates a setup without chunking. */
         public LeadershipSetup(
                 ValueCodec codec,
                 ReplicaSettings settings,
                 Sessions sessions,
                 LongSupplier appliedIndex,
-                ReplyBatcher answers,
+                ReplyBatcher replies,
                 LongSupplier clock,
                 Logger log) {
-            this(codec, settings, sessions, appliedIndex, answers, clock, log, new ValueLimits(settings));
+            this(codec, settings, sessions, appliedIndex, replies, clock, log, new ValueLimits(settings));
         }
     }
 
-    /** Sessions are called by the index at which they begin, and there is no index 0. */
+    /** A session's id is the index of its opening entry, and there is no index 0. */
     private static final long NO_SESSION = 0;
 
     private final long term;
@@ -109,9 +109,9 @@ public final class Leadership<Command, Event, State> {
     private final @Nullable HostingBehavior host;
     private final @Nullable StateGuard guard;
     private final LeadershipSetup setup;
-    private final ReplyBatcher answers;
-    private final Deduplicator repeats;
-    private final EffectRunner<Event, State> steps;
+    private final ReplyBatcher replies;
+    private final Deduplicator deduplicator;
+    private final EffectRunner<Event, State> effects;
     private final RejectionLog rejections;
     private final TransitionCheck roundTrips;
     private final Output entry = new Output(1024, -1);
@@ -121,37 +121,38 @@ public final class Leadership<Command, Event, State> {
     private long timeMillis;
     private long setbackMillis;
     private long nextTicket = 1;
-    private long nextOwnNumber = 1;
+    private long nextInternalNumber = 1;
     private long nextLeaseTicket = -1;
 
-    private final Queue<ActorRef<ProxyInput>> openers = new ArrayDeque<>();
-    private final Queue<IndexAsker> indexAskers = new ArrayDeque<>();
-    private final Map<Long, ReadBatch> byLease = new HashMap<>();
+    private final Queue<ActorRef<ProxyInput>> sessionRequesters = new ArrayDeque<>();
+    private final Queue<ReadIndexRequest> readIndexRequests = new ArrayDeque<>();
+    private final Map<Long, ReadBatch> leaseReads = new HashMap<>();
 
-    // What the commands of the present batch want of Raft.
+    // The entries that the commands of the current batch propose.
     private Payloads.Builder proposals = new Payloads.Builder();
-    /** The shapes that this term's log has noted, see {@code TermSchemas}. */
-    private ClassShapes notedShapes = ClassShapes.NONE;
+    /** The schemas that are already logged in this term; see {@link TermSchemas}. */
+    private ClassShapes loggedSchemas = ClassShapes.NONE;
 
-    private boolean asksForConfirmation;
+    private boolean needsConfirmation;
 
-    /** @param ahead what the log held beyond what is committed when this leadership began */
+    /** @param uncommitted the result of the uncommitted part of the log when this leadership began */
     public Leadership(
             long term,
-            SpeculativeState<State> ahead,
+            SpeculativeState<State> uncommitted,
             ReplicatedBehavior<Command, Event, State> behavior,
             LeadershipSetup setup) {
         this.term = term;
-        this.speculative = ahead.state();
-        this.timeMillis = ahead.timeMillis();
+        this.speculative = uncommitted.state();
+        this.timeMillis = uncommitted.timeMillis();
         this.commandHandler = Inside.commandHandler(behavior);
         this.eventHandler = Inside.eventHandler(behavior);
         this.host = behavior instanceof HostingBehavior hosting ? hosting : null;
         this.guard = behavior instanceof GuardedBehavior<?, ?, ?> guarded ? guarded.guard() : null;
         this.setup = setup;
-        this.answers = setup.answers();
-        this.repeats = new Deduplicator(ahead, setup.sessions(), answers, this::keysUnderWay, this::ownerOf);
-        this.steps = new EffectRunner<>(setup.codec(), setup.limits(), setup.log());
+        this.replies = setup.replies();
+        this.deduplicator =
+                new Deduplicator(uncommitted, setup.sessions(), replies, this::uncommittedKeys, this::ownerOf);
+        this.effects = new EffectRunner<>(setup.codec(), setup.limits(), setup.log());
         this.roundTrips = new TransitionCheck(setup.codec().system(), false, () -> timeMillis);
         this.rejections = new RejectionLog(setup::log);
     }
@@ -160,47 +161,49 @@ public final class Leadership<Command, Event, State> {
         return term;
     }
 
-    /** Proposes to begin a session for {@code proxy}. */
+    /** Proposes a new session for {@code proxy}. */
     public void openSession(ActorRef<ProxyInput> proxy) {
         advanceTime();
         ReplicaSettings settings = setup.settings();
         SessionOpening opening = new SessionOpening(
                 timeMillis, settings.sessionExpiry().toMillis(), settings.maxSessions(), ownerOf(proxy));
         proposals.add(EntryKind.SESSION_OPENED, opening.toBytes());
-        openers.add(proxy);
-        repeats.removeExpired(settings.maxSessions(), timeMillis);
+        sessionRequesters.add(proxy);
+        deduplicator.removeExpired(settings.maxSessions(), timeMillis);
     }
 
     private long ownerOf(ActorRef<?> proxy) {
         return ProxyAddress.ownerOf(proxy, setup.codec().address());
     }
 
-    /** The next of the sessions proposed in this term has begun. */
-    void sessionOpened(long session) {
-        openers.remove().tell(new SessionOpened(session));
+    /** Notifies the proxy of the oldest proposed session that it is committed. */
+    void onSessionOpened(long session) {
+        sessionRequesters.remove().tell(new SessionOpened(session));
     }
 
-    /** Tells {@code proxy} an index as fresh as now, once it is known that this node leads. */
-    public void askReadIndex(ActorRef<ProxyInput> proxy, long theirTicket) {
-        asksForConfirmation = true;
-        indexAskers.add(new IndexAsker(proxy, theirTicket, nextTicket));
+    /** Sends {@code proxy} a read index once this node's leadership is confirmed. */
+    public void requestReadIndex(ActorRef<ProxyInput> proxy, long proxyTicket) {
+        needsConfirmation = true;
+        readIndexRequests.add(new ReadIndexRequest(proxy, proxyTicket, nextTicket));
     }
 
-    /** The ticket, below 0, of the confirmation that {@code reads} wait for, by the lease if it can be. */
+    /**
+     * Registers {@code reads} to wait for a confirmation, by lease if possible. Returns its ticket, which is negative.
+     */
     public long awaitLease(ReadBatch reads) {
-        byLease.put(nextLeaseTicket, reads);
+        leaseReads.put(nextLeaseTicket, reads);
         return nextLeaseTicket--;
     }
 
-    /** The reads that wait for {@code ticket}, which is confirmed. */
+    /** Removes and returns the reads that waited for the confirmed {@code ticket}. */
     public Optional<ReadBatch> leaseConfirmed(long ticket) {
-        return Optional.ofNullable(byLease.remove(ticket));
+        return Optional.ofNullable(leaseReads.remove(ticket));
     }
 
-    /** All reads that wait for a lease or a confirmation in its stead. */
+    /** Removes and returns all reads that wait for a lease, or for a confirmation instead of it. */
     public List<ReadBatch> takeLeaseReads() {
-        List<ReadBatch> taken = List.copyOf(byLease.values());
-        byLease.clear();
+        List<ReadBatch> taken = List.copyOf(leaseReads.values());
+        leaseReads.clear();
         return taken;
     }
 
@@ -222,29 +225,31 @@ public final class Leadership<Command, Event, State> {
         return taken;
     }
 
-    /** Whether the commands of {@code batch} are to be handled, each unless it {@linkplain #repeats() is known}. */
+    /**
+     * Returns whether the commands of {@code batch} should be handled, except for {@linkplain #deduplicator()
+     * duplicates}.
+     */
     public boolean admits(CommandBatch batch) {
         advanceTime();
-        return repeats.admit(batch, timeMillis);
+        return deduplicator.admit(batch, timeMillis);
     }
 
-    /** What it knows of commands that are sent again. */
-    public Deduplicator repeats() {
-        return repeats;
+    public Deduplicator deduplicator() {
+        return deduplicator;
     }
 
-    private Set<CommandKey> keysUnderWay() {
+    private Set<CommandKey> uncommittedKeys() {
         Set<CommandKey> keys = new HashSet<>();
         waiting.forEachUncommitted(proposed -> keys.add(proposed.entry.key()));
         return keys;
     }
 
-    /** The state as it will be when everything handled so far is committed. */
-    public State ahead() {
+    /** Returns the state after all handled commands, including the uncommitted ones. */
+    public State speculativeState() {
         return speculative;
     }
 
-    /** Whether so much waits to be committed that a command would be refused. */
+    /** Returns whether so much is uncommitted that a new command would be rejected as overload. */
     public boolean isFull() {
         return waiting.count() >= setup.settings().maxUncommittedCommands()
                 || waiting.uncommittedBytes() >= setup.settings().maxUncommittedBytes()
@@ -256,41 +261,42 @@ public final class Leadership<Command, Event, State> {
     }
 
     /**
-     * Handles a command that no client has sent. It belongs to no session, so no other leader will ever be asked for it.
+     * Handles an internal command, such as a timer's. It belongs to no session, so it is never retried at another
+     * leader.
      *
-     * @param nobody gets the answer
+     * @param ignoreRef receives the reply
      */
-    public void handleOwn(Command command, ActorRef<ProxyInput> nobody) {
+    public void handleInternal(Command command, ActorRef<ProxyInput> ignoreRef) {
         advanceTime();
-        long number = nextOwnNumber++;
+        long number = nextInternalNumber++;
         handle(
                 new CommandOrigin(
-                        nobody,
-                        new Sending(NO_SESSION, term, number, number, number, false),
+                        ignoreRef,
+                        new BatchHeader(NO_SESSION, term, number, number, number, false),
                         number,
                         Optional.empty(),
                         true),
                 command);
     }
 
-    /** These commands are the next. */
-    public void expect(List<?> commands) {
+    /** Announces the next commands to the host, for prefetching. */
+    public void prefetch(List<?> commands) {
         if (host != null && commands.size() > 1) {
             host.prefetch(speculative, commands);
         }
     }
 
-    /** Handles one command, on the state as it will be. */
+    /** Handles one command on the speculative state. */
     public void handle(CommandOrigin origin, Command command) {
         if (isFull()) {
-            answer(
+            respond(
                     origin,
                     failed(
                             origin,
                             Failure.OVERLOADED,
-                            "The leader has " + waiting.count()
-                                    + " commands and " + waiting.uncommittedBytes()
-                                    + " bytes of events that wait to be committed (uitto.replica.max-uncommitted-commands,"
+                            "The leader is overloaded: " + waiting.count() + " commands and "
+                                    + waiting.uncommittedBytes()
+                                    + " bytes of events are waiting to be committed (uitto.replica.max-uncommitted-commands,"
                                     + " uitto.replica.max-uncommitted-bytes)"
                                     + (holdsTooManyCopies()
                                             ? ", each with a copy of a large mutable state; see docs/guide/behaviors.md"
@@ -305,26 +311,26 @@ public final class Leadership<Command, Event, State> {
                 awaitCommit(origin, effect, command);
             }
         } catch (CodecException | RoundTripCheck.Refusal e) {
-            rejections.tell(command, "can't be replicated", e);
+            rejections.logRejection(command, "cannot be replicated", e);
             reject(origin, String.valueOf(e.getMessage()));
-        } catch (Throwable thrown) { // The next leader would get it too.
+        } catch (Throwable thrown) { // Crashing would not help, because the next leader would get the same command.
             Throwable e = UserFailures.contain(thrown);
-            rejections.tell(command, "was not handled: its handler failed", e);
+            rejections.logRejection(command, "was not handled: its handler failed", e);
             reject(origin, "Its handler failed: " + UserFailures.describe(e));
         }
     }
 
     /**
-     * Rejects a command. Said when leadership is confirmed: an earlier attempt may be in the log of another node, and would
-     * take effect if that led.
+     * Rejects a command. The rejection is sent only after leadership is confirmed, because an earlier attempt may be in
+     * another node's log, and would take effect if that node became leader.
      */
     public void reject(CommandOrigin origin, String message) {
         awaitConfirmation(
                 origin, Inside.effect(List.of(), List.of()), Optional.of(failed(origin, Failure.REJECTED, message)));
     }
 
-    private void answer(CommandOrigin origin, Answer answer) {
-        answers.add(origin.proxy(), answer);
+    private void respond(CommandOrigin origin, CommandResult answer) {
+        replies.add(origin.proxy(), answer);
         if (origin.handling() != Handling.NONE) {
             origin.handling()
                     .ended(
@@ -341,12 +347,12 @@ public final class Leadership<Command, Event, State> {
         return new Failed(origin.number(), origin.sending().attempt(), failure, message);
     }
 
-    private void awaitConfirmation(CommandOrigin origin, Effect<Event, State> effect, Optional<Answer> answer) {
+    private void awaitConfirmation(CommandOrigin origin, Effect<Event, State> effect, Optional<CommandResult> answer) {
         if (Inside.steps(effect).isEmpty() && answer.isEmpty()) {
-            answer(origin, new Done(origin.number(), origin.sending().attempt()));
+            respond(origin, new Done(origin.number(), origin.sending().attempt()));
             return;
         }
-        asksForConfirmation = true;
+        needsConfirmation = true;
         waiting.add(new Unconfirmed<>(origin, effect, speculative, nextTicket, answer));
     }
 
@@ -354,18 +360,18 @@ public final class Leadership<Command, Event, State> {
         State after = speculative;
         for (Event event : Inside.events(effect)) {
             after = eventHandler.apply(after, event);
-            if (after == null) { // It could be written, and not be read again.
-                throw new IllegalStateException("The event handler has no state after "
-                        + event.getClass().getName() + ": there always is one after an event");
+            if (after == null) { // A null state could be written to a snapshot, but not read back.
+                throw new IllegalStateException("The event handler returned null for "
+                        + event.getClass().getName() + "; the state after an event must not be null");
             }
         }
-        Optional<Object> reply = steps.replyFor(origin, effect, after);
-        Optional<byte[]> replyBytes = reply.isEmpty() ? Optional.empty() : written(reply.get(), origin, command);
+        Optional<Object> reply = effects.replyFor(origin, effect, after);
+        Optional<byte[]> replyBytes = reply.isEmpty() ? Optional.empty() : serializeReply(reply.get(), origin, command);
         CommandEntry written = writeEntry(origin, Inside.events(effect), replyBytes);
-        ClassShapes shapes = setup.codec().takeShapes();
-        boolean isNews = !notedShapes.holds(shapes);
-        if (isNews && replyBytes.isPresent()) {
-            replyBytes = Optional.of(setup.codec().withShapes(replyBytes.get(), shapes));
+        ClassShapes schemas = setup.codec().takeShapes();
+        boolean hasNewSchemas = !loggedSchemas.holds(schemas);
+        if (hasNewSchemas && replyBytes.isPresent()) {
+            replyBytes = Optional.of(setup.codec().withShapes(replyBytes.get(), schemas));
             written = writeEntry(origin, Inside.events(effect), replyBytes);
         }
         int lengthBytes = entry.position();
@@ -377,27 +383,29 @@ public final class Leadership<Command, Event, State> {
         if (host == null) { // A host checks the values of its entities.
             roundTrips.require(Inside.events(effect), after);
         }
-        if (isNews) {
-            notedShapes = notedShapes.and(shapes);
+        if (hasNewSchemas) {
+            loggedSchemas = loggedSchemas.and(schemas);
             if (replyBytes.isEmpty()) {
                 proposals.add(
                         EntryKind.NO_OP,
                         EntryMetadata.NONE
-                                .with(EntryMetadata.CLASS_SCHEMAS, shapes.toBytes())
+                                .with(EntryMetadata.CLASS_SCHEMAS, schemas.toBytes())
                                 .toBytes());
             }
         }
         proposals.add(EntryKind.EVENTS, entry.getBuffer(), 0, lengthBytes);
         BufferTrimmer.reset(entry);
         speculative = after;
-        Answer answer = origin.isLocal() && reply.isPresent()
-                ? new RepliedHere(origin.number(), Answer.ANY_ATTEMPT, reply.get())
-                : Answer.ofCommitted(origin.number(), replyBytes.orElse(new byte[0]));
+        CommandResult answer = origin.isLocal() && reply.isPresent()
+                ? new RepliedLocally(origin.number(), CommandResult.ANY_ATTEMPT, reply.get())
+                : CommandResult.ofCommitted(origin.number(), replyBytes.orElse(new byte[0]));
         waiting.add(new Proposed<>(origin, effect, after, answer, written, lengthBytes));
     }
 
-    /** Empty if only this process can have it, and the first release would not have kept it either. */
-    private Optional<byte[]> written(Object reply, CommandOrigin origin, Command command) throws CodecException {
+    /**
+     * Serializes a reply. Empty for an unserializable reply to a local caller that 0.1 would not have logged either.
+     */
+    private Optional<byte[]> serializeReply(Object reply, CommandOrigin origin, Command command) throws CodecException {
         try {
             return Optional.of(setup.codec().writeReply(reply, setup.limits().events()));
         } catch (CodecException e) {
@@ -417,14 +425,14 @@ public final class Leadership<Command, Event, State> {
         command.write(entry);
         SizeLimit limit = setup.limits().events();
         for (Event event : events) {
-            if (entry.position() <= limit.maxBytes()) { // Else it is rejected, however much would follow.
+            if (entry.position() <= limit.maxBytes()) { // Once over the limit, the entry is rejected anyway.
                 setup.codec().append(event, entry, limit);
             }
         }
         return command;
     }
 
-    /** The entries that the commands handled since the last call have yielded, for Raft to replicate. */
+    /** Removes and returns the entries proposed since the last call, for Raft to replicate. */
     public Optional<Payloads> takeProposals() {
         if (proposals.count() == 0) {
             return Optional.empty();
@@ -434,52 +442,55 @@ public final class Leadership<Command, Event, State> {
         return Optional.of(payloads);
     }
 
-    /** The ticket of the confirmation that the commands handled since the last call wait for, if any does. */
+    /**
+     * Returns the ticket of the leadership confirmation that the commands handled since the last call need, if any
+     * does.
+     */
     public Optional<Long> takeConfirmation() {
-        if (!asksForConfirmation) {
+        if (!needsConfirmation) {
             return Optional.empty();
         }
-        asksForConfirmation = false;
+        needsConfirmation = false;
         return Optional.of(nextTicket++);
     }
 
-    /** The next of the commands that were proposed in this term is committed. */
+    /** Marks the oldest uncommitted command of this term as committed, and returns it. */
     Proposed<Event, State> committed() {
         Proposed<Event, State> proposed = waiting.committed();
         proposed.origin.handling().committed(setup.appliedIndex().getAsLong());
         return proposed;
     }
 
-    /** Leadership is confirmed for this ticket, and with it for all before. */
+    /** Records that leadership is confirmed for this ticket and all earlier ones. */
     public void confirmed(long ticket) {
         waiting.confirmed(ticket);
-        while (!indexAskers.isEmpty() && indexAskers.element().ticket() <= ticket) {
-            IndexAsker asker = indexAskers.remove();
-            asker.proxy()
-                    .tell(new ReadIndexIs(
-                            asker.theirTicket(), setup.appliedIndex().getAsLong()));
+        while (!readIndexRequests.isEmpty() && readIndexRequests.element().ticket() <= ticket) {
+            ReadIndexRequest request = readIndexRequests.remove();
+            request.proxy()
+                    .tell(new ReadIndexReply(
+                            request.proxyTicket(), setup.appliedIndex().getAsLong()));
         }
     }
 
-    /** Lets the effects run that wait for nothing any more, in the order of the commands. */
-    public void release() {
+    /** Runs the side effects that are ready, in command order. */
+    public void runReadyEffects() {
         for (HandledCommand<Event, State> ready = waiting.nextReady(); ready != null; ready = waiting.nextReady()) {
-            answer(ready.origin, steps.run(ready));
+            respond(ready.origin, effects.run(ready));
         }
     }
 
-    /** Whether an effect asked for this replica to stop. */
+    /** Returns whether an effect has requested that this replica stop. */
     public boolean stopRequested() {
-        return steps.stopRequested();
+        return effects.stopRequested();
     }
 
-    /** Tells whoever waits that this leadership is over: the next leader knows what has become of their commands. */
+    /** Fails all waiting commands, because this leadership has ended. The next leader can determine their outcome. */
     public void abandon() {
-        waiting.forEach(handled -> answer(
+        waiting.forEach(handled -> respond(
                 handled.origin,
                 failed(
                         handled.origin,
                         handled instanceof Proposed ? Failure.LEADERSHIP_LOST : Failure.NOT_LEADER,
-                        "Leadership of term " + term + " was lost before the commit was known")));
+                        "Leadership of term " + term + " was lost before the commit was confirmed")));
     }
 }

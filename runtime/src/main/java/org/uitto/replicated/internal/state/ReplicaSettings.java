@@ -4,32 +4,32 @@ import java.time.Duration;
 import org.uitto.kryo.SizeLimit;
 
 /**
- * The bounds of a replica.
+ * The limits of a replica.
  *
- * @param maxUncommittedCommands how many commands may wait for their commit; more are refused as overload
- * @param maxUncommittedBytes how many bytes of events may wait for their commit; more are refused as overload
- * @param maxEventBytes the most that the events of one command and its reply may be together; more are rejected
- * @param maxAnswerBytes the most that one message of answers carries; a larger reply can't be sent to another node
- * @param snapshotAfterBytes after how many bytes of events a snapshot is taken; each replica waits up to a quarter less
- * @param snapshotBufferBytes how many bytes of a snapshot may wait for the disk
- * @param sessionExpiry how long after its last command the session of a proxy is forgotten
- * @param maxSessions how many sessions are kept; at least 1
+ * @param maxUncommittedCommands the maximum number of uncommitted commands; further ones fail as overload
+ * @param maxUncommittedBytes the maximum size of uncommitted events; further commands fail as overload
+ * @param maxEventBytes the maximum total size of one command's events and reply; a larger command is rejected
+ * @param maxReplyBytes the maximum size of one message of replies; a larger reply cannot be sent to another node
+ * @param snapshotAfterBytes the size of the events after which a snapshot is taken; each replica uses up to 25 % less
+ * @param snapshotBufferBytes the size of the buffer between snapshot serialization and the disk
+ * @param sessionExpiry the time after its last command at which a proxy's session expires
+ * @param maxSessions the maximum number of sessions; at least 1
  */
 public record ReplicaSettings(
         int maxUncommittedCommands,
         long maxUncommittedBytes,
         int maxEventBytes,
-        int maxAnswerBytes,
+        int maxReplyBytes,
         long snapshotAfterBytes,
         int snapshotBufferBytes,
         Duration sessionExpiry,
         int maxSessions) {
-    /** Of a replica whose snapshots never wait for the disk, as it must be where one thread runs everything. */
+    /** Creates settings with an unbounded snapshot buffer, which is required when a single thread runs everything. */
     public ReplicaSettings(
             int maxUncommittedCommands,
             long maxUncommittedBytes,
             int maxEventBytes,
-            int maxAnswerBytes,
+            int maxReplyBytes,
             long snapshotAfterBytes,
             Duration sessionExpiry,
             int maxSessions) {
@@ -37,20 +37,20 @@ public record ReplicaSettings(
                 maxUncommittedCommands,
                 maxUncommittedBytes,
                 maxEventBytes,
-                maxAnswerBytes,
+                maxReplyBytes,
                 snapshotAfterBytes,
                 Integer.MAX_VALUE,
                 sessionExpiry,
                 maxSessions);
     }
 
-    /** How large the events of one command and its reply may be. */
+    /** Returns the size limit for one command's events and reply. */
     public SizeLimit eventLimit() {
         return new SizeLimit(maxEventBytes, "uitto.replica.max-event-bytes");
     }
 
-    /** How large a reply to another node may be. */
-    SizeLimit answerLimit() {
-        return new SizeLimit(maxAnswerBytes, "uitto.replica.max-answer-bytes");
+    /** Returns the size limit for a reply to another node. */
+    SizeLimit replyLimit() {
+        return new SizeLimit(maxReplyBytes, "uitto.replica.max-answer-bytes");
     }
 }

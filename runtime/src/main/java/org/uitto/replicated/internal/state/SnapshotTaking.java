@@ -20,7 +20,7 @@ import org.uitto.replicated.internal.codec.SnapshotProbe;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.protocol.ReplicaInput.SnapshotDrafted;
+import org.uitto.replicated.internal.protocol.ReplicaInput.SnapshotPrepared;
 import org.uitto.role.internal.RaftInput.SnapshotTaken;
 
 /**
@@ -70,7 +70,7 @@ public final class SnapshotTaking {
     /**
      * Nothing is taken yet.
      *
-     * @param context of the replica, which is told {@link SnapshotDrafted}
+     * @param context of the replica, which is told {@link SnapshotPrepared}
      * @param dispensable is done when others need the log up to an index no more
      * @param raft is given each snapshot
      */
@@ -216,7 +216,7 @@ public final class SnapshotTaking {
                         draft.fail(failure.getCause() == null ? failure : failure.getCause());
                     }
                 });
-        context.pipeToSelf(draft.ready(), (done, failure) -> new SnapshotDrafted(failure));
+        context.pipeToSelf(draft.ready(), (done, failure) -> new SnapshotPrepared(failure));
     }
 
     /** Writes what is applied now, and by which classes it and the log were written. For another thread. */
@@ -275,7 +275,7 @@ public final class SnapshotTaking {
     }
 
     /** The first bytes are there, or could not be made. */
-    public void onDrafted(SnapshotDrafted drafted) {
+    public void onDrafted(SnapshotPrepared drafted) {
         if (underWay == null) {
             return;
         } else if (drafted.failure() == null) {

@@ -15,7 +15,7 @@ import org.uitto.replicated.internal.session.ReplyBatcher;
  * How large events and replies may be: what a message can carry, and more once all members take messages in pieces; a reply only if whoever gets it
  * does so too. Not thread-safe.
  */
-public final class ValueLimits implements ReplyBatcher.Way {
+public final class ValueLimits implements ReplyBatcher.Sender {
     private final SizeLimit eventLimit;
     private final SizeLimit answerLimit;
     private final Optional<LargeMessages> messages;
@@ -34,7 +34,7 @@ public final class ValueLimits implements ReplyBatcher.Way {
 
     private ValueLimits(ReplicaSettings settings, Optional<LargeMessages> messages) {
         this.eventLimit = settings.eventLimit();
-        this.answerLimit = settings.answerLimit();
+        this.answerLimit = settings.replyLimit();
         this.messages = messages;
         this.events = eventLimit;
     }
@@ -61,7 +61,7 @@ public final class ValueLimits implements ReplyBatcher.Way {
     /** The same for the command of {@code origin}, to whose proxy {@code reply} has to get. */
     public SizeLimit eventsFor(CommandOrigin origin, Optional<byte[]> reply) {
         boolean isCarried = origin.isLocal()
-                || origin.sending().takesPieces()
+                || origin.sending().acceptsChunks()
                 || reply.filter(bytes -> bytes.length > eventLimit.maxBytes()).isEmpty();
         return isCarried ? events() : eventLimit;
     }

@@ -32,8 +32,8 @@ import org.uitto.replicated.internal.events.EventFeed.Applied;
 import org.uitto.replicated.internal.events.EventFeed.AwaitRetained;
 import org.uitto.replicated.internal.events.EventFeed.FeedSetup;
 import org.uitto.replicated.internal.events.EventFeed.ReadRequest;
+import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
-import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.role.internal.RaftInput;
@@ -67,7 +67,7 @@ class EventFeedTest {
                 continue;
             }
             Output output = new Output(64, -1);
-            Sending sending = new Sending(1, 1, 1, index, index, false);
+            BatchHeader sending = new BatchHeader(1, 1, 1, index, index, false);
             CommandEntry.of(
                             new CommandOrigin(KIT.system().ignoreRef(), sending, index, Optional.empty(), false),
                             index,

@@ -23,7 +23,7 @@ import org.uitto.log.internal.EntryKind;
 import org.uitto.log.internal.Payloads;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
+import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.CommandOrigin;
 
@@ -43,7 +43,7 @@ class EventLayoutTest {
     /** One command, as a leader has them in its log that are sent one at a time. */
     private EntryBatch batch(long term, long index, Object event) throws CodecException {
         Output output = new Output(64, -1);
-        Sending sending = new Sending(1, 1, 1, index, index, false);
+        BatchHeader sending = new BatchHeader(1, 1, 1, index, index, false);
         CommandOrigin origin = new CommandOrigin(KIT.system().ignoreRef(), sending, index, Optional.empty(), false);
         CommandEntry.of(origin, index, Optional.empty(), false).write(output);
         codec.append(event, output);

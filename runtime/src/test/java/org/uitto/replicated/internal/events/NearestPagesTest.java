@@ -22,8 +22,8 @@ import org.uitto.log.Lineage;
 import org.uitto.replicated.internal.Lineages;
 import org.uitto.replicated.internal.events.LocalFirstEventPages.PagesSetup;
 import org.uitto.replicated.internal.protocol.PageOrigin;
-import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
-import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexIs;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
@@ -114,14 +114,14 @@ class NearestPagesTest {
                 Behaviors.<ReplicaInput>receiveMessage(message -> {
                     ((GetReadIndex) message)
                             .proxy()
-                            .tell(new LeaderIs(3, Optional.of("leader"), List.of("leader", "third")));
+                            .tell(new LeaderInfo(3, Optional.of("leader"), List.of("leader", "third")));
                     return Behaviors.same();
                 }),
                 "follower");
         kit.spawn(
                 Behaviors.<ReplicaInput>receiveMessage(message -> {
                     GetReadIndex question = (GetReadIndex) message;
-                    question.proxy().tell(new ReadIndexIs(question.ticket(), 42));
+                    question.proxy().tell(new ReadIndexReply(question.ticket(), 42));
                     return Behaviors.same();
                 }),
                 "leader");

@@ -39,29 +39,29 @@ import org.uitto.replicated.internal.protocol.ComparisonMessage.SnapshotOffer;
 import org.uitto.replicated.internal.protocol.ComparisonMessage.SnapshotRequest;
 import org.uitto.replicated.internal.protocol.ComparisonMessage.StateChecksum;
 import org.uitto.replicated.internal.protocol.ComparisonMessage.Verdict;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answers;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
-import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
-import org.uitto.replicated.internal.protocol.ProxyInput.ReadAnswers;
-import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexIs;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
+import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ChangeMembers;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.OpenSession;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
-import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.TakeSnapshot;
-import org.uitto.replicated.internal.protocol.ReplicaInput.WhoLeads;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
@@ -160,16 +160,19 @@ class ReplicatedLayoutTest {
         ByteString bytes = ByteString.fromArray(new byte[] {1, 2, 3});
         return Stream.of(
                 Arguments.of(
-                        new CommandBatch(ref(), new Sending(9, 5, 7, 300, 299, true), new SerializedCommands(2, bytes)),
+                        new CommandBatch(
+                                ref(), new BatchHeader(9, 5, 7, 300, 299, true), new SerializedCommands(2, bytes)),
                         153,
                         REF + "09" + "05" + "07" + "ac02" + "01" + "01" + "02" + "03" + "010203"),
                 Arguments.of( // What version 0.1 reads as the same.
                         new CommandBatch(
-                                ref(), new Sending(9, 5, 7, 300, 299, true, true), new SerializedCommands(2, bytes)),
+                                ref(),
+                                new BatchHeader(9, 5, 7, 300, 299, true, true),
+                                new SerializedCommands(2, bytes)),
                         153,
                         REF + "09" + "05" + "8700" + "ac02" + "01" + "01" + "02" + "03" + "010203"),
                 Arguments.of(new GetReadIndex(ref(), 7), 157, REF + "07"),
-                Arguments.of(new ReadIndexIs(7, 300), 158, "07ac02"),
+                Arguments.of(new ReadIndexReply(7, 300), 158, "07ac02"),
                 Arguments.of(
                         new ReadBatch(ref(), 7, 9, 300, new SerializedCommands(2, bytes)),
                         159,
@@ -178,11 +181,11 @@ class ReplicatedLayoutTest {
                         new ReadBatch(ref(), 7, 9, 300, new SerializedCommands(2, bytes), true),
                         159,
                         REF + "8700" + "09" + "ac02" + "02" + "03" + "010203"),
-                Arguments.of(new ReadAnswers(List.of(new Done(300, 7)), 9), 161, "09" + "01" + "ac02" + "07" + "02"),
+                Arguments.of(new ReadResults(List.of(new Done(300, 7)), 9), 161, "09" + "01" + "ac02" + "07" + "02"),
                 Arguments.of(new OpenSession(ref()), 150, REF),
                 Arguments.of(new SessionOpened(300), 151, "ac02"),
                 Arguments.of(new SessionUnknown(7), 152, "07"),
-                Arguments.of(new WhoLeads(ref()), 121, REF),
+                Arguments.of(new GetLeader(ref()), 121, REF),
                 Arguments.of(new GetReplicaStatus(ref()), 140, REF + "01"),
                 Arguments.of(new GetReplicaStatus(ref(), false), 140, REF + "00"),
                 Arguments.of(
@@ -221,7 +224,7 @@ class ReplicatedLayoutTest {
                         143,
                         "4641494c45c4" + "00" + "01" + "646973eb"),
                 Arguments.of(
-                        new Answers(
+                        new CommandResults(
                                 List.of(
                                         new Replied(1, 0, bytes),
                                         new Done(300, 7),
@@ -230,12 +233,12 @@ class ReplicatedLayoutTest {
                         156,
                         "ac02" + "03" + "0100" + "01" + "03010203" + "ac0207" + "02" + "0307" + "03"
                                 + "4f5645524c4f414445c4" + "66756cec"),
-                Arguments.of(new Answers(List.of(), 0), 156, "0000"),
+                Arguments.of(new CommandResults(List.of(), 0), 156, "0000"),
                 Arguments.of(
-                        new LeaderIs(5, Optional.of("h:7351"), List.of("h:7351", "i:1")),
+                        new LeaderInfo(5, Optional.of("h:7351"), List.of("h:7351", "i:1")),
                         144,
                         "05" + "01" + "683a373335b1" + "02" + "683a373335b1" + "693ab1"),
-                Arguments.of(new LeaderIs(0, Optional.empty(), List.of()), 144, "00" + "00" + "00"),
+                Arguments.of(new LeaderInfo(0, Optional.empty(), List.of()), 144, "00" + "00" + "00"),
                 Arguments.of(
                         new ChangeMembers(
                                 MembershipChange.NONE
@@ -300,7 +303,7 @@ class ReplicatedLayoutTest {
     @Test
     void commandsThatStayInThisProcessAreNeverWritten() {
         CommandBatch local =
-                new CommandBatch(ref(), new Sending(1, 1, 1, 1, 1, false), new LocalCommands(List.of("command")));
+                new CommandBatch(ref(), new BatchHeader(1, 1, 1, 1, 1, false), new LocalCommands(List.of("command")));
 
         assertThrows(
                 KryoSerializationException.class,
@@ -310,11 +313,11 @@ class ReplicatedLayoutTest {
     @Test
     void aLineageFollowsTheLayoutOfVersion2() throws KryoSerializationException {
         String lineage = "2c" + "0000006f" + "00".repeat(40);
-        LeaderIs leader = new LeaderIs(0, Optional.empty(), List.of(), false, Optional.of(Lineages.ORIGINAL));
+        LeaderInfo leader = new LeaderInfo(0, Optional.empty(), List.of(), false, Optional.of(Lineages.ORIGINAL));
         SourcedPage page = new SourcedPage(EventPage.empty(1), new PageOrigin(Lineages.ORIGINAL, true, false));
 
         check.golden(leader, 144, "808000" + "0000" + lineage);
-        check.golden(new ReadAnswers(List.of(), 9, Lineages.ORIGINAL), 161, "8900" + "00" + lineage);
+        check.golden(new ReadResults(List.of(), 9, Lineages.ORIGINAL), 161, "8900" + "00" + lineage);
         check.golden(page, 169, "0101000000" + lineage + "0100");
         check.truncations(leader);
         check.truncations(page);

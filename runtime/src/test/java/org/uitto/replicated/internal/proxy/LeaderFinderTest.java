@@ -10,12 +10,12 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 
 /** How often a proxy without a leader asks for one. */
 class LeaderFinderTest {
-    private static final LeaderIs NONE_YET = new LeaderIs(1, Optional.empty(), List.of());
+    private static final LeaderInfo NONE_YET = new LeaderInfo(1, Optional.empty(), List.of());
 
     private final TestInbox<ReplicaInput> replica = TestInbox.create();
     private final LeaderFinder finder = new LeaderFinder(
@@ -71,7 +71,7 @@ class LeaderFinderTest {
     void hasNoLeisureWithALeaderAndAsksAtOnceWhenThatIsLost() {
         asks(Integer.MAX_VALUE);
 
-        finder.onLeaderInfo(new LeaderIs(2, Optional.of("x"), List.of()));
+        finder.onLeaderInfo(new LeaderInfo(2, Optional.of("x"), List.of()));
         assertEquals(0, finder.idleNanos());
 
         finder.forget();

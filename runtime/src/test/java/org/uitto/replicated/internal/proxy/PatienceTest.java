@@ -15,8 +15,8 @@ class PatienceTest {
     private final RetryTimeouts patience = new RetryTimeouts(() -> isBusy);
 
     private boolean isOver(long sinceSecond, long atSecond) {
-        patience.look(atSecond * SECOND);
-        return patience.isOver(sinceSecond * SECOND, LIMIT, atSecond * SECOND);
+        patience.sampleTransfer(atSecond * SECOND);
+        return patience.isTimedOut(sinceSecond * SECOND, LIMIT, atSecond * SECOND);
     }
 
     @Test

@@ -37,22 +37,22 @@ import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answer;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answers;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
-import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
-import org.uitto.replicated.internal.protocol.ProxyInput.ReadAnswers;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
-import org.uitto.replicated.internal.protocol.ProxyInput.RepliedHere;
+import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.OpenSession;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
-import org.uitto.replicated.internal.protocol.ReplicaInput.WhoLeads;
 import org.uitto.replicated.internal.proxy.Proxy.ProxySetup;
 import org.uitto.replicated.internal.replica.Words;
 
@@ -238,26 +238,26 @@ final class ProxyBench implements AutoCloseable {
     }
 
     void answer(ReadBatch reads, String value) {
-        List<Answer> all = new ArrayList<>();
+        List<CommandResult> all = new ArrayList<>();
         for (int i = 0; i < reads.payload().count(); i++) {
-            all.add(new RepliedHere(reads.firstNumber() + i, reads.attempt(), value));
+            all.add(new RepliedLocally(reads.firstNumber() + i, reads.attempt(), value));
         }
-        inbox.tell(new ReadAnswers(all, 0));
+        inbox.tell(new ReadResults(all, 0));
     }
 
     void leads(long term, String contact) {
-        inbox.tell(new LeaderIs(term, Optional.of(contact), List.of()));
+        inbox.tell(new LeaderInfo(term, Optional.of(contact), List.of()));
     }
 
     /** The replica at {@code contact} has been asked who leads. */
     void assertAsked(String contact) {
-        assertInstanceOf(WhoLeads.class, nextAt(contact));
+        assertInstanceOf(GetLeader.class, nextAt(contact));
     }
 
     /** How often the replica at {@code contact} has been asked who leads, and not been {@linkplain #assertAsked asked about it}. */
     long questionsAt(String contact) {
         settled();
-        return receivedAt(contact).stream().filter(WhoLeads.class::isInstance).count();
+        return receivedAt(contact).stream().filter(GetLeader.class::isInstance).count();
     }
 
     /** The next commands that reach {@code contact}; questions for the leader are passed over. */
@@ -280,34 +280,34 @@ final class ProxyBench implements AutoCloseable {
 
     /** The number of a batch's first command. */
     static long first(CommandBatch batch) {
-        return batch.sending().firstNumber();
+        return batch.header().firstNumber();
     }
 
     /** A command has changed nothing, and this is said of the attempt that {@code batch} was. */
     static Failed failed(CommandBatch batch, Failure failure, String message) {
-        return new Failed(first(batch), batch.sending().attempt(), failure, message);
+        return new Failed(first(batch), batch.header().attempt(), failure, message);
     }
 
-    void answer(Answer... answers) {
-        inbox.tell(new Answers(List.of(answers), 0));
+    void answer(CommandResult... answers) {
+        inbox.tell(new CommandResults(List.of(answers), 0));
     }
 
     /** Refuses every command of {@code batch} as a replica does that does not lead. */
     void refuse(CommandBatch batch) {
-        List<Answer> refusals = new ArrayList<>();
+        List<CommandResult> refusals = new ArrayList<>();
         for (int i = 0; i < words(batch).size(); i++) {
-            refusals.add(new Failed(first(batch) + i, batch.sending().attempt(), Failure.NOT_LEADER, "not here"));
+            refusals.add(new Failed(first(batch) + i, batch.header().attempt(), Failure.NOT_LEADER, "not here"));
         }
-        inbox.tell(new Answers(refusals, 0));
+        inbox.tell(new CommandResults(refusals, 0));
     }
 
     Replied replied(long number, String value) throws ValueCodec.CodecException {
-        return new Replied(number, Answer.ANY_ATTEMPT, ByteString.fromArray(codec.write(List.of(value))));
+        return new Replied(number, CommandResult.ANY_ATTEMPT, ByteString.fromArray(codec.write(List.of(value))));
     }
 
     /** The reply to a command of {@code batch} that has changed nothing. */
     Replied read(CommandBatch batch, String value) throws ValueCodec.CodecException {
-        return new Replied(first(batch), batch.sending().attempt(), ByteString.fromArray(codec.write(List.of(value))));
+        return new Replied(first(batch), batch.header().attempt(), ByteString.fromArray(codec.write(List.of(value))));
     }
 
     /** No commands have reached {@code contact}. */

@@ -21,10 +21,10 @@ import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicationException.NotLeader;
 import org.uitto.replicated.ReplicationException.Rejected;
-import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
-import org.uitto.replicated.internal.protocol.ProxyInput.ReadAnswers;
-import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexIs;
-import org.uitto.replicated.internal.protocol.ProxyInput.RepliedHere;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
+import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
 
@@ -40,12 +40,12 @@ class ProxyHistoryTest {
     }
 
     private void leads(long term, String contact, Lineage lineage) {
-        bench.inbox.tell(new LeaderIs(term, Optional.of(contact), List.of(), false, Optional.of(lineage)));
+        bench.inbox.tell(new LeaderInfo(term, Optional.of(contact), List.of(), false, Optional.of(lineage)));
     }
 
     private void answer(ReadBatch reads, String value, long index, Lineage lineage) {
-        bench.inbox.tell(
-                new ReadAnswers(List.of(new RepliedHere(reads.firstNumber(), reads.attempt(), value)), index, lineage));
+        bench.inbox.tell(new ReadResults(
+                List.of(new RepliedLocally(reads.firstNumber(), reads.attempt(), value)), index, lineage));
     }
 
     @Test
@@ -72,7 +72,7 @@ class ProxyHistoryTest {
 
         bench.tell("word");
 
-        assertEquals(2_001, bench.batchAt("x").sending().term());
+        assertEquals(2_001, bench.batchAt("x").header().term());
     }
 
     @Test
@@ -84,7 +84,7 @@ class ProxyHistoryTest {
 
         bench.tell("word");
 
-        assertEquals(1, bench.batchAt("x").sending().term());
+        assertEquals(1, bench.batchAt("x").header().term());
     }
 
     @Test
@@ -97,8 +97,8 @@ class ProxyHistoryTest {
         bench.pass(GRACE_PERIOD);
 
         CommandBatch again = bench.batchAt("y");
-        assertEquals(first.sending().session(), again.sending().session());
-        assertTrue(again.sending().again());
+        assertEquals(first.header().session(), again.header().session());
+        assertTrue(again.header().isRetry());
     }
 
     @Test
@@ -113,7 +113,7 @@ class ProxyHistoryTest {
         bench.pass(GRACE_PERIOD);
 
         CommandBatch again = bench.batchAt("y");
-        assertEquals(170, again.sending().session());
+        assertEquals(170, again.header().session());
         bench.answer(bench.replied(ProxyBench.first(again), "said"));
         assertReply("said", reply);
     }
@@ -135,12 +135,12 @@ class ProxyHistoryTest {
     void asksForANewReadIndexInTheNewHistory() {
         leads(1, "x", ORIGINAL);
         bench.tellRead(Consistency.linearizable());
-        bench.inbox.tell(new ReadIndexIs(bench.indexAskedAt("x").ticket(), 90_000));
+        bench.inbox.tell(new ReadIndexReply(bench.indexAskedAt("x").ticket(), 90_000));
         assertEquals(90_000, bench.readsAt("x").minIndex());
 
         leads(1_001, "y", RESTORED);
         bench.pass(GRACE_PERIOD);
-        bench.inbox.tell(new ReadIndexIs(bench.indexAskedAt("y").ticket(), 160));
+        bench.inbox.tell(new ReadIndexReply(bench.indexAskedAt("y").ticket(), 160));
 
         assertEquals(160, bench.readsAt("x").minIndex());
     }

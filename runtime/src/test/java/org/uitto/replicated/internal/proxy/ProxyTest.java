@@ -32,14 +32,14 @@ import org.uitto.replicated.ReplicationException.Rejected;
 import org.uitto.replicated.ReplicationException.UnknownOutcome;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answer;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
-import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
+import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
-import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.protocol.StreamAnswers;
 import org.uitto.replicated.internal.replica.Words;
@@ -77,7 +77,7 @@ class ProxyTest {
     void asksAgainWhileNobodyKnows() {
         bench.tell("one");
         bench.assertAsked("x");
-        bench.inbox.tell(new LeaderIs(3, Optional.empty(), List.of()));
+        bench.inbox.tell(new LeaderInfo(3, Optional.empty(), List.of()));
 
         bench.pass(ProxyBench.SETTINGS.searchInterval());
         bench.assertAsked("x");
@@ -98,7 +98,7 @@ class ProxyTest {
 
     @Test
     void asksForTheMembersWhenItIsToldToThoughItHasNothingToSend() {
-        bench.inbox.tell(ProxyInput.AskAround.INSTANCE);
+        bench.inbox.tell(ProxyInput.RefreshMembers.INSTANCE);
 
         bench.assertAsked("x");
         bench.assertAsked("y");
@@ -107,7 +107,7 @@ class ProxyTest {
 
     @Test
     void asksTheMembersThatItHasHeardOfToo() {
-        bench.inbox.tell(new LeaderIs(1, Optional.empty(), List.of("y", "w")));
+        bench.inbox.tell(new LeaderInfo(1, Optional.empty(), List.of("y", "w")));
 
         bench.tell("one");
 
@@ -133,7 +133,7 @@ class ProxyTest {
 
         while (sent.size() < 9) {
             for (int i = 0; i < words(first).size(); i++) {
-                bench.answer(new Done(first(first) + i, Answer.ANY_ATTEMPT));
+                bench.answer(new Done(first(first) + i, CommandResult.ANY_ATTEMPT));
             }
             first = second;
             second = bench.batchAt("x");
@@ -151,12 +151,12 @@ class ProxyTest {
         bench.leads(1, "x");
         bench.proxy.tell(new Words.Say("one", target.getRef()));
         CommandBatch lost = bench.batchAt("x");
-        assertEquals(new Sending(70, 1, 1, 1, 1, false, true), lost.sending());
+        assertEquals(new BatchHeader(70, 1, 1, 1, 1, false, true), lost.header());
 
         bench.leads(2, "y");
         CommandBatch again = bench.batchAt("y");
         assertEquals(List.of("one"), words(again));
-        assertEquals(new Sending(70, 2, 2, 1, 1, true, true), again.sending());
+        assertEquals(new BatchHeader(70, 2, 2, 1, 1, true, true), again.header());
         bench.answer(bench.replied(first(lost), "by the first, late"));
         bench.answer(bench.replied(first(again), "by the second"));
 
@@ -189,10 +189,10 @@ class ProxyTest {
         bench.leads(2, "y");
         CommandBatch again = bench.batchAt("y");
 
-        assertTrue(again.sending().again());
+        assertTrue(again.header().isRetry());
         bench.answer(failed(again, Failure.OVERLOADED, "too much")); // Says nothing of the first leader.
         CommandBatch third = bench.batchAt("y");
-        assertTrue(third.sending().again());
+        assertTrue(third.header().isRetry());
         bench.answer(bench.replied(first(third), "done"));
         assertReply("done", reply);
     }
@@ -207,7 +207,7 @@ class ProxyTest {
         bench.assertNothingSentTo("x");
         bench.pass(Duration.ofSeconds(2));
         CommandBatch again = bench.batchAt("x");
-        assertTrue(again.sending().again());
+        assertTrue(again.header().isRetry());
         bench.pass(Duration.ofSeconds(6));
         bench.assertNothingSentTo("x");
         bench.pass(Duration.ofSeconds(3));
@@ -223,13 +223,13 @@ class ProxyTest {
         CompletableFuture<String> one = bench.say("one");
         CommandBatch first = bench.batchAt("x");
         bench.tell("two");
-        assertEquals(1, bench.batchAt("x").sending().firstUnanswered());
+        assertEquals(1, bench.batchAt("x").header().firstUnanswered());
 
         bench.answer(bench.replied(first(first), "done"));
         assertReply("done", one);
         bench.tell("three");
 
-        assertEquals(2, bench.batchAt("x").sending().firstUnanswered());
+        assertEquals(2, bench.batchAt("x").header().firstUnanswered());
     }
 
     @Test
@@ -239,10 +239,10 @@ class ProxyTest {
         CommandBatch refused = bench.batchAt("x");
 
         bench.offer(99);
-        bench.inbox.tell(new SessionUnknown(refused.sending().attempt()));
+        bench.inbox.tell(new SessionUnknown(refused.header().attempt()));
         CommandBatch again = bench.batchAt("x");
 
-        assertEquals(new Sending(99, 1, 2, 1, 1, false, true), again.sending());
+        assertEquals(new BatchHeader(99, 1, 2, 1, 1, false, true), again.header());
         bench.answer(bench.replied(first(again), "done"));
         assertReply("done", reply);
     }
@@ -257,14 +257,14 @@ class ProxyTest {
         CommandBatch again = bench.batchAt("y");
 
         bench.offer(99);
-        bench.inbox.tell(new SessionUnknown(again.sending().attempt()));
+        bench.inbox.tell(new SessionUnknown(again.header().attempt()));
 
         UnknownOutcome unknown = failure(UnknownOutcome.class, reply);
         assertFalse(unknown.isWithoutEffect());
         bench.tell("two");
         CommandBatch next = bench.batchAt("y");
         assertEquals(List.of("two"), words(next));
-        assertEquals(99, next.sending().session());
+        assertEquals(99, next.header().session());
     }
 
     @Test
@@ -273,7 +273,7 @@ class ProxyTest {
         CompletableFuture<String> reply = bench.say("one");
         CommandBatch batch = bench.batchAt("x");
 
-        bench.inbox.tell(new LeaderIs(2, Optional.empty(), List.of()));
+        bench.inbox.tell(new LeaderInfo(2, Optional.empty(), List.of()));
         bench.answer(bench.replied(first(batch), "still there"));
 
         assertReply("still there", reply);
@@ -304,7 +304,7 @@ class ProxyTest {
     void oldNewsAboutTheLeaderAreIgnored() {
         bench.leads(5, "y");
         bench.leads(4, "x");
-        bench.inbox.tell(new LeaderIs(4, Optional.empty(), List.of()));
+        bench.inbox.tell(new LeaderInfo(4, Optional.empty(), List.of()));
 
         bench.tell("one");
 
@@ -349,7 +349,7 @@ class ProxyTest {
         CompletableFuture<String> reply = bench.say("one");
         CommandBatch sent = bench.batchAt("x");
 
-        bench.answer(new Replied(first(sent), Answer.ANY_ATTEMPT, ByteString.fromArray(new byte[] {0})));
+        bench.answer(new Replied(first(sent), CommandResult.ANY_ATTEMPT, ByteString.fromArray(new byte[] {0})));
 
         assertTrue(failure(UnknownOutcome.class, reply).toString().contains("keeps only the latest"));
     }

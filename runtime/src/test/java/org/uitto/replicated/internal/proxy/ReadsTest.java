@@ -23,9 +23,9 @@ import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
-import org.uitto.replicated.internal.protocol.ProxyInput.ReadAnswers;
-import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexIs;
-import org.uitto.replicated.internal.protocol.ProxyInput.RepliedHere;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
+import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
@@ -68,7 +68,7 @@ class ReadsTest {
         CompletableFuture<String> second = bench.read(Consistency.linearizable());
         bench.settled();
 
-        bench.inbox.tell(new ReadIndexIs(question.ticket(), 40));
+        bench.inbox.tell(new ReadIndexReply(question.ticket(), 40));
         ReadBatch reads = bench.readsAt("x");
         GetReadIndex next = bench.indexAskedAt("z");
 
@@ -77,8 +77,8 @@ class ReadsTest {
         bench.answer(reads, "fresh");
         assertReply("fresh", first);
         assertFalse(second.isDone());
-        bench.inbox.tell(new ReadIndexIs(question.ticket(), 41)); // Once more, and late.
-        bench.inbox.tell(new ReadIndexIs(next.ticket(), 42));
+        bench.inbox.tell(new ReadIndexReply(question.ticket(), 41)); // Once more, and late.
+        bench.inbox.tell(new ReadIndexReply(next.ticket(), 42));
         ReadBatch later = bench.readsAt("x");
         assertEquals(42, later.minIndex());
         bench.answer(later, "fresher");
@@ -89,7 +89,7 @@ class ReadsTest {
     void aStaleReadGoesWithAnIndexThatIsNoOlderThanItMayBe() {
         bench.leads(1, "z");
         bench.tellRead(Consistency.boundedStale(Duration.ofSeconds(5)));
-        bench.inbox.tell(new ReadIndexIs(bench.indexAskedAt("z").ticket(), 40));
+        bench.inbox.tell(new ReadIndexReply(bench.indexAskedAt("z").ticket(), 40));
         bench.answer(bench.readsAt("x"), "fresh");
 
         bench.pass(Duration.ofSeconds(4));
@@ -100,7 +100,7 @@ class ReadsTest {
 
         bench.pass(Duration.ofSeconds(2));
         bench.tellRead(Consistency.boundedStale(Duration.ofSeconds(5)));
-        bench.inbox.tell(new ReadIndexIs(bench.indexAskedAt("z").ticket(), 50));
+        bench.inbox.tell(new ReadIndexReply(bench.indexAskedAt("z").ticket(), 50));
         assertEquals(50, bench.readsAt("x").minIndex());
     }
 
@@ -150,7 +150,7 @@ class ReadsTest {
         bench.pass(Duration.ofSeconds(3));
         ReadBatch again = bench.readsAt("y");
 
-        bench.inbox.tell(new ReadAnswers(
+        bench.inbox.tell(new ReadResults(
                 List.of(new Failed(again.firstNumber(), again.attempt(), Failure.OVERLOADED, "too much")), 0));
 
         assertEquals(
@@ -194,8 +194,8 @@ class ReadsTest {
             Failed failed = assertInstanceOf(
                     Failed.class,
                     replica.proxy
-                            .expectMessageClass(ReadAnswers.class, ReplicaBench.PATIENCE)
-                            .answers()
+                            .expectMessageClass(ReadResults.class, ReplicaBench.PATIENCE)
+                            .results()
                             .get(0));
 
             assertEquals(Failure.REJECTED, failed.failure());
@@ -213,7 +213,8 @@ class ReadsTest {
 
             replica.notices.tell(new ReadsReady(List.of(confirm.ticket())));
 
-            assertEquals(new ReadIndexIs(7, ReplicaBench.SESSION), replica.proxy.receiveMessage(ReplicaBench.PATIENCE));
+            assertEquals(
+                    new ReadIndexReply(7, ReplicaBench.SESSION), replica.proxy.receiveMessage(ReplicaBench.PATIENCE));
         }
     }
 
@@ -222,8 +223,8 @@ class ReadsTest {
     }
 
     private static Object replyOf(ReplicaBench replica) {
-        ReadAnswers answers = replica.proxy.expectMessageClass(ReadAnswers.class, ReplicaBench.PATIENCE);
-        return assertInstanceOf(RepliedHere.class, answers.answers().get(0)).reply();
+        ReadResults answers = replica.proxy.expectMessageClass(ReadResults.class, ReplicaBench.PATIENCE);
+        return assertInstanceOf(RepliedLocally.class, answers.results().get(0)).reply();
     }
 
     @Test

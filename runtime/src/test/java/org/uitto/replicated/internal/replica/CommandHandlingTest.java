@@ -18,7 +18,7 @@ import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.EntryKind;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answer;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
@@ -168,7 +168,7 @@ class CommandHandlingTest {
             EntryBatch proposed = bench.proposed();
             confirm(bench);
 
-            List<Answer> answers = bench.answers();
+            List<CommandResult> answers = bench.answers();
             assertEquals(
                     new Failed(
                             number,
@@ -200,7 +200,7 @@ class CommandHandlingTest {
             EntryBatch proposed = bench.proposed();
             confirm(bench);
 
-            for (Answer answer : bench.answers()) {
+            for (CommandResult answer : bench.answers()) {
                 assertEquals(
                         Failure.REJECTED, assertInstanceOf(Failed.class, answer).failure());
             }
@@ -218,7 +218,7 @@ class CommandHandlingTest {
 
             long number = bench.locally(bench.say("one"), bench.recall(), bench.say("three"), bench.recall());
 
-            List<Answer> refused = bench.answers();
+            List<CommandResult> refused = bench.answers();
             assertEquals(2, refused.size());
             Failed failed = assertInstanceOf(Failed.class, refused.get(0));
             assertEquals(number + 2, failed.number());
@@ -293,7 +293,7 @@ class CommandHandlingTest {
 
             bench.committed(bench.proposed());
 
-            List<Answer> answers = bench.answers();
+            List<CommandResult> answers = bench.answers();
             assertEquals(2, answers.size());
             for (int i = 0; i < 2; i++) {
                 Replied replied = assertInstanceOf(Replied.class, answers.get(i));
@@ -350,7 +350,7 @@ class CommandHandlingTest {
             EntryBatch proposed = bench.proposed();
             confirm(bench);
 
-            List<Answer> refused = bench.answers();
+            List<CommandResult> refused = bench.answers();
             assertEquals(1, refused.size(), refused.toString());
             assertEquals(
                     Failure.REJECTED,

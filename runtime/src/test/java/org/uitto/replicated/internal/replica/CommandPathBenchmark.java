@@ -35,7 +35,7 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
+import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.proxy.CommandPacker;
@@ -160,7 +160,7 @@ public class CommandPathBenchmark {
                         }),
                         () -> TIME_MILLIS,
                         kit.system().log()));
-        Sending sending = new Sending(SESSION, 1, 1, 1, 1, false);
+        BatchHeader sending = new BatchHeader(SESSION, 1, 1, 1, 1, false);
         codec.beginRun();
         try {
             for (int i = 0; i < BATCH; i++) {

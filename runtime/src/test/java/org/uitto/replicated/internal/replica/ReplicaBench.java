@@ -29,17 +29,17 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.events.EventRetention;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answer;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answers;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
-import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
-import org.uitto.replicated.internal.protocol.ProxyInput.RepliedHere;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
+import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
-import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
-import org.uitto.replicated.internal.protocol.ReplicaInput.WhoLeads;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.SessionOpening;
@@ -69,7 +69,7 @@ public final class ReplicaBench implements AutoCloseable {
     static final List<String> MEMBERS = List.of("a:1", "b:1", "c:1");
 
     private final ActorRef<ProxyInput> mailbox = kit.spawn(Behaviors.receiveMessage(input -> {
-        proxy.getRef().tell(input instanceof Answers answers ? handedOut(answers) : input);
+        proxy.getRef().tell(input instanceof CommandResults answers ? handedOut(answers) : input);
         return Behaviors.same();
     }));
     final List<String> signals = new CopyOnWriteArrayList<>();
@@ -135,17 +135,17 @@ public final class ReplicaBench implements AutoCloseable {
     }
 
     /** As a proxy does, it gives replies of this process to whom they are for. */
-    private Answers handedOut(Answers answers) {
-        List<Answer> rest = new ArrayList<>();
-        for (Answer answer : answers.answers()) {
-            if (answer instanceof RepliedHere here) {
+    private CommandResults handedOut(CommandResults answers) {
+        List<CommandResult> rest = new ArrayList<>();
+        for (CommandResult answer : answers.results()) {
+            if (answer instanceof RepliedLocally here) {
                 asker.getRef().tell((String) here.reply());
                 rest.add(new Done(here.number(), here.attempt()));
             } else {
                 rest.add(answer);
             }
         }
-        return new Answers(rest, answers.appliedIndex());
+        return new CommandResults(rest, answers.appliedIndex());
     }
 
     /** A snapshot of {@code state} and {@code sessions} without any remarks, as version 0.1 makes it. */
@@ -187,7 +187,7 @@ public final class ReplicaBench implements AutoCloseable {
 
     /** The same with the reply, as the codec has written it. */
     EntryBatch said(long ofTerm, String word, Optional<byte[]> reply) throws CodecException {
-        Sending sending = new Sending(SESSION, ofTerm, 1, nextNumber, nextNumber, false);
+        BatchHeader sending = new BatchHeader(SESSION, ofTerm, 1, nextNumber, nextNumber, false);
         CommandOrigin origin = new CommandOrigin(mailbox, sending, nextNumber++, Optional.empty(), false);
         Output body = new Output(64, -1);
         CommandEntry.of(origin, TIME_MILLIS, reply, false).write(body);
@@ -245,12 +245,13 @@ public final class ReplicaBench implements AutoCloseable {
 
     /** Sends a command in another session. */
     void inSession(long session, Words.Command command) {
-        Sending sending = new Sending(session, term, nextAttempt++, 1, 1, false);
+        BatchHeader sending = new BatchHeader(session, term, nextAttempt++, 1, 1, false);
         replica.tell(new CommandBatch(mailbox, sending, new LocalCommands(List.of(command))));
     }
 
     private void send(ReplicaInput.CommandPayload payload, long number, boolean again) {
-        Sending sending = new Sending(SESSION, term, nextAttempt++, number, Math.min(number, firstUnanswered), again);
+        BatchHeader sending =
+                new BatchHeader(SESSION, term, nextAttempt++, number, Math.min(number, firstUnanswered), again);
         replica.tell(new CommandBatch(mailbox, sending, payload));
     }
 
@@ -267,15 +268,15 @@ public final class ReplicaBench implements AutoCloseable {
     }
 
     /** The answers of one message. */
-    List<Answer> answers() {
-        return proxy.expectMessageClass(Answers.class, PATIENCE).answers();
+    List<CommandResult> answers() {
+        return proxy.expectMessageClass(CommandResults.class, PATIENCE).results();
     }
 
     /** All that was sent to the replica before has been handled. */
-    LeaderIs settled() {
+    LeaderInfo settled() {
         TestProbe<ProxyInput> question = kit.createTestProbe();
-        replica.tell(new WhoLeads(question.getRef()));
-        return question.expectMessageClass(LeaderIs.class, PATIENCE);
+        replica.tell(new GetLeader(question.getRef()));
+        return question.expectMessageClass(LeaderInfo.class, PATIENCE);
     }
 
     /** After the answers of so many messages nobody has been told anything. */

@@ -22,11 +22,11 @@ import org.uitto.replicated.MembershipOutcome.Result;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.Statuses;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answer;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
-import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
@@ -59,7 +59,7 @@ class ReplicaTest {
         bench.close();
     }
 
-    private static Failure failureOf(Answer answer) {
+    private static Failure failureOf(CommandResult answer) {
         return assertInstanceOf(Failed.class, answer).failure();
     }
 
@@ -73,7 +73,7 @@ class ReplicaTest {
         bench.committed(entry);
 
         assertEquals("yes", bench.reply());
-        assertEquals(List.of(new Done(number, Answer.ANY_ATTEMPT)), bench.answers());
+        assertEquals(List.of(new Done(number, CommandResult.ANY_ATTEMPT)), bench.answers());
     }
 
     @Test
@@ -165,13 +165,13 @@ class ReplicaTest {
 
         bench.loseLeadership();
 
-        List<Answer> answers = bench.answers();
+        List<CommandResult> answers = bench.answers();
         assertEquals(
                 List.of(Failure.LEADERSHIP_LOST, Failure.NOT_LEADER, Failure.LEADERSHIP_LOST),
                 answers.stream().map(ReplicaTest::failureOf).toList());
         assertEquals(
                 List.of(number, number + 1, number + 2),
-                answers.stream().map(Answer::number).toList());
+                answers.stream().map(CommandResult::number).toList());
         bench.assertSilence();
     }
 
@@ -216,7 +216,7 @@ class ReplicaTest {
         long number = bench.fromAfar(bench.say("one"));
         EntryBatch entry = bench.proposed();
         bench.committed(entry);
-        List<Answer> answers = bench.answers();
+        List<CommandResult> answers = bench.answers();
 
         bench.fromAfar(bench.say("two"));
         bench.committed(bench.proposed());
@@ -262,7 +262,7 @@ class ReplicaTest {
 
         Replied replied = assertInstanceOf(Replied.class, bench.answers().get(0));
         assertEquals(number, replied.number());
-        assertEquals(Answer.ANY_ATTEMPT, replied.attempt());
+        assertEquals(CommandResult.ANY_ATTEMPT, replied.attempt());
     }
 
     @Test
@@ -301,7 +301,7 @@ class ReplicaTest {
         bench.fromAfar(bench.say("one"));
 
         assertEquals(Failure.NOT_LEADER, failureOf(bench.answers().get(0)));
-        assertEquals(new LeaderIs(2, Optional.of("a:1"), ReplicaBench.MEMBERS), bench.proxy.receiveMessage(PATIENCE));
+        assertEquals(new LeaderInfo(2, Optional.of("a:1"), ReplicaBench.MEMBERS), bench.proxy.receiveMessage(PATIENCE));
     }
 
     @Test
@@ -333,46 +333,46 @@ class ReplicaTest {
 
         long number = bench.locally(bench.say("one"), bench.recall());
 
-        List<Answer> answers = bench.answers();
+        List<CommandResult> answers = bench.answers();
         assertEquals(
                 List.of(number, number + 1),
-                answers.stream().map(Answer::number).toList());
+                answers.stream().map(CommandResult::number).toList());
         assertTrue(answers.stream().allMatch(answer -> failureOf(answer) == Failure.NOT_LEADER));
-        assertEquals(new LeaderIs(4, Optional.of("c:1"), ReplicaBench.MEMBERS), bench.proxy.receiveMessage(PATIENCE));
+        assertEquals(new LeaderInfo(4, Optional.of("c:1"), ReplicaBench.MEMBERS), bench.proxy.receiveMessage(PATIENCE));
     }
 
     @Test
     void saysWhoLeads() {
-        assertEquals(new LeaderIs(0, Optional.empty(), ReplicaBench.MEMBERS), bench.settled());
+        assertEquals(new LeaderInfo(0, Optional.empty(), ReplicaBench.MEMBERS), bench.settled());
         bench.lead(3);
-        assertEquals(new LeaderIs(3, Optional.of("a:1"), ReplicaBench.MEMBERS), bench.settled());
+        assertEquals(new LeaderInfo(3, Optional.of("a:1"), ReplicaBench.MEMBERS), bench.settled());
         bench.loseLeadership();
-        assertEquals(new LeaderIs(4, Optional.of("b:1"), ReplicaBench.MEMBERS), bench.settled());
+        assertEquals(new LeaderInfo(4, Optional.of("b:1"), ReplicaBench.MEMBERS), bench.settled());
         bench.notices.tell(new LeaderChanged(5, Optional.empty()));
-        assertEquals(new LeaderIs(5, Optional.empty(), ReplicaBench.MEMBERS), bench.settled());
+        assertEquals(new LeaderInfo(5, Optional.empty(), ReplicaBench.MEMBERS), bench.settled());
     }
 
     @Test
     void whoHasAskedHearsOfTheNextLeaderToo() {
         TestProbe<ProxyInput> proxy = bench.kit.createTestProbe();
-        bench.replica.tell(new ReplicaInput.WhoLeads(proxy.getRef()));
-        proxy.expectMessage(PATIENCE, new LeaderIs(0, Optional.empty(), ReplicaBench.MEMBERS));
+        bench.replica.tell(new ReplicaInput.GetLeader(proxy.getRef()));
+        proxy.expectMessage(PATIENCE, new LeaderInfo(0, Optional.empty(), ReplicaBench.MEMBERS));
 
         bench.notices.tell(new LeaderChanged(4, Optional.empty()));
         bench.notices.tell(new LeaderChanged(4, Optional.of(new NodeId("c"))));
 
-        proxy.expectMessage(PATIENCE, new LeaderIs(4, Optional.of("c:1"), ReplicaBench.MEMBERS));
+        proxy.expectMessage(PATIENCE, new LeaderInfo(4, Optional.of("c:1"), ReplicaBench.MEMBERS));
     }
 
     @Test
     void whoHasAskedHearsThatThisNodeLeads() {
         TestProbe<ProxyInput> proxy = bench.kit.createTestProbe();
-        bench.replica.tell(new ReplicaInput.WhoLeads(proxy.getRef()));
-        proxy.expectMessageClass(LeaderIs.class, PATIENCE);
+        bench.replica.tell(new ReplicaInput.GetLeader(proxy.getRef()));
+        proxy.expectMessageClass(LeaderInfo.class, PATIENCE);
 
         bench.lead(3);
 
-        proxy.expectMessage(PATIENCE, new LeaderIs(3, Optional.of("a:1"), ReplicaBench.MEMBERS));
+        proxy.expectMessage(PATIENCE, new LeaderInfo(3, Optional.of("a:1"), ReplicaBench.MEMBERS));
     }
 
     @Test
@@ -406,7 +406,7 @@ class ReplicaTest {
         StateMachineFailed failed = bench.raft.expectMessageClass(StateMachineFailed.class, PATIENCE);
         assertTrue(failed.reason().contains("9/4..4"), failed.reason());
         assertTrue(failed.reason().contains("that word can't be said"), failed.reason());
-        Answer answer = bench.answers().get(0);
+        CommandResult answer = bench.answers().get(0);
         assertEquals(number, answer.number());
         assertEquals(Failure.LEADERSHIP_LOST, failureOf(answer));
     }

@@ -9,13 +9,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.internal.EntryBatch;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answers;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
+import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.OpenSession;
-import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
 
 /** A proxy from another history sends commands under a session id that this history has given to another proxy. */
 class SessionOwnerTest {
@@ -33,7 +33,7 @@ class SessionOwnerTest {
     }
 
     private void send(TestProbe<ProxyInput> proxy, long session, long attempt, boolean again) {
-        Sending sending = new Sending(session, bench.term, attempt, 1, 1, again);
+        BatchHeader sending = new BatchHeader(session, bench.term, attempt, 1, 1, again);
         bench.replica.tell(new CommandBatch(proxy.getRef(), sending, new LocalCommands(List.of(bench.say("word")))));
     }
 
@@ -50,7 +50,7 @@ class SessionOwnerTest {
         assertRefused(session, 5, false);
         send(owner, session, 1, false);
         bench.committed(bench.proposed());
-        owner.expectMessageClass(Answers.class, PATIENCE);
+        owner.expectMessageClass(CommandResults.class, PATIENCE);
 
         assertRefused(session, 6, true);
         bench.loseLeadership();

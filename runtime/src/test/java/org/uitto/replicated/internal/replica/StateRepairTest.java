@@ -35,9 +35,9 @@ import org.uitto.replicated.internal.protocol.ComparisonMessage.Verdict;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
-import org.uitto.replicated.internal.protocol.ProxyInput.LeaderIs;
-import org.uitto.replicated.internal.protocol.ProxyInput.ReadAnswers;
-import org.uitto.replicated.internal.protocol.ProxyInput.RepliedHere;
+import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
+import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
@@ -108,12 +108,12 @@ class StateRepairTest {
         return asker.receiveMessage(PATIENCE).group().trouble();
     }
 
-    private ProxyInput.Answer read() {
+    private ProxyInput.CommandResult read() {
         LocalCommands recall = new LocalCommands(List.of(bench.recall()));
         bench.replica.tell(new ReadBatch(bench.proxy.getRef(), 1, 1, 0, recall));
         return bench.proxy
-                .expectMessageClass(ReadAnswers.class, PATIENCE)
-                .answers()
+                .expectMessageClass(ReadResults.class, PATIENCE)
+                .results()
                 .get(0);
     }
 
@@ -122,7 +122,7 @@ class StateRepairTest {
         differs(2);
         assertTold(new SnapshotRequest(HERE, 0));
         assertEquals(Failure.NOT_LEADER, assertInstanceOf(Failed.class, read()).failure());
-        bench.proxy.expectMessageClass(LeaderIs.class, PATIENCE);
+        bench.proxy.expectMessageClass(LeaderInfo.class, PATIENCE);
         assertTrue(trouble().orElse("").contains("not that of the majority after index 2"));
         bench.replica.tell(new Comparison(new SnapshotOffer(OTHER.node(), snapshotAt(1))));
         assertEquals(
@@ -131,7 +131,7 @@ class StateRepairTest {
 
         replacedBy("right");
 
-        assertEquals("right", assertInstanceOf(RepliedHere.class, read()).reply());
+        assertEquals("right", assertInstanceOf(RepliedLocally.class, read()).reply());
         assertEquals(Optional.empty(), trouble());
         assertEquals("Applied[index=2] [right]", bench.signals.get(bench.signals.size() - 1));
     }

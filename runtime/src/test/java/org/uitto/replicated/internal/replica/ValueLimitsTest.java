@@ -13,7 +13,7 @@ import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ReplicaInput.Sending;
+import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.state.ReplicaSettings;
 import org.uitto.replicated.internal.state.ValueLimits;
@@ -35,7 +35,7 @@ class ValueLimitsTest {
     private static CommandOrigin origin(boolean takesPieces) {
         return new CommandOrigin(
                 KIT.<ProxyInput>createTestProbe().getRef(),
-                new Sending(1, 1, 1, 1, 1, false, takesPieces),
+                new BatchHeader(1, 1, 1, 1, 1, false, takesPieces),
                 1,
                 Optional.empty(),
                 false);

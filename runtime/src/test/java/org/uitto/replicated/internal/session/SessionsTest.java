@@ -39,7 +39,7 @@ class SessionsTest {
     }
 
     private boolean isForgotten(long session, long number) {
-        return ReplyWindow.isForgotten(
+        return ReplyWindow.isEvicted(
                 ByteString.fromArrayUnsafe(sessions.reply(session, number).orElseThrow()));
     }
 
@@ -82,9 +82,9 @@ class SessionsTest {
         ReplyWindow restored = ReplyWindow.read(new Input(output.toBytes()));
 
         assertEquals(2L * large.length, restored.largeBytes());
-        assertEquals(large.length, restored.forgetLarge(1));
+        assertEquals(large.length, restored.evictLarge(1));
         assertEquals(large.length, restored.largeBytes());
-        restored.forgetBelow(4);
+        restored.discardBelow(4);
         assertEquals(0, restored.largeBytes());
     }
 
@@ -202,7 +202,7 @@ class SessionsTest {
             for (int step = 0; step < 200; step++) {
                 if (random.nextInt(4) == 0) {
                     first += random.nextInt(20);
-                    window.forgetBelow(first);
+                    window.discardBelow(first);
                     naive.headMap(first).clear();
                 } else {
                     long number = first + random.nextInt(40) - 3;

@@ -12,7 +12,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.internal.protocol.Backoff;
 import org.uitto.replicated.internal.protocol.ProxyInput;
-import org.uitto.replicated.internal.protocol.ProxyInput.Answer;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
@@ -20,34 +20,34 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
 import org.uitto.replicated.internal.proxy.CommandPacker.Packed;
 
 /**
- * The reads of one proxy that any replica may answer (thesis §6.4): each is sent to the nearest replica with the index that it
- * must have applied before it answers. Where that index comes from is all that the levels of {@link Consistency} differ in. One
- * question for an index is under way at a time; what comes meanwhile shares the next.
+ * The pending reads of one proxy, which any replica may serve (thesis §6.4). Each is sent to the nearest replica with
+ * the index that the replica must have applied first. The {@link Consistency} levels differ only in where that index
+ * comes from. One ReadIndex request is in flight at a time; reads that arrive meanwhile share the next.
  *
- * <p>Reads change nothing, so they are sent again to another replica when an answer is overdue. Not thread-safe.
+ * <p>Reads have no effect, so an overdue one is retried at another replica. Not thread-safe.
  */
-final class Reads {
-    /** A read that waits for an index. */
-    private record Asking(long ticket, long askedAtNanos, List<PendingCommand> reads) {}
+final class ReadQueue {
+    /** A ReadIndex request in flight, and the reads that wait for it. */
+    private record IndexRequest(long ticket, long askedAtNanos, List<PendingCommand> reads) {}
 
-    /** An index that the leader has said. */
-    private record Known(long index, long askedAtNanos) {}
+    /** The latest read index from the leader, and when it was requested. */
+    private record KnownIndex(long index, long askedAtNanos) {}
 
-    /** What was sent with one index, and to whom. */
+    /** A batch in flight, with its required index and its replica. */
     private record SentReads(SentBatch batch, long minIndex, ActorRef<ReplicaInput> replica) {}
 
     private final ReplicaLocator locator;
     private final ProxySettings settings;
     private final CommandPacker packer;
     private final ActorRef<ProxyInput> returnAddress;
-    private final RetryTimeouts patience;
-    private final Predicate<ActorRef<ReplicaInput>> isAnswering;
+    private final RetryTimeouts timeouts;
+    private final Predicate<ActorRef<ReplicaInput>> isReceivingFrom;
 
-    private final Backoff indexRequest;
+    private final Backoff indexBackoff;
     private List<PendingCommand> needsIndex = new ArrayList<>();
-    private Optional<Asking> asking = Optional.empty();
-    private Optional<Known> known = Optional.empty();
-    /** What may be sent, by the index that it needs; in each the order in which it came. */
+    private Optional<IndexRequest> pendingRequest = Optional.empty();
+    private Optional<KnownIndex> knownIndex = Optional.empty();
+    /** The reads that can be sent, by required index and then in arrival order. */
     private final TreeMap<Long, ArrayDeque<PendingCommand>> ready = new TreeMap<>();
 
     private final List<SentReads> sent = new ArrayList<>();
@@ -57,24 +57,27 @@ final class Reads {
     private long nextNumber = 1;
     private long nextAttempt = 1;
 
-    /** @param isAnswering whether something large is on its way here from the node of a replica: whoever is asked instead would send it too */
-    Reads(
+    /**
+     * @param isReceivingFrom whether a large message from a replica's node is in transit; a retry elsewhere would only
+     *     transfer it again
+     */
+    ReadQueue(
             ReplicaLocator locator,
             ProxySettings settings,
             CommandPacker packer,
             ActorRef<ProxyInput> returnAddress,
-            RetryTimeouts patience,
-            Predicate<ActorRef<ReplicaInput>> isAnswering) {
+            RetryTimeouts timeouts,
+            Predicate<ActorRef<ReplicaInput>> isReceivingFrom) {
         this.locator = locator;
         this.settings = settings;
         this.packer = packer;
         this.returnAddress = returnAddress;
-        this.patience = patience;
-        this.isAnswering = isAnswering;
-        this.indexRequest = new Backoff(settings.suspectAfter());
+        this.timeouts = timeouts;
+        this.isReceivingFrom = isReceivingFrom;
+        this.indexBackoff = new Backoff(settings.suspectAfter());
     }
 
-    /** How many wait to be sent. */
+    /** Returns the number of reads that are waiting to be sent. */
     int waitingCount() {
         return waitingCount;
     }
@@ -83,12 +86,12 @@ final class Reads {
         return waitingCount == 0 && sent.isEmpty();
     }
 
-    /** Whether a leader is needed for anything that waits. */
+    /** Returns whether any waiting read needs the leader. */
     boolean needsLeader() {
-        return asking.isPresent() || !needsIndex.isEmpty() || ready.containsKey(ReadBatch.BY_LEASE);
+        return pendingRequest.isPresent() || !needsIndex.isEmpty() || ready.containsKey(ReadBatch.BY_LEASE);
     }
 
-    /** Takes a read. */
+    /** Queues a read. */
     void add(Consistency consistency, PendingCommand read) {
         waitingCount++;
         if (consistency instanceof Consistency.Local) {
@@ -100,14 +103,15 @@ final class Reads {
             queue(ReadBatch.BY_LEASE, read);
         } else if (consistency instanceof Consistency.BoundedStale bounded
                 && isFresh(bounded.atMost(), read.acceptedAtNanos())) {
-            queue(known.orElseThrow().index(), read);
+            queue(knownIndex.orElseThrow().index(), read);
         } else {
             needsIndex.add(read);
         }
     }
 
     private boolean isFresh(Duration atMost, long nowNanos) {
-        return known.filter(index -> nowNanos - index.askedAtNanos() <= atMost.toNanos())
+        return knownIndex
+                .filter(index -> nowNanos - index.askedAtNanos() <= atMost.toNanos())
                 .isPresent();
     }
 
@@ -116,12 +120,12 @@ final class Reads {
     }
 
     /**
-     * Sends what can be sent.
+     * Sends as many reads as possible.
      *
-     * @param leader if one is known
+     * @param leader the leader, if known
      */
     void flush(Optional<ActorRef<ReplicaInput>> leader, long nowNanos) {
-        leader.ifPresent(found -> askForIndex(found, nowNanos));
+        leader.ifPresent(found -> requestIndex(found, nowNanos));
         while (!ready.isEmpty() && sent.size() < settings.maxBatchesInFlight()) {
             long minIndex = ready.firstKey();
             if (minIndex != ReadBatch.BY_LEASE) {
@@ -134,12 +138,12 @@ final class Reads {
         }
     }
 
-    private void askForIndex(ActorRef<ReplicaInput> leader, long nowNanos) {
-        if (asking.isEmpty() && !needsIndex.isEmpty()) {
-            asking = Optional.of(new Asking(nextTicket++, nowNanos, needsIndex));
+    private void requestIndex(ActorRef<ReplicaInput> leader, long nowNanos) {
+        if (pendingRequest.isEmpty() && !needsIndex.isEmpty()) {
+            pendingRequest = Optional.of(new IndexRequest(nextTicket++, nowNanos, needsIndex));
             needsIndex = new ArrayList<>();
-            indexRequest.attempted(nowNanos);
-            leader.tell(new GetReadIndex(returnAddress, asking.get().ticket()));
+            indexBackoff.attempted(nowNanos);
+            leader.tell(new GetReadIndex(returnAddress, pendingRequest.get().ticket()));
         }
     }
 
@@ -152,7 +156,9 @@ final class Reads {
         take(ReadBatch.BY_LEASE, leader, nowNanos).ifPresent(leader::tell);
     }
 
-    /** The first message of reads that need {@code minIndex}; empty if none of them can be carried. */
+    /**
+     * Removes and returns the next batch of reads that need {@code minIndex}; empty if none of them can be serialized.
+     */
     private Optional<ReadBatch> take(long minIndex, ActorRef<ReplicaInput> to, long nowNanos) {
         ArrayDeque<PendingCommand> reads = ready.getOrDefault(minIndex, new ArrayDeque<>());
         int before = reads.size();
@@ -180,7 +186,7 @@ final class Reads {
         });
     }
 
-    /** This process's replica, as long as it answers; else any that does. */
+    /** Returns the local replica or, after a timeout, the next one in rotation. */
     private String nearest() {
         List<String> all = new ArrayList<>(locator.contacts());
         locator.own().ifPresent(own -> {
@@ -190,25 +196,26 @@ final class Reads {
         return all.get(replica % all.size());
     }
 
-    /** The leader has said an index. */
+    /** Handles a read index from the leader. */
     void onReadIndex(long ticket, long index) {
-        asking.filter(question -> question.ticket() == ticket).ifPresent(question -> {
-            known = Optional.of(new Known(index, question.askedAtNanos()));
-            question.reads().forEach(read -> queue(index, read));
-            asking = Optional.empty();
-            indexRequest.reset();
+        pendingRequest.filter(request -> request.ticket() == ticket).ifPresent(request -> {
+            knownIndex = Optional.of(new KnownIndex(index, request.askedAtNanos()));
+            request.reads().forEach(read -> queue(index, read));
+            pendingRequest = Optional.empty();
+            indexBackoff.reset();
         });
     }
 
     /**
-     * The read that {@code answer} is for, unless it was answered before. Whether it was sent again since makes no difference to a reply:
-     * whoever gave it had what the read needs, and may have worked on it for longer than others are waited for.
+     * Removes and returns the read that {@code result} belongs to; empty if it is already complete. A reply to an
+     * earlier attempt is valid too: that replica had the required index, and may just have taken longer than the retry
+     * timeout.
      */
-    Optional<PendingCommand> taken(Answer answer) {
-        Optional<PendingCommand> latest = first(batch -> batch.take(answer));
-        return latest.isPresent() || answer instanceof Failed
+    Optional<PendingCommand> takeFor(CommandResult result) {
+        Optional<PendingCommand> latest = first(batch -> batch.take(result));
+        return latest.isPresent() || result instanceof Failed
                 ? latest
-                : first(batch -> batch.takeNumber(answer.number()));
+                : first(batch -> batch.takeNumber(result.number()));
     }
 
     private Optional<PendingCommand> first(Function<SentBatch, Optional<PendingCommand>> taking) {
@@ -221,58 +228,62 @@ final class Reads {
         return Optional.empty();
     }
 
-    /** Whether the reads of this attempt were sent to the leader as such. */
+    /** Returns whether this attempt was a batch of lease reads, which go to the leader. */
     boolean wentToLeader(long attempt) {
         return sent.stream()
                 .anyMatch(reads -> reads.batch().attempt() == attempt && reads.minIndex() == ReadBatch.BY_LEASE);
     }
 
-    /** What was answered in full is done with. */
-    void forgetAnswered() {
+    /** Removes the batches whose reads are all complete. */
+    void removeCompleted() {
         sent.removeIf(reads -> reads.batch().isAnswered());
     }
 
-    /** Returns the read that was sent with {@code number} and has no answer yet. */
+    /** Returns the read that was sent with {@code number} and has no reply yet. */
     Optional<PendingCommand> peek(long number) {
         return first(batch -> batch.peek(number));
     }
 
-    /** Whoever was asked as the leader does not lead. */
-    void askNextLeader(PendingCommand read) {
+    /** Requeues a read that was refused by a node that is not the leader. */
+    void retryAtLeader(PendingCommand read) {
         waitingCount++;
         queue(ReadBatch.BY_LEASE, read);
     }
 
-    /** Whether the leader that was asked for an index does not answer. */
-    boolean isAskingInVain(long nowNanos) {
+    /** Returns whether the leader is suspected to be down, because reads have waited too long for an index. */
+    boolean suspectsLeader(long nowNanos) {
         return !needsIndex.isEmpty()
                 && nowNanos - needsIndex.get(0).acceptedAtNanos()
                         >= settings.suspectAfter().toNanos();
     }
 
-    /** Looks after what got lost: asks for the index again, and other replicas for answers. Returns what took too long. */
+    /**
+     * Retries an overdue ReadIndex request, and overdue reads at another replica. Returns the reads that have timed
+     * out.
+     */
     List<PendingCommand> tick(long nowNanos) {
-        asking.filter(question -> indexRequest.isDue(nowNanos)).ifPresent(question -> {
-            needsIndex.addAll(0, question.reads());
-            asking = Optional.empty();
+        pendingRequest.filter(request -> indexBackoff.isDue(nowNanos)).ifPresent(request -> {
+            needsIndex.addAll(0, request.reads());
+            pendingRequest = Optional.empty();
         });
         List<SentReads> overdue = new ArrayList<>();
         sent.removeIf(reads -> isOverdue(reads, nowNanos) && overdue.add(reads));
         if (!overdue.isEmpty()) {
             replica++;
         }
-        overdue.forEach(this::again);
-        return overdue(nowNanos);
+        overdue.forEach(this::requeue);
+        return takeTimedOut(nowNanos);
     }
 
     private boolean isOverdue(SentReads reads, long nowNanos) {
         long lateNanos = nowNanos
                 - reads.batch().sentAtNanos()
                 - Backoff.nanosAfter(settings.suspectAfter(), reads.batch().sendings());
-        return lateNanos >= RetryTimeouts.MOST_NANOS || (lateNanos >= 0 && !isAnswering.test(reads.replica()));
+        return lateNanos >= RetryTimeouts.MAX_SUSPENSION_NANOS
+                || (lateNanos >= 0 && !isReceivingFrom.test(reads.replica()));
     }
 
-    private void again(SentReads lost) {
+    private void requeue(SentReads lost) {
         List<PendingCommand> reads = lost.batch().takeRest();
         waitingCount += reads.size();
         ArrayDeque<PendingCommand> queue = ready.computeIfAbsent(lost.minIndex(), added -> new ArrayDeque<>());
@@ -281,43 +292,43 @@ final class Reads {
         }
     }
 
-    private List<PendingCommand> overdue(long nowNanos) {
+    private List<PendingCommand> takeTimedOut(long nowNanos) {
         long limitNanos = settings.giveUpAfter().toNanos();
-        List<PendingCommand> late =
-                takeWaitingIf(read -> patience.isOver(read.acceptedAtNanos(), limitNanos, nowNanos));
-        sent.forEach(reads -> late.addAll(reads.batch().takeLate(patience, limitNanos, nowNanos)));
-        forgetAnswered();
-        return late;
+        List<PendingCommand> timedOut =
+                takeWaitingIf(read -> timeouts.isTimedOut(read.acceptedAtNanos(), limitNanos, nowNanos));
+        sent.forEach(reads -> timedOut.addAll(reads.batch().takeLate(timeouts, limitNanos, nowNanos)));
+        removeCompleted();
+        return timedOut;
     }
 
     /** Removes and returns the chosen reads among those that wait to be sent. */
     List<PendingCommand> takeWaitingIf(Predicate<PendingCommand> chosen) {
-        List<PendingCommand> taken = new ArrayList<>();
+        List<PendingCommand> takeFor = new ArrayList<>();
         List<Iterable<PendingCommand>> all = new ArrayList<>(ready.values());
         all.add(needsIndex);
-        asking.ifPresent(question -> all.add(question.reads()));
+        pendingRequest.ifPresent(request -> all.add(request.reads()));
         for (Iterable<PendingCommand> reads : all) {
             for (var each = reads.iterator(); each.hasNext(); ) {
                 PendingCommand read = each.next();
                 if (chosen.test(read)) {
                     each.remove();
-                    taken.add(read);
+                    takeFor.add(read);
                 }
             }
         }
-        waitingCount -= taken.size();
+        waitingCount -= takeFor.size();
         ready.values().removeIf(ArrayDeque::isEmpty);
-        return taken;
+        return takeFor;
     }
 
     /** Discards the read indexes of a history that the proxy has left. The reads that used them ask for another. */
     void leaveHistory() {
-        sent.forEach(this::again);
+        sent.forEach(this::requeue);
         sent.clear();
-        known = Optional.empty();
-        asking.ifPresent(question -> needsIndex.addAll(question.reads()));
-        asking = Optional.empty();
-        indexRequest.reset();
+        knownIndex = Optional.empty();
+        pendingRequest.ifPresent(request -> needsIndex.addAll(request.reads()));
+        pendingRequest = Optional.empty();
+        indexBackoff.reset();
         ready.subMap(1L, ReadBatch.BY_LEASE)
                 .values()
                 .forEach(reads -> reads.removeIf(read -> read.token().isEmpty() && needsIndex.add(read)));

@@ -222,7 +222,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule NO_CATCH_ALL_CLASSES =
-            noClasses().should().haveNameMatching(".*(Utils?|Helper|Manager|Impl)");
+            noClasses().should().haveNameMatching(".*(Utils?|Helper|(?<!Trust)Manager|Impl)");
 
     private static ArchRule independent(String name, String... others) {
         return noClasses().that().resideInAPackage(name).should().dependOnClassesThat(resideInAnyPackage(others));

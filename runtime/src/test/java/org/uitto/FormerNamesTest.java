@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.uitto.kryo.KryoSerializer;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
 import org.uitto.replicated.internal.proxy.ProxyMailbox;
+import scala.Option;
 
 /** Settings that name classes as the first release did are in force. */
 class FormerNamesTest {
@@ -32,7 +33,13 @@ class FormerNamesTest {
     void aSystemStartsAndSerializesWithThem() {
         ActorSystem system = ActorSystem.create("former", FORMER.withFallback(ConfigFactory.load()));
         try {
-            assertInstanceOf(ProxyMailbox.class, system.mailboxes().lookup(ProxyMailbox.CONFIG));
+            assertEquals(
+                    ProxyMailbox.class,
+                    system.mailboxes()
+                            .lookup(ProxyMailbox.CONFIG)
+                            .create(Option.empty(), Option.empty())
+                            .getClass()
+                            .getEnclosingClass());
             var serialization = SerializationExtension.get(system);
             GetLeader question = new GetLeader(Adapter.toTyped(system.deadLetters()));
             assertInstanceOf(KryoSerializer.class, serialization.findSerializerFor(question));

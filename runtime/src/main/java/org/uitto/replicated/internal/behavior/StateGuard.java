@@ -51,7 +51,7 @@ public final class StateGuard {
     /** The total size of the copies of states that no handler changes, after which the log says how to avoid them. */
     private static final long ADVICE_SIZE = 5_000_000;
 
-    /** Is notified when a handler changes the state that it was given. */
+    /** A listener for handlers that change the state that they were given. */
     public interface Listener {
         /**
          * Reports one call of a handler.

@@ -47,14 +47,16 @@ public final class RoundTripCheck {
     private static final int MAX_SAMPLED_OBJECTS = 2_000;
     private static final int MAX_BYTES_PER_OBJECT = 64;
 
-    /** Under load the clock is read for one of so many values. */
+    /** Under load, the clock is read once per this many values. */
     private static final int VALUES_PER_POLL = 32;
 
-    /** A value that would not be read back as it was. The message names the class, the field and the remedy. */
-    public static final class Refusal extends IllegalArgumentException {
+    /**
+     * Thrown for a value that would not be read back as it was. The message names the class, the field and the remedy.
+     */
+    public static final class RoundTripException extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
-        Refusal(String message) {
+        RoundTripException(String message) {
             super(message);
         }
     }
@@ -94,7 +96,7 @@ public final class RoundTripCheck {
      *
      * @param isSuspect whether to scan large collections regardless of the budget, as after an event with a new class
      * @return whether it had a new class
-     * @throws Refusal if it would not be read back as it is
+     * @throws RoundTripException if it would not be read back as it is
      */
     public boolean require(Object value, boolean isSuspect) {
         boolean isSampled = --valuesUntilPoll < 0 && poll();
@@ -145,7 +147,7 @@ public final class RoundTripCheck {
     /**
      * Serializes a value of any size, and returns the deserialized copy.
      *
-     * @throws Refusal if the copy cannot be made, or cannot replace the value
+     * @throws RoundTripException if the copy cannot be made, or cannot replace the value
      */
     public Object copyOf(Object value) {
         return requireSame(value, value);
@@ -169,12 +171,13 @@ public final class RoundTripCheck {
             if (role.equals("state") && !isKryoOnly && isTooLarge(e)) {
                 return part; // A snapshot is streamed, so it may exceed the size of a message.
             }
-            throw new Refusal(subject(whole) + " cannot be stored and read back: " + e.getMessage());
+            throw new RoundTripException(subject(whole) + " cannot be stored and read back: " + e.getMessage());
         } catch (Throwable thrown) { // The comparison calls equals, hashCode and accessors of the application.
-            throw new Refusal(subject(whole) + " cannot be used after it is read back: " + UserFailures.describe(thrown)
-                    + ". Check that its methods do not depend on a transient field or an enclosing object.");
+            throw new RoundTripException(
+                    subject(whole) + " cannot be used after it is read back: " + UserFailures.describe(thrown)
+                            + ". Check that its methods do not depend on a transient field or an enclosing object.");
         }
-        throw new Refusal(subject(whole) + " would not be read back as it was: " + loss.get());
+        throw new RoundTripException(subject(whole) + " would not be read back as it was: " + loss.get());
     }
 
     private static boolean isTooLarge(Throwable failure) {

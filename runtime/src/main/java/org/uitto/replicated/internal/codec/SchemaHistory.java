@@ -11,20 +11,20 @@ import org.uitto.kryo.ClassShapes;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
 /**
- * By whose classes the events were written that are in the log from terms before the latest. A snapshot has it too, for the log keeps the last
- * of the entries that the snapshot stands for. Not thread-safe.
+ * The event schemas of the terms before the latest. Snapshots include it, because the log retains some of the entries
+ * that a snapshot covers. Not thread-safe.
  *
- * <p>Layout: the first term of which all is known (varint), then for each term that has any, its number, the length of its shapes (varints),
- * shapes; without these, and of length 0, if they are those of the term before.
+ * <p>Layout: the first term whose schemas are completely known (varint); then, for each term with schemas, the term and
+ * the length of its schemas (varints) and the schemas. A length of 0 means the same schemas as the previous term.
  */
 public final class SchemaHistory {
-    /** A log of few bytes has few leaders. */
-    private static final int MOST_IN_SNAPSHOT = 16;
+    /** The short log tail that a snapshot retains spans few terms. */
+    private static final int MAX_TERMS_IN_SNAPSHOT = 16;
 
     private final TreeMap<Long, ClassShapes> byTerm = new TreeMap<>();
     private long firstTerm;
 
-    /** Another term begins after that of {@code ended}. */
+    /** Adds the schemas of a term that has ended. */
     public void add(TermSchemas ended) {
         if (!ended.isWhole()) {
             firstTerm = ended.term() + 1;
@@ -33,12 +33,12 @@ public final class SchemaHistory {
         }
     }
 
-    /** The first term from which on all is known. */
+    /** Returns the first term from which the schemas are completely known. */
     public long firstTerm() {
         return firstTerm;
     }
 
-    /** All that is known, by terms, with that of the latest. */
+    /** Returns all known schemas by term, including {@code latest}. */
     public Map<Long, ClassShapes> with(TermSchemas latest) {
         Map<Long, ClassShapes> all = new HashMap<>(byTerm);
         all.put(latest.term(), latest.shapes());
@@ -48,48 +48,48 @@ public final class SchemaHistory {
     public byte[] toBytes() {
         TreeMap<Long, ClassShapes> newest = new TreeMap<>(byTerm);
         long first = firstTerm;
-        while (newest.size() > MOST_IN_SNAPSHOT) {
+        while (newest.size() > MAX_TERMS_IN_SNAPSHOT) {
             first = newest.pollFirstEntry().getKey() + 1;
         }
         Output output = new Output(64, -1);
         output.writeVarLong(first, true);
         ClassShapes before = ClassShapes.NONE;
         for (Map.Entry<Long, ClassShapes> term : newest.entrySet()) {
-            ClassShapes shapes = term.getValue().equals(before) ? ClassShapes.NONE : term.getValue();
+            ClassShapes schemas = term.getValue().equals(before) ? ClassShapes.NONE : term.getValue();
             output.writeVarLong(term.getKey(), true);
-            output.writeVarInt(shapes.lengthBytes(), true);
-            shapes.write(output);
+            output.writeVarInt(schemas.lengthBytes(), true);
+            schemas.write(output);
             before = term.getValue();
         }
         return output.toBytes();
     }
 
     /**
-     * Takes over what a snapshot says, beside what is known.
+     * Merges the schemas from a snapshot.
      *
-     * @param remark empty if it says nothing
-     * @param latest what it says of the term in which it ends
+     * @param bytes the encoded history; empty if the snapshot has none
+     * @param latest the schemas of the snapshot's last term
      */
-    public void restore(Optional<byte[]> remark, TermSchemas latest, ValueCodec codec) {
+    public void restore(Optional<byte[]> bytes, TermSchemas latest, ValueCodec codec) {
         firstTerm = latest.isWhole() ? latest.term() : latest.term() + 1;
-        if (remark.isEmpty()) {
+        if (bytes.isEmpty()) {
             return;
         }
-        Input input = new Input(remark.get());
+        Input input = new Input(bytes.get());
         try {
             long first = input.readVarLong(true);
-            ClassShapes shapes = ClassShapes.NONE;
+            ClassShapes schemas = ClassShapes.NONE;
             while (!input.end()) {
                 long term = input.readVarLong(true);
                 int lengthBytes = input.readVarInt(true);
                 if (lengthBytes > 0) {
-                    shapes = codec.shapes(input.readBytes(lengthBytes), 0, lengthBytes);
+                    schemas = codec.shapes(input.readBytes(lengthBytes), 0, lengthBytes);
                 }
-                byTerm.put(term, shapes);
+                byTerm.put(term, schemas);
             }
             firstTerm = first;
         } catch (CodecException | KryoException | NegativeArraySizeException e) {
-            // Of another layout: only readers of old events miss it, and are told so.
+            // An unknown format. This affects only readers of old events, who get an error.
         }
     }
 }

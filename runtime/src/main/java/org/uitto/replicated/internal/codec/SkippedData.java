@@ -12,27 +12,30 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
 /**
- * What the state of a replica lacks because this node's classes have no place for it, while those of a newer version of the
- * application have: a rolling update is under way. The log has it all, so it must not be compacted by a snapshot of such a state.
+ * Records the data that is missing from a replica's state because this node's classes cannot represent it. This happens
+ * during a rolling update, when a newer version of the application has written it. The log still has the data, so it
+ * must not be compacted by a snapshot of such a state.
  */
 public final class SkippedData {
     private static final int MAX_NAMED = 100;
 
     /** How much is missing. */
     public enum Extent {
-        /** Nothing. */
+        /** Nothing is missing. */
         NONE,
-        /** Parts of events or of the state that no handler here knows of: it is as good as the version of these classes can have it. */
+        /**
+         * Fields of events or of the state that no handler here uses. The state is as complete as this version allows.
+         */
         PARTS,
-        /** Whole events: others know better what has happened. */
+        /** Whole events, so this replica is behind the others. */
         EVENTS,
-        /** The state as a whole. */
+        /** The whole state. */
         STATE
     }
 
     private final Set<Omission> omissions = new LinkedHashSet<>();
     private Extent extent = Extent.NONE;
-    private Optional<NodeId> knower = Optional.empty();
+    private Optional<NodeId> upToDateNode = Optional.empty();
 
     Extent extent() {
         return extent;
@@ -42,37 +45,37 @@ public final class SkippedData {
         return extent == Extent.NONE;
     }
 
-    /** Whether others know better what has happened. */
+    /** Returns whether whole events or the whole state are missing. */
     public boolean isBehind() {
         return extent.compareTo(Extent.EVENTS) >= 0;
     }
 
-    /** Whether there is no state at all. */
+    /** Returns whether the whole state is missing. */
     public boolean isStateless() {
         return extent == Extent.STATE;
     }
 
-    /** A node whose classes had a place for what is missing here, if known. */
-    public Optional<NodeId> knower() {
-        return knower;
+    /** Returns a node whose classes can represent the missing data, if one is known. */
+    public Optional<NodeId> upToDateNode() {
+        return upToDateNode;
     }
 
     /**
-     * Notes that something is missing.
+     * Records missing data.
      *
-     * @return whether it is the first time
+     * @return whether this omission is new
      */
-    public boolean note(Extent ofWhat, Omission omission, Optional<NodeId> writer) {
-        if (ofWhat.compareTo(extent) > 0) {
-            extent = ofWhat;
+    public boolean record(Extent newExtent, Omission omission, Optional<NodeId> writer) {
+        if (newExtent.compareTo(extent) > 0) {
+            extent = newExtent;
         }
         if (writer.isPresent()) {
-            knower = writer;
+            upToDateNode = writer;
         }
         return omissions.size() < MAX_NAMED && omissions.add(omission);
     }
 
-    /** What is missing, for whoever operates the node. */
+    /** Describes the missing data for an operator. */
     @Override
     public String toString() {
         return omissions.stream().map(Omission::text).collect(Collectors.joining(", "));
@@ -88,7 +91,7 @@ public final class SkippedData {
         return output.toBytes();
     }
 
-    /** What {@link #toBytes} has written. */
+    /** Decodes the result of {@link #toBytes}. */
     public static Set<Omission> omissions(byte[] bytes) throws CodecException {
         Input input = new Input(bytes);
         Set<Omission> omissions = new LinkedHashSet<>();
@@ -100,7 +103,7 @@ public final class SkippedData {
                         String.valueOf(input.readString())));
             }
         } catch (KryoException e) {
-            throw new CodecException("What the snapshot says that it lacks is damaged: " + e.getMessage(), e);
+            throw new CodecException("The snapshot's list of skipped data is corrupt: " + e.getMessage(), e);
         }
         return omissions;
     }

@@ -53,7 +53,7 @@ public final class SnapshotProbe {
             AtomicLong lengthBytes = new AtomicLong();
             try {
                 new ValueCodec(system)
-                        .writeInPieces(state, isOfAnySize, piece -> lengthBytes.addAndGet(piece.length()));
+                        .writeInPieces(state, isOfAnySize, chunk -> lengthBytes.addAndGet(chunk.length()));
                 record(Optional.empty());
             } catch (CodecException e) {
                 record(Optional.of(String.valueOf(e.getMessage())));

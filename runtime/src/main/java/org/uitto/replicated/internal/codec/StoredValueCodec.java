@@ -31,7 +31,7 @@ public final class StoredValueCodec {
     /**
      * Returns the deserialized copy of an event, a state or a reply, as {@code role} says.
      *
-     * @throws RoundTripCheck.Refusal if it cannot be made, or differs from {@code value}
+     * @throws RoundTripCheck.RoundTripException if it cannot be made, or differs from {@code value}
      */
     public Object checkedCopy(String role, Object value) {
         return new RoundTripCheck(role, codec.system(), false, () -> 0).copyOf(value);

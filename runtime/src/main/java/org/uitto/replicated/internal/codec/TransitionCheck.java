@@ -24,7 +24,7 @@ public final class TransitionCheck {
     /**
      * Checks the events and the state after them.
      *
-     * @throws RoundTripCheck.Refusal if one of them would not be read back as it is
+     * @throws RoundTripCheck.RoundTripException if one of them would not be read back as it is
      */
     public void require(List<?> persisted, @Nullable Object after) {
         boolean hasNewClass = false;

@@ -138,7 +138,7 @@ public final class ValueCodec {
     /**
      * Does what {@link #write(List, SizeLimit)} does, for a reply.
      *
-     * @throws RoundTripCheck.Refusal if its recipient would not read it as it is
+     * @throws RoundTripCheck.RoundTripException if its recipient would not read it as it is
      */
     public byte[] writeReply(Object reply, SizeLimit limit) throws CodecException {
         byte[] bytes = write(List.of(reply), limit);

@@ -41,37 +41,38 @@ import org.uitto.replicated.internal.protocol.ComparisonMessage.VerdictOverdue;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
 import org.uitto.replicated.internal.state.CommittedState;
-import org.uitto.replicated.internal.state.SnapshotLayout;
+import org.uitto.replicated.internal.state.SnapshotCodec;
 import org.uitto.role.GroupStatus;
 
 /**
- * Compares the states of a group's replicas. Whoever leads puts a remark into the log that says so, now and then; each replica that
- * understands it makes a checksum of the state that it has right there, aside, and tells the leader, who tells whom it concerns what
- * the majority has. A group in which nothing happens is left alone. Not thread-safe.
+ * Detects divergence by comparing the states of a group's replicas. The leader periodically appends a no-op entry with
+ * comparison metadata. Each replica that understands it computes the checksum of its state at that entry in the
+ * background and reports it to the leader, which sends each its verdict. An idle group is not compared again. Not
+ * thread-safe.
  */
 public final class StateComparison implements ComparisonMessage.ComparisonHandler {
-    private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(5);
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RESEND_AFTER = Duration.ofSeconds(1);
 
-    /** Covers {@link #ANSWERS_WITHIN}, after which a dispute is declared. */
+    /** Covers {@link #REPORT_TIMEOUT}, after which a dispute is declared. */
     private static final int MAX_ATTEMPTS = 7;
 
     /** The replica's state at an entry that asks for a comparison. */
-    private record Sample(long index, Participant proposer, SnapshotLayout.Content content) {}
+    private record Sample(long index, Participant proposer, SnapshotCodec.Content content) {}
 
     /**
-     * What it is given.
+     * The parameters of the comparison.
      *
-     * @param shape names the classes of the state and its handlers; called aside
-     * @param askStatus has Raft say how it stands, see {@link #onStatus}
-     * @param propose puts entries into the log, if this node still leads that term
-     * @param verdict is told what came of a comparison for this replica
-     * @param verification of the state that this replica has restored
+     * @param schema identifies the classes of the state and its handlers; called in the background
+     * @param requestStatus requests Raft's status; see {@link #onStatus}
+     * @param propose appends entries to the log, if this node still leads in that term
+     * @param verdict receives this replica's verdict
+     * @param verification the verification of the state that this replica has restored
      */
     public record ComparisonSetup(
-            ConsistencyCheckSetup comparing,
-            Supplier<String> shape,
-            Runnable askStatus,
+            ConsistencyCheckSetup check,
+            Supplier<String> schema,
+            Runnable requestStatus,
             ObjLongConsumer<Payloads> propose,
             Consumer<ComparisonMessage> verdict,
             StateVerification verification) {}
@@ -82,34 +83,34 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
     private final CommittedState<?, ?> applied;
     private final ActorContext<ReplicaInput> context;
 
-    /** Up to here the log is from before this start: what was to be compared there has long been. */
-    private LogPosition oldUpTo = LogPosition.ZERO;
+    /** The end of the log at startup. Comparisons up to here finished long ago. */
+    private LogPosition recoveredUpTo = LogPosition.ZERO;
 
     /** The latest sample that was taken while the checksum of an earlier one was being computed. */
     private @Nullable Sample queued;
 
     private long seenIndex;
     private long seenNoOps;
-    private boolean isSumming;
-    private boolean hasToldUnwritable;
+    private boolean isComputing;
+    private boolean hasLoggedFailure;
 
-    // While this node leads; the term is 0 while it does not.
+    // Leader only. The term is 0 on other nodes.
     private long term;
     private ComparisonSchedule schedule;
-    private boolean isAlarmSet;
+    private boolean isCheckScheduled;
     private boolean isProposing;
 
-    // What this node has proposed last.
+    // The latest comparison that this node has proposed.
     private Configuration members = Configuration.UNKNOWN;
     private @Nullable ComparisonRound round;
-    private final List<ChecksumReport> early = new ArrayList<>();
+    private final List<ChecksumReport> earlyReports = new ArrayList<>();
 
-    /** Nothing is compared before this node leads, or another that does. */
+    /** Creates an idle instance. Only a leader starts comparisons. */
     public StateComparison(
             NodeId self, ComparisonSetup setup, CommittedState<?, ?> applied, ActorContext<ReplicaInput> context) {
-        this.self = new Participant(self, setup.comparing().contact());
+        this.self = new Participant(self, setup.check().contact());
         this.setup = setup;
-        this.budget = setup.comparing().budget();
+        this.budget = setup.check().budget();
         this.applied = applied;
         this.context = context;
         this.schedule = new ComparisonSchedule(budget.interval(), budget.idleDelay(), budget.nowNanos());
@@ -118,33 +119,33 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
         }
     }
 
-    /** Checksums of this state tell nothing. */
+    /** Stops participating in comparisons, because checksums of this state are meaningless. */
     public void withdraw() {
         applied.observe((array, offset, length) -> {});
     }
 
-    /** The log was read back, and reaches this far. */
-    public void recovered(LogPosition last, boolean mayHaveOldNodes) {
-        oldUpTo = last;
+    /** Records that the log was recovered and ends at {@code last}. */
+    public void onRecovered(LogPosition last, boolean mayHaveOldNodes) {
+        recoveredUpTo = last;
         if (applied.index() > 0 && applied.isComparable() && !budget.isOff()) { // Restored from a snapshot.
             setup.verification().start(mayHaveOldNodes);
         }
     }
 
-    /** This node leads from now on. What was compared before is not known. */
+    /** Schedules a comparison on a new leader, which does not know what was compared before. */
     public void leadershipGained(long newTerm) {
         term = newTerm;
         isProposing = false;
         if (!budget.isOff()) {
             schedule = new ComparisonSchedule(budget.interval(), budget.idleDelay(), budget.nowNanos());
             schedule.onChange(budget.nowNanos());
-            setAlarm();
+            scheduleCheck();
         }
         if (setup.verification()
                 .isPending()) { // Requests wait for this comparison, so it does not wait for the budget.
             setup.verification().hold();
             isProposing = true;
-            setup.askStatus().run();
+            setup.requestStatus().run();
         }
     }
 
@@ -152,7 +153,7 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
     public void peerStarted() {
         if (term > 0 && !budget.isOff()) {
             schedule.expedite(budget.nowNanos());
-            setAlarm(schedule.nanosUntilDue(budget.nowNanos()));
+            scheduleCheck(schedule.nanosUntilDue(budget.nowNanos()));
         }
     }
 
@@ -160,75 +161,81 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
         term = 0;
     }
 
-    /** More of the log is applied. */
+    /** Records that more entries are applied. */
     public void applied() {
         boolean hasChanged = applied.index() - seenIndex > seenNoOps;
         seenIndex = applied.index();
         seenNoOps = 0;
         if (term > 0 && hasChanged && !budget.isOff()) {
             schedule.onChange(budget.nowNanos());
-            setAlarm();
+            scheduleCheck();
         }
     }
 
-    private void setAlarm() {
-        if (!isAlarmSet) {
+    private void scheduleCheck() {
+        if (!isCheckScheduled) {
             long nanos = schedule.nanosUntilDue(budget.nowNanos());
             if (nanos != ComparisonSchedule.NEVER) {
-                setAlarm(nanos);
+                scheduleCheck(nanos);
             }
         }
     }
 
-    private void setAlarm(long nanos) {
-        isAlarmSet = true;
-        tellLater(Duration.ofNanos(nanos), new CheckSchedule());
+    private void scheduleCheck(long nanos) {
+        isCheckScheduled = true;
+        sendLater(Duration.ofNanos(nanos), new CheckSchedule());
     }
 
-    private void tellLater(Duration after, ComparisonMessage message) {
+    private void sendLater(Duration after, ComparisonMessage message) {
         context.scheduleOnce(after, context.getSelf(), new Comparison(message));
     }
 
-    /** Many groups may want to compare at once: each waits for its turn, and those that have to wait long try again later. */
+    /**
+     * Reserves budget for a due comparison. Many groups may be due at once; if the wait would be long, this one retries
+     * later.
+     */
     @Override
-    public void onMayBeDue() {
-        isAlarmSet = false;
+    public void onCheckSchedule() {
+        isCheckScheduled = false;
         if (term == 0 || isProposing) {
             return;
         } else if (schedule.nanosUntilDue(budget.nowNanos()) > 0) {
-            setAlarm();
+            scheduleCheck();
             return;
         }
-        Optional<Duration> turn = isSumming ? Optional.empty() : budget.reserve();
-        if (turn.isEmpty()) {
-            setAlarm(ANSWERS_WITHIN.toNanos());
+        Optional<Duration> delay = isComputing ? Optional.empty() : budget.reserve();
+        if (delay.isEmpty()) {
+            scheduleCheck(REPORT_TIMEOUT.toNanos());
         } else {
             isProposing = true;
-            tellLater(turn.get(), new BudgetAvailable());
+            sendLater(delay.get(), new BudgetAvailable());
         }
     }
 
-    /** Asks Raft first who takes part. A group that has come to rest meanwhile is woken once more: its last writes are not compared yet. */
+    /**
+     * Requests the members from Raft first. A group that has become quiescent in the meantime is woken, because its
+     * last writes are not compared yet.
+     */
     @Override
-    public void onHasItsTurn() {
-        setup.askStatus().run();
+    public void onBudgetAvailable() {
+        setup.requestStatus().run();
     }
 
-    /** Raft has said how it stands, to whomever. */
+    /** Handles Raft's status, regardless of who requested it. */
     public void onStatus(GroupStatus status) {
         boolean leads = term > 0 && status.role() == GroupStatus.Role.LEADER && status.term() == term;
         boolean hasOthers = status.configuration().members().size() > 1;
         if (isProposing && leads && hasOthers) {
             members = status.configuration();
             schedule.onStarted(budget.nowNanos());
-            setup.propose().accept(Payloads.single(EntryKind.NO_OP, remark()), term);
+            setup.propose().accept(Payloads.single(EntryKind.NO_OP, metadata()), term);
         } else if (isProposing && leads) {
             setup.verdict().accept(new NotComparable());
         }
         isProposing = false;
     }
 
-    private byte[] remark() {
+    private byte[] metadata() {
         Output output = new Output(64, -1);
         ComparisonCodec.writeParticipant(output, self);
         return EntryMetadata.NONE
@@ -236,21 +243,25 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
                 .toBytes();
     }
 
-    /** The state is that after an entry that changes nothing, and may say that it is to be compared here. */
+    /** Called with the state at a no-op entry, which may request a comparison. */
     private void onNoOp(byte[] array, int offset, int length) {
         seenNoOps++;
-        boolean isNew = applied.index() > oldUpTo.index() || applied.schemas().term() > oldUpTo.term();
+        boolean isNew =
+                applied.index() > recoveredUpTo.index() || applied.schemas().term() > recoveredUpTo.term();
         if (length > 0 && isNew && applied.hasState()) {
             proposer(array, offset, length).ifPresent(this::sample);
         }
     }
 
-    /** Who wants to compare here, if this says so. One that is not understood is none: no remark may ever stop a replica. */
+    /**
+     * Returns the proposer if the entry requests a comparison. Unreadable metadata is ignored, because metadata must
+     * never stop a replica.
+     */
     private static Optional<Participant> proposer(byte[] array, int offset, int length) {
         try {
             return EntryMetadata.ofBytes(array, offset, length)
                     .get(EntryMetadata.STATE_COMPARISON)
-                    .map(remark -> ComparisonCodec.readParticipant(new Input(remark)));
+                    .map(metadata -> ComparisonCodec.readParticipant(new Input(metadata)));
         } catch (IllegalArgumentException | KryoException e) {
             return Optional.empty();
         }
@@ -260,47 +271,47 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
         long index = applied.index();
         if (proposer.equals(self)) {
             round = new ComparisonRound(index, members);
-            early.stream().filter(answer -> answer.index() == index).forEach(round::add);
-            early.clear();
+            earlyReports.stream().filter(report -> report.index() == index).forEach(round::add);
+            earlyReports.clear();
         }
         if (!applied.isComparable()) { // Its code cannot apply all events, so its state differs for a known reason.
             setup.verdict().accept(new NotComparable());
             return;
         }
         Sample sample = new Sample(index, proposer, applied.content());
-        if (isSumming) {
+        if (isComputing) {
             queued = sample;
         } else {
-            sum(sample);
+            computeChecksum(sample);
         }
     }
 
-    private void sum(Sample sample) {
-        isSumming = true;
-        long beganNanos = budget.nowNanos();
-        SnapshotLayout.Content content = sample.content();
+    private void computeChecksum(Sample sample) {
+        isComputing = true;
+        long startNanos = budget.nowNanos();
+        SnapshotCodec.Content content = sample.content();
         ActorSystem<?> system = context.getSystem();
-        Executor aside = system.dispatchers().lookup(DispatcherSelector.blocking());
+        Executor executor = system.dispatchers().lookup(DispatcherSelector.blocking());
         context.pipeToSelf(
-                CompletableFuture.supplyAsync(() -> checksum(system, content.sessions(), content.state()), aside),
+                CompletableFuture.supplyAsync(() -> checksum(system, content.sessions(), content.state()), executor),
                 (checksum, failure) -> {
-                    tellUnwritable(failure);
+                    logSerializationFailure(failure);
                     return new Comparison(new ChecksumComputed(
                             sample.index(),
                             sample.proposer(),
                             Optional.ofNullable(checksum),
-                            budget.nowNanos() - beganNanos));
+                            budget.nowNanos() - startNanos));
                 });
     }
 
-    /** Says once what is noticed here long before the first snapshot. */
-    private void tellUnwritable(@Nullable Throwable failure) {
-        if (failure != null && !hasToldUnwritable) {
-            hasToldUnwritable = true;
+    /** Logs, once, a serialization failure that shows here long before the first snapshot. */
+    private void logSerializationFailure(@Nullable Throwable failure) {
+        if (failure != null && !hasLoggedFailure) {
+            hasLoggedFailure = true;
             context.getLog()
                     .error(
-                            "The state can't be turned to bytes, so there can be no snapshot, and the log will grow. Make its classes known"
-                                    + " to Pekko Serialization, such as in uitto.kryo.registrations.",
+                            "Cannot serialize the state, so no snapshot can be taken and the log will grow. Make its classes known"
+                                    + " to Pekko Serialization, for example in uitto.kryo.registrations.",
                             failure);
         }
     }
@@ -308,33 +319,33 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
     private StateChecksum checksum(ActorSystem<?> system, byte[] sessions, Object state) {
         try {
             String checksum = ChecksumOutput.of(system, sessions, state);
-            return new StateChecksum(checksum, setup.shape().get());
+            return new StateChecksum(checksum, setup.schema().get());
         } catch (KryoSerializationException e) {
             throw new CompletionException(e);
         }
     }
 
-    /** This replica knows its own checksum. */
+    /** Reports this replica's checksum to the proposer. */
     @Override
-    public void onSummed(ChecksumComputed summed) {
-        isSumming = false;
-        budget.spend(summed.costNanos());
-        schedule.recordCost(summed.costNanos(), budget.nowNanos());
-        summed.state().ifPresent(state -> {
-            ChecksumReport answer = new ChecksumReport(self, summed.index(), state);
-            if (summed.proposer().equals(self)) {
-                onStateIs(answer);
+    public void onChecksumComputed(ChecksumComputed computed) {
+        isComputing = false;
+        budget.spend(computed.costNanos());
+        schedule.recordCost(computed.costNanos(), budget.nowNanos());
+        computed.state().ifPresent(state -> {
+            ChecksumReport report = new ChecksumReport(self, computed.index(), state);
+            if (computed.proposer().equals(self)) {
+                onChecksumReport(report);
             } else {
-                send(summed.proposer(), answer);
+                send(computed.proposer(), report);
             }
             if (setup.verification().isPending()) {
-                tellLater(RESEND_AFTER, new VerdictOverdue(summed.proposer(), answer, 1));
+                sendLater(RESEND_AFTER, new VerdictOverdue(computed.proposer(), report, 1));
             }
         });
         Sample next = queued;
         queued = null;
         if (next != null) {
-            sum(next);
+            computeChecksum(next);
         }
     }
 
@@ -347,41 +358,42 @@ public final class StateComparison implements ComparisonMessage.ComparisonHandle
             if (!overdue.proposer().equals(self)) {
                 send(overdue.proposer(), overdue.checksum());
             }
-            tellLater(RESEND_AFTER, new VerdictOverdue(overdue.proposer(), overdue.checksum(), overdue.attempt() + 1));
+            sendLater(RESEND_AFTER, new VerdictOverdue(overdue.proposer(), overdue.checksum(), overdue.attempt() + 1));
         }
     }
 
     private void send(Participant to, ComparisonMessage.Remote message) {
-        setup.comparing().network().accept(to.contact(), new Comparison(message));
+        setup.check().network().accept(to.contact(), new Comparison(message));
     }
 
-    /** A replica says what its state is. It may be ahead of this one. */
+    /** Handles a replica's checksum. That replica may have applied the entry before this one. */
     @Override
-    public void onStateIs(ChecksumReport answer) {
+    public void onChecksumReport(ChecksumReport report) {
         ComparisonRound open = round;
-        if (open != null && answer.index() == open.index()) {
-            open.add(answer);
-            judge(open, open.isComplete());
+        if (open != null && report.index() == open.index()) {
+            open.add(report);
+            sendVerdicts(open, open.isComplete());
             if (open.isDisputed() && !open.isComplete()) {
-                tellLater(ANSWERS_WITHIN, new RoundTimeout(open.index()));
+                sendLater(REPORT_TIMEOUT, new RoundTimeout(open.index()));
             }
-        } else if (answer.index() > applied.index()) {
-            early.removeIf(other -> other.from().node().equals(answer.from().node()));
-            early.add(answer);
+        } else if (report.index() > applied.index()) {
+            earlyReports.removeIf(
+                    other -> other.from().node().equals(report.from().node()));
+            earlyReports.add(report);
         }
     }
 
     @Override
-    public void onCloses(RoundTimeout closes) {
+    public void onRoundTimeout(RoundTimeout timeout) {
         ComparisonRound open = round;
-        if (open != null && open.index() == closes.index()) {
-            judge(open, true);
+        if (open != null && open.index() == timeout.index()) {
+            sendVerdicts(open, true);
         }
     }
 
-    private void judge(ComparisonRound open, boolean isOver) {
+    private void sendVerdicts(ComparisonRound open, boolean isClosed) {
         for (Map.Entry<Participant, ComparisonResult> each :
-                open.verdicts(isOver).entrySet()) {
+                open.verdicts(isClosed).entrySet()) {
             if (each.getKey().equals(self)) {
                 setup.verdict().accept(each.getValue());
             } else {

@@ -15,62 +15,62 @@ import org.uitto.replicated.internal.protocol.ComparisonMessage.SnapshotRequest;
 import org.uitto.replicated.internal.protocol.ComparisonMessage.Verdict;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
-import org.uitto.replicated.internal.state.SnapshotTaking;
+import org.uitto.replicated.internal.state.Snapshotter;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.GetSnapshot;
 import org.uitto.role.internal.RaftInput.ReplaceState;
 import org.uitto.role.internal.RaftInput.TransferLeadership;
 
 /**
- * What a replica does about its state when that is not the majority's: it says so, hands leadership over, and has the snapshot of
- * one that is right take its place. It helps others in the same way. Not thread-safe.
+ * Repairs a replica whose state has diverged from the majority's: reports the error, transfers leadership, and installs
+ * a snapshot from a healthy replica. Also serves such snapshots to other replicas. Not thread-safe.
  */
 public final class StateRepair implements ComparisonMessage.RepairHandler {
     private static final String CAUSE =
-            " Most likely an event handler gives different states for the same events: it must look at nothing but the state"
-                    + " and the event, at no clock, no chance, no field, and no order of a hash. ReplicatedTestKit finds"
-                    + " that: see docs/guide/testing.md.";
+            " The most likely cause is a non-deterministic event handler: it must depend only on the state"
+                    + " and the event, not on clocks, random numbers, fields or hash order. ReplicatedTestKit detects"
+                    + " this: see docs/guide/testing.md.";
 
-    private static final Duration ASK_AGAIN = Duration.ofSeconds(2);
-    private static final Duration FIRST_WAIT = Duration.ofSeconds(10);
-    private static final int MOST_DOUBLINGS = 9;
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration MIN_BACKOFF = Duration.ofSeconds(10);
+    private static final int MAX_DOUBLINGS = 9;
 
     private final Participant self;
-    private final ConsistencyCheckSetup comparing;
-    private final SnapshotTaking snapshots;
+    private final ConsistencyCheckSetup check;
+    private final Snapshotter snapshots;
     private final ActorContext<ReplicaInput> context;
     private final Consumer<RaftInput> raft;
     private final StateVerification verification;
 
-    /** One that differs knows why; so does one that takes part in a dispute. */
-    private Optional<String> trouble = Optional.empty();
+    /** The error of a replica whose state is diverged or disputed. */
+    private Optional<String> error = Optional.empty();
 
-    /** Why this replica's state is to be replaced, if it is. */
-    private @Nullable ComparisonResult astray;
+    /** The verdict that requires replacing this replica's state; null if there is none. */
+    private @Nullable ComparisonResult divergence;
 
-    /** What was said of the state up to here is about one that was replaced. */
+    /** Verdicts up to this index refer to a state that has since been replaced. */
     private long replacedUpToIndex;
 
-    /** How often the state was replaced and differed again. */
+    /** The number of times that the state has diverged again after being replaced. */
     private int failures;
 
     private boolean wasReplaced;
     private long notBeforeNanos;
-    private int questionCount;
-    private boolean isAlarmSet;
+    private int requestCount;
+    private boolean isRetryScheduled;
     private boolean isLeader;
 
-    /** Who waits for a snapshot of this replica. */
-    private @Nullable SnapshotRequest asker;
+    /** The pending request of another replica for a snapshot. */
+    private @Nullable SnapshotRequest pendingRequest;
 
     public StateRepair(
             Participant self,
-            ConsistencyCheckSetup comparing,
-            SnapshotTaking snapshots,
+            ConsistencyCheckSetup check,
+            Snapshotter snapshots,
             ActorContext<ReplicaInput> context,
             Consumer<RaftInput> raft) {
         this.self = self;
-        this.comparing = comparing;
+        this.check = check;
         this.snapshots = snapshots;
         this.context = context;
         this.raft = raft;
@@ -84,185 +84,185 @@ public final class StateRepair implements ComparisonMessage.RepairHandler {
 
     /** Returns whether a follower passes reads to the leader, because its state is divergent, disputed, or unverified while a leader is known. */
     public boolean redirectsReads(boolean isLeaderKnown) {
-        return trouble.isPresent() || (isLeaderKnown && verification.isPending());
+        return error.isPresent() || (isLeaderKnown && verification.isPending());
     }
 
     /** Returns whether reads, commands and timers wait: until a restored state is verified, or a divergent leader has stepped down. */
     public boolean holdsRequests() {
-        return isAstray() || verification.isHolding();
+        return isDiverged() || verification.isHolding();
     }
 
     /** Returns why the state must not be copied to a backup, if there is a reason. */
-    public Optional<String> objectionToBackup() {
-        return trouble.or(() -> verification.isPending()
+    public Optional<String> backupBlocker() {
+        return error.or(() -> verification.isPending()
                 ? Optional.of("Its state has not been compared with the other replicas' since its restart.")
                 : Optional.empty());
     }
 
     /** Returns whether this replica's state differs from the majority's. */
-    private boolean isAstray() {
-        return astray != null;
+    private boolean isDiverged() {
+        return divergence != null;
     }
 
-    /** What is wrong, for the operator. */
-    public Optional<String> trouble() {
-        return trouble;
+    /** Returns the error to report to the operator, if any. */
+    public Optional<String> error() {
+        return error;
     }
 
-    /** Whether this node leads. */
-    public void leads(boolean leads) {
-        isLeader = leads;
-        if (isAstray()) {
-            lookForHelp();
+    /** Records whether this node is the leader. */
+    public void onLeadershipChanged(boolean isNowLeader) {
+        isLeader = isNowLeader;
+        if (isDiverged()) {
+            requestRepair();
         }
     }
 
-    /** The states were compared. */
+    /** Handles this replica's verdict. */
     @Override
     public void judged(ComparisonResult judged) {
-        boolean isOfUse =
+        boolean isUsable =
                 judged.verdict() != Verdict.DIFFERS || !judged.sources().isEmpty();
-        if (judged.index() <= replacedUpToIndex || !isOfUse) {
+        if (judged.index() <= replacedUpToIndex || !isUsable) {
             return;
         }
         verification.end();
         switch (judged.verdict()) {
-            case ALIKE -> alike();
-            case DISPUTED -> disputed(judged.index());
-            case DIFFERS -> differs(judged);
+            case ALIKE -> onMatch();
+            case DISPUTED -> onDispute(judged.index());
+            case DIFFERS -> onDivergence(judged);
         }
     }
 
-    private void alike() {
-        if (trouble.isPresent()) {
-            context.getLog()
-                    .info("The state of {} on node {} is that of the majority again", comparing.group(), self.node());
+    private void onMatch() {
+        if (error.isPresent()) {
+            context.getLog().info("The state of {} on node {} matches the majority again", check.group(), self.node());
         }
-        wellAgain();
+        markHealthy();
         wasReplaced = false;
         failures = 0;
     }
 
-    private void wellAgain() {
-        trouble = Optional.empty();
-        astray = null;
-        snapshots.isFit(true);
+    private void markHealthy() {
+        error = Optional.empty();
+        divergence = null;
+        snapshots.setStateValid(true);
     }
 
-    private void disputed(long index) {
-        String words = "The replicas' states differ after index " + index
-                + ", and none is that of a majority: nobody can" + " say which is right, so none is replaced." + CAUSE;
-        if (trouble.isEmpty()) {
-            context.getLog().error("{} on node {}: {}", comparing.group(), self.node(), words);
+    private void onDispute(long index) {
+        String message = "The replicas' states have diverged at index " + index
+                + ", and no state has a majority. The correct" + " state is unknown, so none is replaced." + CAUSE;
+        if (error.isEmpty()) {
+            context.getLog().error("{} on node {}: {}", check.group(), self.node(), message);
         }
-        trouble = trouble.or(() -> Optional.of(words));
+        error = error.or(() -> Optional.of(message));
     }
 
-    private void differs(ComparisonResult judged) {
-        boolean isNews = astray == null;
-        astray = judged;
-        if (!isNews) {
+    private void onDivergence(ComparisonResult judged) {
+        boolean isNew = divergence == null;
+        divergence = judged;
+        if (!isNew) {
             return;
         }
-        snapshots.isFit(false);
-        String words = "The state of this replica is not that of the majority after index " + judged.index() + ". ";
+        snapshots.setStateValid(false);
+        String message = "The state of this replica has diverged from the majority at index " + judged.index() + ". ";
         if (wasReplaced) {
-            long waitSeconds = FIRST_WAIT.toSeconds() << Math.min(failures, MOST_DOUBLINGS);
+            long waitSeconds = MIN_BACKOFF.toSeconds() << Math.min(failures, MAX_DOUBLINGS);
             failures++;
-            notBeforeNanos = comparing.budget().nowNanos()
-                    + Duration.ofSeconds(waitSeconds).toNanos();
-            words += "It was replaced by the majority's a moment ago, and differs again; the next time is in "
-                    + waitSeconds + " s. It answers no reads until then." + CAUSE;
+            notBeforeNanos =
+                    check.budget().nowNanos() + Duration.ofSeconds(waitSeconds).toNanos();
+            message += "It was just replaced by the majority's and has diverged again; the next repair is in "
+                    + waitSeconds + " s. It serves no reads until then." + CAUSE;
         } else {
-            words += "It is replaced by the majority's, and answers no reads until then; nothing has to be done.";
+            message += "It is being replaced by the majority's, and serves no reads until then; no action is needed.";
         }
-        trouble = Optional.of(words);
-        context.getLog().error("{} on node {}: {}", comparing.group(), self.node(), words);
-        lookForHelp();
+        error = Optional.of(message);
+        context.getLog().error("{} on node {}: {}", check.group(), self.node(), message);
+        requestRepair();
     }
 
-    /** Does what can be done now, and looks again in a moment: whatever is asked for may get lost. */
-    private void lookForHelp() {
-        ComparisonResult why = astray;
-        if (why == null) {
+    /** Takes the next repair step, and schedules a retry because any request may be lost. */
+    private void requestRepair() {
+        ComparisonResult verdict = divergence;
+        if (verdict == null) {
             return;
         } else if (isLeader) {
             raft.accept(new TransferLeadership(Optional.empty()));
-        } else if (comparing.budget().nowNanos() - notBeforeNanos >= 0) {
+        } else if (check.budget().nowNanos() - notBeforeNanos >= 0) {
             Participant source =
-                    why.sources().get(questionCount++ % why.sources().size());
+                    verdict.sources().get(requestCount++ % verdict.sources().size());
             send(source, new SnapshotRequest(self, snapshots.latestIndex()));
         }
-        if (!isAlarmSet) {
-            isAlarmSet = true;
-            context.scheduleOnce(ASK_AGAIN, context.getSelf(), new Comparison(new RetryRepair()));
+        if (!isRetryScheduled) {
+            isRetryScheduled = true;
+            context.scheduleOnce(RETRY_INTERVAL, context.getSelf(), new Comparison(new RetryRepair()));
         }
     }
 
     @Override
-    public void onLooksForHelp() {
-        isAlarmSet = false;
-        lookForHelp();
+    public void onRetryRepair() {
+        isRetryScheduled = false;
+        requestRepair();
     }
 
     private void send(Participant to, ComparisonMessage.Remote message) {
-        comparing.network().accept(to.contact(), new Comparison(message));
+        check.network().accept(to.contact(), new Comparison(message));
     }
 
-    /** Another replica's state is wrong. */
+    /** Handles the snapshot request of a diverged replica. */
     @Override
-    public void onAskForSnapshot(SnapshotRequest question) {
-        if (!isAstray()) {
-            asker = question;
+    public void onSnapshotRequest(SnapshotRequest request) {
+        if (!isDiverged()) {
+            pendingRequest = request;
             raft.accept(new GetSnapshot());
         }
     }
 
-    /** Tells who has asked which one there is. One that is too old for it is replaced; it asks again. */
+    /** Offers the current snapshot to the requester. If it is too old, takes a new one for the requester's retry. */
     public void onSnapshotInUse(Optional<SnapshotInfo> snapshot) {
-        SnapshotRequest question = asker;
-        asker = null;
-        if (question == null) {
+        SnapshotRequest request = pendingRequest;
+        pendingRequest = null;
+        if (request == null) {
             return;
         }
-        Optional<SnapshotInfo> good = snapshot.filter(info -> info.position().index() >= question.minIndex());
+        Optional<SnapshotInfo> good = snapshot.filter(info -> info.position().index() >= request.minIndex());
         if (good.isPresent()) {
-            send(question.from(), new SnapshotOffer(self.node(), good.get()));
+            send(request.from(), new SnapshotOffer(self.node(), good.get()));
         } else {
-            snapshots.ask(context.getSystem().ignoreRef());
+            snapshots.request(context.getSystem().ignoreRef());
         }
     }
 
     @Override
-    public void onSnapshotIs(SnapshotOffer offer) {
-        if (isAstray() && !isLeader) {
+    public void onSnapshotOffer(SnapshotOffer offer) {
+        if (isDiverged() && !isLeader) {
             raft.accept(new ReplaceState(offer.snapshot(), offer.source()));
         }
     }
 
     /**
-     * The state was replaced.
+     * Records that the state was replaced.
      *
-     * @param wasEqual whether the one before was equal to it, after the same index, though its bytes were not the same
+     * @param wasEqual whether the previous state at the same index was equal to the new one, although its bytes
+     *     differed
      */
-    public void replaced(long index, boolean wasEqual) {
+    public void onReplaced(long index, boolean wasEqual) {
         replacedUpToIndex = index;
         wasReplaced = true;
-        wellAgain();
+        markHealthy();
         if (wasEqual) {
             context.getLog()
                     .warn(
-                            "The state of {} on node {} was replaced by the majority's, after index {}, and is equal to"
-                                    + " it: equal states have different bytes, so this node compares them no more until it"
-                                    + " is started again. Use collections that keep an order.",
-                            comparing.group(),
+                            "The state of {} on node {} was replaced by the majority's at index {}, but was equal to"
+                                    + " it. Equal states serialize to different bytes, so this node stops comparing them until it"
+                                    + " is restarted. Use collections with a defined order.",
+                            check.group(),
                             self.node(),
                             index);
         } else {
             context.getLog()
                     .warn(
-                            "The state of {} on node {} was replaced by the majority's, after index {}",
-                            comparing.group(),
+                            "The state of {} on node {} was replaced by the majority's at index {}",
+                            check.group(),
                             self.node(),
                             index);
         }

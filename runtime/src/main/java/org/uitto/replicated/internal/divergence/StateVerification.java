@@ -20,20 +20,20 @@ public final class StateVerification {
     /** The wait otherwise: the comparisons of many groups, or of large states, queue for the node's {@link ComparisonBudget}. */
     private static final Duration WAIT = Duration.ofMinutes(10);
 
-    private final BiConsumer<Duration, ComparisonMessage> tellLater;
+    private final BiConsumer<Duration, ComparisonMessage> sendLater;
     private boolean isPending;
     private boolean isHolding;
     private int holdNumber;
 
-    /** @param tellLater sends a message to the replica after a delay */
-    StateVerification(BiConsumer<Duration, ComparisonMessage> tellLater) {
-        this.tellLater = tellLater;
+    /** @param sendLater sends a message to the replica after a delay */
+    StateVerification(BiConsumer<Duration, ComparisonMessage> sendLater) {
+        this.sendLater = sendLater;
     }
 
     /** Marks the state as unverified. */
     void start(boolean mayHaveOldNodes) {
         isPending = true;
-        tellLater.accept(mayHaveOldNodes ? WAIT_WITH_OLD_NODES : WAIT, new NotComparable());
+        sendLater.accept(mayHaveOldNodes ? WAIT_WITH_OLD_NODES : WAIT, new NotComparable());
         hold();
     }
 
@@ -41,7 +41,7 @@ public final class StateVerification {
     void hold() {
         if (isPending) {
             isHolding = true;
-            tellLater.accept(HOLD, new HoldExpired(++holdNumber));
+            sendLater.accept(HOLD, new HoldExpired(++holdNumber));
         }
     }
 

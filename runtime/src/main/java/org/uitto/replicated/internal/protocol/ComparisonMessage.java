@@ -16,32 +16,32 @@ public sealed interface ComparisonMessage {
 
     /** Handles the messages that compare checksums. */
     interface ComparisonHandler {
-        void onStateIs(ChecksumReport message);
+        void onChecksumReport(ChecksumReport message);
 
-        void onSummed(ChecksumComputed message);
+        void onChecksumComputed(ChecksumComputed message);
 
         void onVerdictOverdue(VerdictOverdue message);
 
-        void onMayBeDue();
+        void onCheckSchedule();
 
-        void onHasItsTurn();
+        void onBudgetAvailable();
 
-        void onCloses(RoundTimeout message);
+        void onRoundTimeout(RoundTimeout message);
     }
 
     /** Handles the messages that verify or replace the state of a replica. */
     interface RepairHandler {
         void judged(ComparisonResult message);
 
-        void onAskForSnapshot(SnapshotRequest message);
+        void onSnapshotRequest(SnapshotRequest message);
 
-        void onSnapshotIs(SnapshotOffer message);
+        void onSnapshotOffer(SnapshotOffer message);
 
         void onNotComparable();
 
         void onHoldExpired(int number);
 
-        void onLooksForHelp();
+        void onRetryRepair();
     }
 
     /** A message between nodes. */
@@ -65,7 +65,7 @@ public sealed interface ComparisonMessage {
     record ChecksumReport(Participant from, long index, StateChecksum state) implements Remote {
         @Override
         public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
-            comparison.onStateIs(this);
+            comparison.onChecksumReport(this);
         }
     }
 
@@ -103,7 +103,7 @@ public sealed interface ComparisonMessage {
     record SnapshotRequest(Participant from, long minIndex) implements Remote {
         @Override
         public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
-            repair.onAskForSnapshot(this);
+            repair.onSnapshotRequest(this);
         }
     }
 
@@ -111,7 +111,7 @@ public sealed interface ComparisonMessage {
     record SnapshotOffer(NodeId source, SnapshotInfo snapshot) implements Remote {
         @Override
         public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
-            repair.onSnapshotIs(this);
+            repair.onSnapshotOffer(this);
         }
     }
 
@@ -126,7 +126,7 @@ public sealed interface ComparisonMessage {
             implements ComparisonMessage {
         @Override
         public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
-            comparison.onSummed(this);
+            comparison.onChecksumComputed(this);
         }
     }
 
@@ -158,7 +158,7 @@ public sealed interface ComparisonMessage {
     record CheckSchedule() implements ComparisonMessage {
         @Override
         public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
-            comparison.onMayBeDue();
+            comparison.onCheckSchedule();
         }
     }
 
@@ -166,7 +166,7 @@ public sealed interface ComparisonMessage {
     record BudgetAvailable() implements ComparisonMessage {
         @Override
         public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
-            comparison.onHasItsTurn();
+            comparison.onBudgetAvailable();
         }
     }
 
@@ -174,7 +174,7 @@ public sealed interface ComparisonMessage {
     record RoundTimeout(long index) implements ComparisonMessage {
         @Override
         public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
-            comparison.onCloses(this);
+            comparison.onRoundTimeout(this);
         }
     }
 
@@ -182,7 +182,7 @@ public sealed interface ComparisonMessage {
     record RetryRepair() implements ComparisonMessage {
         @Override
         public void dispatch(ComparisonHandler comparison, RepairHandler repair) {
-            repair.onLooksForHelp();
+            repair.onRetryRepair();
         }
     }
 }

@@ -205,7 +205,7 @@ final class CommandQueue {
 
     /** Removes the batches whose commands all have a reply. */
     void removeCompleted() {
-        sent.removeIf(SentBatch::isAnswered);
+        sent.removeIf(SentBatch::isComplete);
     }
 
     /**
@@ -253,7 +253,7 @@ final class CommandQueue {
         List<SentBatch> lost = sent.stream().filter(isLost).toList();
         sent.removeAll(lost);
         List<PendingCommand> recalled = new ArrayList<>();
-        lost.forEach(batch -> recalled.addAll(batch.takeRest()));
+        lost.forEach(batch -> recalled.addAll(batch.takePending()));
         return recalled;
     }
 
@@ -305,7 +305,7 @@ final class CommandQueue {
         while (!waiting.isEmpty() && timeouts.isTimedOut(waiting.element().acceptedAtNanos(), limitNanos, nowNanos)) {
             timedOut.add(waiting.remove());
         }
-        sent.forEach(batch -> timedOut.addAll(batch.takeLate(timeouts, limitNanos, nowNanos)));
+        sent.forEach(batch -> timedOut.addAll(batch.takeTimedOut(timeouts, limitNanos, nowNanos)));
         removeCompleted();
         return timedOut;
     }
@@ -313,7 +313,7 @@ final class CommandQueue {
     /** Requeues the batches whose retry timeout has expired. Returns whether there were any. */
     boolean resendOverdue(long nowNanos) {
         List<PendingCommand> overdue = recallIf(batch -> timeouts.isTimedOut(
-                batch.sentAtNanos(), Backoff.nanosAfter(settings.resendAfter(), batch.sendings()), nowNanos));
+                batch.sentAtNanos(), Backoff.nanosAfter(settings.resendAfter(), batch.sendCount()), nowNanos));
         requeue(overdue);
         return !overdue.isEmpty();
     }

@@ -236,7 +236,7 @@ final class ReadQueue {
 
     /** Removes the batches whose reads are all complete. */
     void removeCompleted() {
-        sent.removeIf(reads -> reads.batch().isAnswered());
+        sent.removeIf(reads -> reads.batch().isComplete());
     }
 
     /** Returns the read that was sent with {@code number} and has no reply yet. */
@@ -278,13 +278,13 @@ final class ReadQueue {
     private boolean isOverdue(SentReads reads, long nowNanos) {
         long lateNanos = nowNanos
                 - reads.batch().sentAtNanos()
-                - Backoff.nanosAfter(settings.suspectAfter(), reads.batch().sendings());
+                - Backoff.nanosAfter(settings.suspectAfter(), reads.batch().sendCount());
         return lateNanos >= RetryTimeouts.MAX_SUSPENSION_NANOS
                 || (lateNanos >= 0 && !isReceivingFrom.test(reads.replica()));
     }
 
     private void requeue(SentReads lost) {
-        List<PendingCommand> reads = lost.batch().takeRest();
+        List<PendingCommand> reads = lost.batch().takePending();
         waitingCount += reads.size();
         ArrayDeque<PendingCommand> queue = ready.computeIfAbsent(lost.minIndex(), added -> new ArrayDeque<>());
         for (int i = reads.size() - 1; i >= 0; i--) {
@@ -296,7 +296,7 @@ final class ReadQueue {
         long limitNanos = settings.giveUpAfter().toNanos();
         List<PendingCommand> timedOut =
                 takeWaitingIf(read -> timeouts.isTimedOut(read.acceptedAtNanos(), limitNanos, nowNanos));
-        sent.forEach(reads -> timedOut.addAll(reads.batch().takeLate(timeouts, limitNanos, nowNanos)));
+        sent.forEach(reads -> timedOut.addAll(reads.batch().takeTimedOut(timeouts, limitNanos, nowNanos)));
         removeCompleted();
         return timedOut;
     }

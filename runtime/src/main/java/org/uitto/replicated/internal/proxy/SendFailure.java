@@ -3,18 +3,18 @@ package org.uitto.replicated.internal.proxy;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.ProxyInput.StreamedCommands;
 
-/** Tells whoever awaits a reply that a message for a proxy was never sent to one. */
+/** Fails a message that could not be passed to a proxy. */
 public final class SendFailure {
     private SendFailure() {}
 
     /**
-     * Fails whatever waits for it.
+     * Notifies the callers that wait for a reply to {@code message}.
      *
-     * @param message a command, or a run of them from a stream
+     * @param message a command, or a batch of commands from a stream
      */
     public static void failed(Object message, ReplicationException reason) {
         if (message instanceof StreamedCommands run) {
-            ReplyHandler.Stream stream = new ReplyHandler.Stream(run.stream(), gathering -> {});
+            ReplyHandler.Stream stream = new ReplyHandler.Stream(run.stream(), unused -> {});
             for (int i = 0; i < run.commands().size(); i++) {
                 stream.command(run.firstTicket() + i).failed(reason);
             }

@@ -7,24 +7,24 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 
-/** Commands with consecutive numbers that were sent together and are not all answered. Not thread-safe. */
+/** A batch of consecutively numbered commands in flight. Not thread-safe. */
 final class SentBatch {
     private final long attempt;
     private final long term;
     private final long sentAtNanos;
     private final long firstNumber;
-    private final int sendings;
+    private final int sendCount;
     private final long oldestAcceptedAtNanos;
-    private final @Nullable PendingCommand[] commands; // None where one is answered.
-    private int unanswered;
+    private final @Nullable PendingCommand[] commands; // An element is null once its command is complete.
+    private int pendingCount;
     private int firstUnanswered;
 
     /**
-     * Commands that were sent.
+     * Records a sent batch.
      *
-     * @param attempt the proxy's number of the message
-     * @param term of the leader to which it went
-     * @param sentAtNanos when, on the proxy's monotonic clock
+     * @param attempt the sequence number of the batch
+     * @param term the term of the leader that it was sent to
+     * @param sentAtNanos the send time on the proxy's monotonic clock
      * @param commands at least one
      */
     SentBatch(long attempt, long term, long sentAtNanos, List<PendingCommand> commands) {
@@ -33,14 +33,14 @@ final class SentBatch {
         this.sentAtNanos = sentAtNanos;
         this.firstNumber = commands.get(0).number();
         this.commands = commands.toArray(new PendingCommand[0]);
-        this.unanswered = commands.size();
-        int mostSendings = 0;
+        this.pendingCount = commands.size();
+        int maxSendCount = 0;
         long oldestAgeNanos = 0;
         for (PendingCommand command : commands) {
-            mostSendings = Math.max(mostSendings, command.sendCount());
+            maxSendCount = Math.max(maxSendCount, command.sendCount());
             oldestAgeNanos = Math.max(oldestAgeNanos, sentAtNanos - command.acceptedAtNanos());
         }
-        this.sendings = mostSendings;
+        this.sendCount = maxSendCount;
         this.oldestAcceptedAtNanos = sentAtNanos - oldestAgeNanos;
     }
 
@@ -56,16 +56,16 @@ final class SentBatch {
         return sentAtNanos;
     }
 
-    /** How often the command that was sent most often was sent. */
-    int sendings() {
-        return sendings;
+    /** Returns the highest send count of its commands. */
+    int sendCount() {
+        return sendCount;
     }
 
-    boolean isAnswered() {
-        return unanswered == 0;
+    boolean isComplete() {
+        return pendingCount == 0;
     }
 
-    /** The lowest number without an answer; there is one. */
+    /** Returns the lowest sequence number without a reply. The batch must not be complete. */
     long firstUnanswered() {
         while (commands[firstUnanswered] == null) {
             firstUnanswered++;
@@ -73,54 +73,57 @@ final class SentBatch {
         return firstNumber + firstUnanswered;
     }
 
-    /** The command that {@code answer} is for, if it is of this message and was not answered before. */
-    Optional<PendingCommand> take(CommandResult answer) {
-        boolean isOurs = answer.attempt() == attempt || answer.attempt() == CommandResult.ANY_ATTEMPT;
-        return isOurs ? takeNumber(answer.number()) : Optional.empty();
+    /**
+     * Removes and returns the command that {@code result} belongs to, if the result is for this batch and the command
+     * is still pending.
+     */
+    Optional<PendingCommand> take(CommandResult result) {
+        boolean isOurs = result.attempt() == attempt || result.attempt() == CommandResult.ANY_ATTEMPT;
+        return isOurs ? takeNumber(result.number()) : Optional.empty();
     }
 
-    /** The command with this number, in whatever message it was answered, if it is in this one and was not answered before. */
+    /** Removes and returns the pending command with this number, regardless of the attempt. */
     Optional<PendingCommand> takeNumber(long number) {
-        long at = number - firstNumber;
-        return at >= 0 && at < commands.length ? take((int) at) : Optional.empty();
+        long index = number - firstNumber;
+        return index >= 0 && index < commands.length ? take((int) index) : Optional.empty();
     }
 
-    /** Returns the command with this number, if it is in this message and has no answer yet. */
+    /** Returns the pending command with this number, if it is in this batch. */
     Optional<PendingCommand> peek(long number) {
-        long at = number - firstNumber;
-        return at >= 0 && at < commands.length ? Optional.ofNullable(commands[(int) at]) : Optional.empty();
+        long index = number - firstNumber;
+        return index >= 0 && index < commands.length ? Optional.ofNullable(commands[(int) index]) : Optional.empty();
     }
 
-    private Optional<PendingCommand> take(int at) {
-        PendingCommand command = commands[at];
+    private Optional<PendingCommand> take(int index) {
+        PendingCommand command = commands[index];
         if (command == null) {
             return Optional.empty();
         }
-        commands[at] = null;
-        unanswered--;
+        commands[index] = null;
+        pendingCount--;
         return Optional.of(command);
     }
 
-    /** All that were not answered before and may take {@code limitNanos} since the proxy took them, which are over. */
-    List<PendingCommand> takeLate(RetryTimeouts patience, long limitNanos, long nowNanos) {
-        return patience.isTimedOut(oldestAcceptedAtNanos, limitNanos, nowNanos)
-                ? takeIf(command -> patience.isTimedOut(command.acceptedAtNanos(), limitNanos, nowNanos))
+    /** Removes and returns the pending commands whose timeout of {@code limitNanos} has expired. */
+    List<PendingCommand> takeTimedOut(RetryTimeouts timeouts, long limitNanos, long nowNanos) {
+        return timeouts.isTimedOut(oldestAcceptedAtNanos, limitNanos, nowNanos)
+                ? takeIf(command -> timeouts.isTimedOut(command.acceptedAtNanos(), limitNanos, nowNanos))
                 : List.of();
     }
 
     private List<PendingCommand> takeIf(Predicate<PendingCommand> chosen) {
         List<PendingCommand> taken = new ArrayList<>();
-        for (int at = 0; at < commands.length; at++) {
-            PendingCommand command = commands[at];
+        for (int index = 0; index < commands.length; index++) {
+            PendingCommand command = commands[index];
             if (command != null && chosen.test(command)) {
-                take(at).ifPresent(taken::add);
+                take(index).ifPresent(taken::add);
             }
         }
         return taken;
     }
 
-    /** All that were not answered before. */
-    List<PendingCommand> takeRest() {
+    /** Removes and returns all pending commands. */
+    List<PendingCommand> takePending() {
         return takeIf(command -> true);
     }
 }

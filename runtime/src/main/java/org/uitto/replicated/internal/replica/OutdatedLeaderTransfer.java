@@ -41,7 +41,7 @@ final class OutdatedLeaderTransfer {
         if (!applied.skipped().isBehind()) {
             return;
         }
-        Optional<NodeId> writer = applied.skipped().knower().filter(node -> targetsWriter && !node.equals(self));
+        Optional<NodeId> writer = applied.skipped().upToDateNode().filter(node -> targetsWriter && !node.equals(self));
         targetsWriter = !targetsWriter;
         raft.tell(new TransferLeadership(writer));
         context.scheduleOnce(RETRY_INTERVAL, context.getSelf(), new RetryOutdatedTransfer(term));

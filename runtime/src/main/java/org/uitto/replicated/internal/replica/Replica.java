@@ -63,7 +63,7 @@ import org.uitto.replicated.internal.session.SpeculativeState;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.replicated.internal.state.Leadership;
 import org.uitto.replicated.internal.state.Leadership.LeadershipSetup;
-import org.uitto.replicated.internal.state.SnapshotTaking;
+import org.uitto.replicated.internal.state.Snapshotter;
 import org.uitto.replicated.internal.state.ValueLimits;
 import org.uitto.replicated.internal.tracing.CommandTracing;
 import org.uitto.role.GroupStatus;
@@ -108,13 +108,13 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     private final ReplicaLineage lineage;
     private final ReadEndpoint<Command, Event, State> reads;
     private final EventEndpoint events;
-    private final SnapshotTaking snapshots;
+    private final Snapshotter snapshots;
     private final RunningTimers<Command, State> timers;
-    private final Signals<State> signals;
+    private final SignalDispatcher<State> signals;
     private final StateComparison comparison;
     private final StateRepair repair;
     private final ClockCorrection<Command> clockCorrection;
-    private final StatusAnswers<Event, State> statuses;
+    private final StatusReporter<Event, State> statuses;
 
     private Replica(
             ActorContext<ReplicaInput> context,
@@ -134,7 +134,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         }
         this.timers = new RunningTimers<>(
                 state -> Inside.timers(behavior, state), scheduler, setup.clock(), context.getLog());
-        this.signals = new Signals<>(Inside.signalHandler(behavior), timers, applied, context.getLog());
+        this.signals = new SignalDispatcher<>(Inside.signalHandler(behavior), timers, applied, context.getLog());
 
         Runnable overloaded =
                 OverloadCounters.of(context, setup.comparing().group().value());
@@ -151,7 +151,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
         this.lineage = new ReplicaLineage(applied, setup.version(), this::giveLineage);
         this.events = new EventEndpoint(context, raft, applied, setup.keeping(), setup.clock(), lineage);
-        this.snapshots = new SnapshotTaking(
+        this.snapshots = new Snapshotter(
                 setup.self(), setup.settings(), applied, context, events::whenRetained, raft::tell, setup.clock());
 
         this.requests =
@@ -161,7 +161,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         this.reads = newReadEndpoint(overloaded);
 
         Runnable askRaft = () -> raft.tell(new GetStatus(raftStatus));
-        this.statuses = new StatusAnswers<>(context, askRaft, applied, snapshots, repair, givingWay);
+        this.statuses = new StatusReporter<>(context, askRaft, applied, snapshots, repair, givingWay);
         this.comparison = new StateComparison(setup.self(), comparisonSetup(own, askRaft), applied, context);
 
         ActorRef<ReplicaInput> self = context.getSelf();
@@ -271,11 +271,11 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 .onMessage(ChunkingEnabled.class, stays(agreed -> onPiecesAgreed()))
                 .onMessage(GetEvents.class, stays(events::request))
                 .onMessage(FromRaftStatus.class, stays(answer -> onRaftStatus(answer.status())))
-                .onMessage(GetReplicaStatus.class, stays(statuses::ask))
-                .onMessage(GetStateError.class, stays(statuses::tellStateTrouble))
+                .onMessage(GetReplicaStatus.class, stays(statuses::handle))
+                .onMessage(GetStateError.class, stays(statuses::replyWithStateError))
                 .onMessage(StateDigested.class, stays(StateDigested::tell))
-                .onMessage(TakeSnapshot.class, stays(request -> snapshots.ask(request.replyTo())))
-                .onMessage(SnapshotPrepared.class, stays(snapshots::onDrafted))
+                .onMessage(TakeSnapshot.class, stays(request -> snapshots.request(request.replyTo())))
+                .onMessage(SnapshotPrepared.class, stays(snapshots::onPrepared))
                 .onMessage(RequestTransfer.class, stays(requests::transferLeadership))
                 .onMessage(FromTransfer.class, stays(answer -> requests.onTransferReply(answer, door.leader())))
                 .onMessage(ChangeMembers.class, stays(requests::changeMembers))
@@ -284,7 +284,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 .onMessage(TimerFired.class, stays(this::onTimerRings))
                 .onMessage(ReplicaInput.ContinueClockCorrection.class, stays(tick -> onClockCorrection()))
                 .onMessage(StopReplica.class, stop -> onStop())
-                .onSignal(PostStop.class, stays(stopped -> snapshots.end()))
+                .onSignal(PostStop.class, stays(stopped -> snapshots.stop()))
                 .build();
     }
 
@@ -297,19 +297,19 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     }
 
     private boolean holdsCommands() {
-        return signals.awaitsOlder() || repair.holdsRequests();
+        return signals.awaitsInheritedEntries() || repair.holdsRequests();
     }
 
     private void onPiecesAgreed() {
         door.enableChunking();
-        snapshots.takeAnySize();
+        snapshots.allowAnySize();
     }
 
     @Override
     public Behavior<ReplicaInput> onLogRecovered(LogRecovered recovered) {
         applied.setReplayEnd(recovered.last().index());
-        signals.recovered(recovered.last());
-        comparison.recovered(recovered.last(), !setup.version().isAtLeast(ProtocolVersion.THIRD));
+        signals.onRecovered(recovered.last());
+        comparison.onRecovered(recovered.last(), !setup.version().isAtLeast(ProtocolVersion.THIRD));
         return this;
     }
 
@@ -346,7 +346,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     @Override
     public Behavior<ReplicaInput> onParticipationEnded(ParticipationEnded ended) {
-        snapshots.end();
+        snapshots.stop();
         endLeadership();
         return this;
     }
@@ -356,7 +356,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         if (applied.isBroken()) {
             return this; // It was under way when Raft was told to end.
         }
-        boolean wasHolding = signals.awaitsOlder();
+        boolean wasHolding = signals.awaitsInheritedEntries();
         LogPosition last = LogPosition.ZERO;
         for (EntryBatch batch : committed.batches()) {
             try {
@@ -372,7 +372,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         comparison.applied();
         clockCorrection.check();
         Behavior<ReplicaInput> next = released();
-        if (wasHolding && !signals.awaitsOlder()) {
+        if (wasHolding && !signals.awaitsInheritedEntries()) {
             door.handleHeld();
         }
         return next;
@@ -409,7 +409,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                         setup.self(),
                         omission.text(),
                         applied.skipped()
-                                .knower()
+                                .upToDateNode()
                                 .map(node -> " on node " + node)
                                 .orElse(""));
     }
@@ -423,7 +423,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             return;
         }
         clockCorrection.check();
-        timers.ring(timer.key(), leading.speculativeState())
+        timers.fire(timer.key(), leading.speculativeState())
                 .ifPresent(command ->
                         leading.handleInternal(command, getContext().getSystem().ignoreRef()));
         door.flushToRaft(leading);
@@ -453,7 +453,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         }
         events.onRestored();
         repair.verification().end();
-        snapshots.restored(applied.index(), restored.bytes().lengthBytes());
+        snapshots.onRestored(applied.index(), restored.bytes().lengthBytes());
         onApplied();
         signals.applied(restored.position());
         return this;
@@ -476,9 +476,9 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             return unusable(
                     "The state of the majority after index " + restored.index(), "taken over", UserFailures.contain(e));
         }
-        snapshots.restored(restored.index(), restored.bytes().lengthBytes());
+        snapshots.onRestored(restored.index(), restored.bytes().lengthBytes());
         boolean wasEqual = applied.index() == beforeIndex && isEqual(before, applied.state());
-        repair.replaced(applied.index(), wasEqual);
+        repair.onReplaced(applied.index(), wasEqual);
         if (wasEqual) {
             comparison.withdraw();
         }
@@ -583,7 +583,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         updateLineage();
         signals.leadershipGained(term, gained.lastIndexOfEarlierTerms());
         comparison.leadershipGained(term);
-        repair.leads(true);
+        repair.onLeadershipChanged(true);
         answerHandOvers(TransferOutcome.Result.ABANDONED); // It is this node again.
         return this;
     }
@@ -617,7 +617,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         if (ended != null) {
             signals.leadershipLost(ended.term());
             comparison.leadershipLost();
-            repair.leads(false);
+            repair.onLeadershipChanged(false);
             reads.onStateChanged();
         }
     }

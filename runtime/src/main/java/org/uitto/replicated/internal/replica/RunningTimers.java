@@ -21,28 +21,28 @@ import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.TimerFired;
 
 /**
- * Keeps the timers of a behavior running while its node leads: those that the committed state asks for. So whoever leads next has
- * them too, and none is there for an event that was lost. Not thread-safe.
+ * Runs the timers of the committed state while this node is the leader. Because they derive from the committed state,
+ * the next leader has the same timers, and a lost event never starts one. Not thread-safe.
  */
 final class RunningTimers<Command, State> {
-    /** Clocks are set, and machines sleep: so a time of day is looked at again before long. */
-    private static final Duration LONGEST_TRUST = Duration.ofMinutes(1);
+    /** A wall-clock deadline is rechecked at this interval, because clocks are adjusted and machines are suspended. */
+    private static final Duration RECHECK_INTERVAL = Duration.ofMinutes(1);
 
-    /** Pekko's scheduler bears no delay of years. */
-    private static final Duration LONGEST_DELAY = Duration.ofDays(1);
+    /** Pekko's scheduler does not support delays of years. */
+    private static final Duration MAX_DELAY = Duration.ofDays(1);
 
-    private static final Duration AGAIN_AFTER = Duration.ofSeconds(1);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private static final String KEY_FAILED = "The equals or hashCode method of a timer's key failed";
 
     private static final class Running<Command> {
         final Timer<Command> timer;
-        Duration left;
-        int rings;
+        Duration remaining;
+        int fireCount;
 
         Running(Timer<Command> timer) {
             this.timer = timer;
-            this.left = timer.interval();
+            this.remaining = timer.interval();
         }
     }
 
@@ -51,13 +51,13 @@ final class RunningTimers<Command, State> {
     private final LongSupplier clock;
     private final Logger log;
     private final Map<Object, Running<Command>> running = new HashMap<>();
-    private boolean leads;
-    private @Nullable State followed;
+    private boolean isLeader;
+    private @Nullable State lastState;
 
     /**
-     * @param behavior tells the timers of a state
-     * @param scheduler brings {@link TimerFired}
-     * @param clock milliseconds since 1970
+     * @param behavior returns the timers of a state
+     * @param scheduler delivers {@link TimerFired}
+     * @param clock milliseconds since the epoch
      */
     RunningTimers(
             Function<State, Timers<Command>> behavior,
@@ -70,115 +70,116 @@ final class RunningTimers<Command, State> {
         this.log = log;
     }
 
-    /** The replica, whose committed state is {@code state}, is told {@code signal}. */
+    /** Updates the timers after a replica signal; {@code state} is the committed state. */
     void onSignal(State state, ReplicaSignal signal) {
         if (signal instanceof ReplicaSignal.LeadershipLost) {
-            leads = false;
-            followed = null;
+            isLeader = false;
+            lastState = null;
             running.keySet().forEach(scheduler::cancel);
             running.clear();
-        } else if (leads || signal instanceof ReplicaSignal.LeadershipGained) {
-            leads = true;
+        } else if (isLeader || signal instanceof ReplicaSignal.LeadershipGained) {
+            isLeader = true;
             try {
-                follow(state);
+                update(state);
             } catch (Throwable e) {
                 log.error(KEY_FAILED, UserFailures.contain(e));
             }
         }
     }
 
-    private void follow(State state) {
-        if (state == followed) {
+    private void update(State state) {
+        if (state == lastState) {
             return;
         }
-        followed = state;
-        wantedIn(state).ifPresent(wanted -> {
+        lastState = state;
+        timersOf(state).ifPresent(requested -> {
             running.keySet().removeIf(key -> {
-                boolean isGone = !wanted.containsKey(key);
-                if (isGone) {
+                boolean isCancelled = !requested.containsKey(key);
+                if (isCancelled) {
                     scheduler.cancel(key);
                 }
-                return isGone;
+                return isCancelled;
             });
-            wanted.forEach((key, timer) -> {
+            requested.forEach((key, timer) -> {
                 Running<Command> known = running.get(key);
                 if (known == null || !known.timer.isAsOften(timer)) {
-                    Running<Command> begun = new Running<>(timer);
-                    running.put(key, begun);
-                    await(key, begun);
+                    Running<Command> started = new Running<>(timer);
+                    running.put(key, started);
+                    schedule(key, started);
                 }
             });
         });
     }
 
-    /** Empty if the behavior can't tell: then all stays as it is. */
-    private Optional<Map<Object, Timer<Command>>> wantedIn(State state) {
+    /** Returns empty if the behavior throws; the running timers then stay unchanged. */
+    private Optional<Map<Object, Timer<Command>>> timersOf(State state) {
         try {
             return Optional.of(Inside.byKey(Objects.requireNonNull(behavior.apply(state), "timers is null")));
         } catch (Throwable e) {
-            log.error("The behavior failed to tell its timers; those that run go on", UserFailures.contain(e));
+            log.error(
+                    "The timers method of the behavior failed; the running timers continue unchanged",
+                    UserFailures.contain(e));
             return Optional.empty();
         }
     }
 
-    private void await(Object key, Running<Command> timer) {
-        Duration longest = LONGEST_DELAY;
-        if (timer.timer.at().isPresent() && timer.rings == 0) {
-            timer.left = untilDue(timer.timer.at().get());
-            longest = LONGEST_TRUST;
+    private void schedule(Object key, Running<Command> timer) {
+        Duration maxDelay = MAX_DELAY;
+        if (timer.timer.at().isPresent() && timer.fireCount == 0) {
+            timer.remaining = untilDue(timer.timer.at().get());
+            maxDelay = RECHECK_INTERVAL;
         }
-        Duration delay = timer.left.compareTo(longest) < 0 ? timer.left : longest;
-        timer.left = timer.left.minus(delay);
+        Duration delay = timer.remaining.compareTo(maxDelay) < 0 ? timer.remaining : maxDelay;
+        timer.remaining = timer.remaining.minus(delay);
         scheduler.startSingleTimer(key, new TimerFired(key), delay);
     }
 
     private Duration untilDue(Instant time) {
-        Duration left = Duration.between(Instant.ofEpochMilli(clock.getAsLong()), time);
-        return left.isNegative() ? Duration.ZERO : left;
+        Duration remaining = Duration.between(Instant.ofEpochMilli(clock.getAsLong()), time);
+        return remaining.isNegative() ? Duration.ZERO : remaining;
     }
 
-    /** The timer {@code key} can't bring its command at the moment, and will try again soon. */
+    /** Reschedules a timer whose command cannot be handled at the moment. */
     void postpone(Object key) {
         Running<Command> timer = running.get(key);
         if (timer != null) {
-            scheduler.startSingleTimer(key, new TimerFired(key), AGAIN_AFTER);
+            scheduler.startSingleTimer(key, new TimerFired(key), RETRY_DELAY);
         }
     }
 
     /**
-     * The timer {@code key} has run for as long as it was to. Answers its command, unless its time has not come, or a command that was
-     * handled since has done away with it.
+     * Handles a fired timer. Returns its command, unless it is not due yet or an uncommitted command has cancelled it.
      *
-     * @param ahead the state as it will be when all that was handled is committed
+     * @param speculative the state after all handled commands
      */
-    Optional<Command> ring(Object key, State ahead) {
+    Optional<Command> fire(Object key, State speculative) {
         try {
-            return commandIfDue(key, ahead);
+            return commandIfDue(key, speculative);
         } catch (Throwable e) {
             log.error(KEY_FAILED, UserFailures.contain(e));
             return Optional.empty();
         }
     }
 
-    private Optional<Command> commandIfDue(Object key, State ahead) {
+    private Optional<Command> commandIfDue(Object key, State speculative) {
         Running<Command> timer = running.get(key);
         if (timer == null) {
             return Optional.empty();
         }
-        boolean isCounted = timer.rings > 0 || timer.timer.at().isEmpty();
+        boolean isCounted = timer.fireCount > 0 || timer.timer.at().isEmpty();
         boolean isDue = isCounted
-                ? timer.left.isZero()
+                ? timer.remaining.isZero()
                 : untilDue(timer.timer.at().get()).isZero();
         if (isDue) {
-            timer.rings++;
-            timer.left = timer.timer.at().isEmpty()
+            timer.fireCount++;
+            timer.remaining = timer.timer.at().isEmpty()
                     ? timer.timer.interval()
-                    : Duration.ofNanos(Backoff.nanosAfter(AGAIN_AFTER, timer.rings));
+                    : Duration.ofNanos(Backoff.nanosAfter(RETRY_DELAY, timer.fireCount));
         }
-        await(key, timer);
+        schedule(key, timer);
         return isDue
-                ? wantedIn(ahead)
-                        .map(wanted -> wanted.get(key))
+                ? timersOf(speculative)
+                        .map(requested -> requested.get(key))
                         .filter(timer.timer::isAsOften)
                         .map(Timer::command)
                 : Optional.empty();

@@ -129,7 +129,7 @@ public final class Deduplicator {
         Set<CommandKey> proposed = sender == null || first >= sender.endNumber ? Set.of() : handledHere.get();
         return LongStream.range(first, first + batch.payload().count()).anyMatch(number -> {
             CommandKey key = new CommandKey(session, number);
-            return sessions.isAnswered(session, number)
+            return sessions.isAcknowledged(session, number)
                     || sessions.reply(session, number).isPresent()
                     || inherited.contains(key)
                     || proposed.contains(key);
@@ -149,7 +149,7 @@ public final class Deduplicator {
             retriedBy.put(command, proxy);
             return true;
         }
-        return inFlight.contains(command) || sessions.isAnswered(command.session(), command.number());
+        return inFlight.contains(command) || sessions.isAcknowledged(command.session(), command.number());
     }
 
     /** Records that a session opened under an earlier leader is committed. */

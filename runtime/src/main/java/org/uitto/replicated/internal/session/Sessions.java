@@ -14,19 +14,22 @@ import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ReplyWindow;
 
 /**
- * The sessions of a group (thesis §6.3): which commands have taken effect and what was replied, as far as a proxy may still ask
- * again. Part of the replicated state: it follows from the log alone, and snapshots hold it. So whichever node leads, a
- * command that was sent again takes effect once and gets its first reply.
+ * The client sessions of a group (thesis §6.3): the commands that have taken effect and their replies, as long as a
+ * proxy may still retry them. Part of the replicated state: derived from the log alone, and included in snapshots. So
+ * whichever node leads, a retried command takes effect once and gets its original reply.
  *
- * <p>Differs from the thesis: the leader looks a command up before it proposes it, among what is committed and what is not yet,
- * so that no command is in a log twice; what is applied need not be looked up again.
+ * <p>Differs from the thesis: the leader deduplicates a command before proposing it, against both committed and
+ * uncommitted entries. No command is therefore in a log twice, and applying needs no further check.
  */
 public final class Sessions {
     private static final byte VERSION = 1;
     private static final byte[] NO_REPLY = {};
 
-    /** How much of large replies is kept: all nodes and each snapshot hold it. At least one of the largest there can be. */
-    private static final long MOST_LARGE_REPLY_BYTES = 64 << 20;
+    /**
+     * The total size of the stored large replies, which every node and snapshot holds. Fits at least one reply of the
+     * maximum size.
+     */
+    private static final long MAX_LARGE_REPLY_BYTES = 64 << 20;
 
     private static final class Session {
         final ReplyWindow replies;
@@ -41,29 +44,28 @@ public final class Sessions {
         }
     }
 
-    // In the order of their last commands; the latest is beside, so that it need not be moved at each of its commands.
+    // Ordered by last command. The latest id is tracked separately, to avoid reordering on each of its commands.
     private final LinkedHashMap<Long, Session> byId = new LinkedHashMap<>();
     private long latestId;
 
-    /** That of {@link #latestId}, most often wanted again; null if it is to be looked up, or gone. */
+    /** Caches the session of {@link #latestId}; null if it must be looked up or was removed. */
     private @Nullable Session latest;
 
     private long timeMillis;
 
-    /** How many there are. */
     public int count() {
         return byId.size();
     }
 
     /**
-     * The group's time: that of the clocks of its leaders, in milliseconds since 1970, as far as the log tells it. Decreases
-     * only by {@link #setTimeBack}.
+     * Returns the group's time: the latest timestamp of its leaders in the log, in milliseconds since the epoch.
+     * Decreases only by {@link #setTimeBack}.
      */
     public long timeMillis() {
         return timeMillis;
     }
 
-    /** Whether this session is known and will not have expired when a command of {@code atMillis} takes effect. */
+    /** Returns whether this session exists and will not have expired at {@code atMillis}. */
     boolean contains(long session, long atMillis) {
         Session known = byId.get(session);
         return known != null && atMillis - known.lastTimeMillis < known.expiryMillis;
@@ -81,13 +83,16 @@ public final class Sessions {
         return known != null && number < known.replies.endNumber();
     }
 
-    /** Whether the proxy has told that it has the answer to {@code number}. */
-    boolean isAnswered(long session, long number) {
+    /** Returns whether the proxy has acknowledged the reply to {@code number}. */
+    boolean isAcknowledged(long session, long number) {
         Session known = byId.get(session);
         return known != null && number < known.replies.firstNumber();
     }
 
-    /** The reply to a command that has taken effect, an empty one if it has none; empty if it has not, or is forgotten. */
+    /**
+     * Returns the stored reply of a command, which is an empty array if it had none. Empty if the command has not taken
+     * effect or its reply was discarded.
+     */
     Optional<byte[]> reply(long session, long number) {
         Session known = byId.get(session);
         return known == null || !known.replies.contains(number)
@@ -95,8 +100,8 @@ public final class Sessions {
                 : Optional.of(known.replies.reply(number));
     }
 
-    /** The entry at {@code index} begins a session. */
-    public void open(long index, SessionOpening opening) {
+    /** Opens the session of the entry at {@code index}. */
+    public void open(long index, SessionEntry opening) {
         advance(opening.timeMillis());
         Iterator<Long> eldest = byId.keySet().iterator();
         for (int excess = byId.size() + 1 - opening.maxSessions(); excess > 0; excess--) {
@@ -111,16 +116,16 @@ public final class Sessions {
         latest = null;
     }
 
-    /** The command of {@code entry} takes effect. */
+    /** Records that the command of {@code entry} has taken effect. */
     public void record(CommandEntry entry) {
         advance(entry.timeMillis());
         Session session = entry.session() == latestId && latest != null ? latest : byId.get(entry.session());
         if (session == null) {
-            return; // Forgotten while the command was under way: nobody can ask for its reply.
+            return; // The session expired while the command was in flight, so its reply cannot be requested.
         }
         if (session.replies.contains(entry.number())) {
             throw new IllegalStateException("Command " + entry.number() + " of session " + entry.session()
-                    + " takes effect a second time (exactly once)");
+                    + " takes effect a second time, which violates exactly once");
         }
         session.replies.discardBelow(entry.firstUnanswered());
         session.replies.put(entry.number(), entry.reply().orElse(NO_REPLY));
@@ -132,13 +137,13 @@ public final class Sessions {
         }
         latest = session;
         if (entry.isReplyLarge()) {
-            forgetLargeReplies();
+            evictLargeReplies();
         }
     }
 
-    /** Forgets those of the sessions that have been idle for longest. */
-    private void forgetLargeReplies() {
-        long excessBytes = -MOST_LARGE_REPLY_BYTES;
+    /** Evicts large replies above the limit, from the least recently used sessions first. */
+    private void evictLargeReplies() {
+        long excessBytes = -MAX_LARGE_REPLY_BYTES;
         for (Session session : byId.values()) {
             excessBytes += session.replies.largeBytes();
         }
@@ -157,7 +162,7 @@ public final class Sessions {
 
     private void advance(long newTimeMillis) {
         if (newTimeMillis <= timeMillis) {
-            return; // Whoever has expired by now is gone already.
+            return; // Expired sessions were already removed.
         }
         timeMillis = newTimeMillis;
         Iterator<Session> eldest = byId.values().iterator();
@@ -184,26 +189,29 @@ public final class Sessions {
         }
     }
 
-    /** Encodes the owners, in the order of {@link #write}. A snapshot holds them as a remark, which Uitto 0.1 and 0.2 ignore. */
+    /**
+     * Encodes the owners, in the order of {@link #write}. A snapshot holds them as metadata, which Uitto 0.1 and 0.2
+     * ignore.
+     */
     public byte[] ownersToBytes() {
         ByteBuffer owners = ByteBuffer.allocate(byId.size() * Long.BYTES);
         byId.values().forEach(session -> owners.putLong(session.owner));
         return owners.array();
     }
 
-    /** Takes over the result of {@link #ownersToBytes} from the snapshot that these sessions were read from. */
+    /** Restores the result of {@link #ownersToBytes} from the snapshot that these sessions were read from. */
     public void restoreOwners(byte[] bytes) {
         ByteBuffer owners = ByteBuffer.wrap(bytes);
         byId.values().forEach(session -> session.owner = owners.getLong());
     }
 
-    /** What {@link #write} has written; leaves {@code input} behind it. */
+    /** Reads what {@link #write} has written, and leaves {@code input} after it. */
     public static Sessions read(Input input) throws CodecException {
         try {
             byte version = input.readByte();
             if (version != VERSION) {
-                throw new CodecException("The sessions have layout " + version + "; this version of Uitto reads "
-                        + VERSION + ". Was the snapshot taken by another version?");
+                throw new CodecException("The sessions have unsupported format " + version
+                        + "; this version of Uitto reads " + VERSION + ". Was the snapshot taken by another version?");
             }
             Sessions sessions = new Sessions();
             sessions.timeMillis = input.readVarLong(true);
@@ -217,7 +225,7 @@ public final class Sessions {
             }
             return sessions;
         } catch (KryoException | IndexOutOfBoundsException | NegativeArraySizeException e) {
-            throw new CodecException("The sessions in the snapshot are damaged: " + e.getMessage(), e);
+            throw new CodecException("The sessions in the snapshot are corrupt: " + e.getMessage(), e);
         }
     }
 }

@@ -5,13 +5,13 @@ import java.util.Set;
 import org.uitto.log.Lineage;
 
 /**
- * What is to be once the whole log is committed.
+ * The result of applying the whole log, including its uncommitted entries.
  *
- * @param state the state then
- * @param commands those that are in the log and not committed yet
- * @param sessions the owners of those that begin in what is not committed yet, by session
- * @param timeMillis the group's time then
- * @param lineage the group's lineage then
+ * @param state the resulting state
+ * @param commands the uncommitted commands
+ * @param sessions the owners of the uncommitted sessions, by session id
+ * @param timeMillis the resulting time of the group
+ * @param lineage the resulting lineage
  */
 public record SpeculativeState<State>(
         State state, Set<CommandKey> commands, Map<Long, Long> sessions, long timeMillis, Lineage lineage) {

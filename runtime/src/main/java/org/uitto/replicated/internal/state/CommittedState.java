@@ -37,7 +37,7 @@ import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.CommandKey;
-import org.uitto.replicated.internal.session.SessionOpening;
+import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.replicated.internal.session.SpeculativeState;
 import org.uitto.replicated.internal.state.HandledCommand.Proposed;
@@ -230,7 +230,7 @@ public final class CommittedState<Event, State> {
                     }
                 }
                 case SESSION_OPENED -> {
-                    sessions.open(index, SessionOpening.read(array, offset, length));
+                    sessions.open(index, SessionEntry.read(array, offset, length));
                     if (handler == null && leadership != null) {
                         leadership.deduplicator().onInheritedCommitted(index);
                     } else if (handler != null) {
@@ -366,7 +366,7 @@ public final class CommittedState<Event, State> {
                     speculativeState = afterEvents(speculativeState, speculativeSchemas, index);
                 }
                 case SESSION_OPENED -> {
-                    SessionOpening opening = SessionOpening.read(array, offset, length);
+                    SessionEntry opening = SessionEntry.read(array, offset, length);
                     openedSessions.put(index, opening.owner());
                     timeMillis = Math.max(timeMillis, opening.timeMillis());
                 }
@@ -436,7 +436,7 @@ public final class CommittedState<Event, State> {
     }
 
     private void skip(Extent extent, Omission omission) {
-        if (skipped.note(extent, omission, leader)) {
+        if (skipped.record(extent, omission, leader)) {
             omissionListener.accept(omission);
         }
     }
@@ -457,10 +457,10 @@ public final class CommittedState<Event, State> {
     }
 
     /** Returns the content of a snapshot of the current state, which must be non-null. */
-    public SnapshotLayout.Content content() {
+    public SnapshotCodec.Content content() {
         Output output = new Output(256, -1);
         sessions.write(output);
-        return new SnapshotLayout.Content(output.toBytes(), stateAsValue());
+        return new SnapshotCodec.Content(output.toBytes(), stateAsValue());
     }
 
     /** Returns the schemas of the events in the term of {@link #index()}. */
@@ -471,10 +471,10 @@ public final class CommittedState<Event, State> {
     /** Replaces the state and the sessions with those of a snapshot at {@code position}. */
     @SuppressWarnings("unchecked")
     public void restore(LogPosition position, SnapshotBytes bytes) throws CodecException {
-        SnapshotLayout layout = new SnapshotLayout(codec);
-        SnapshotLayout.Opened snapshot = layout.open(bytes);
+        SnapshotCodec layout = new SnapshotCodec(codec);
+        SnapshotCodec.Opened snapshot = layout.open(bytes);
         sessions = snapshot.sessions();
-        EntryMetadata metadata = snapshot.remarks();
+        EntryMetadata metadata = snapshot.metadata();
         metadata.get(EntryMetadata.SESSION_OWNERS).ifPresent(sessions::restoreOwners);
         // A snapshot from Uitto 0.2 has no lineage; the one that was applied here describes a prefix of it.
         lineage =
@@ -495,7 +495,7 @@ public final class CommittedState<Event, State> {
         }
         state = emptyState; // Releases the old state first, because two may not fit into memory.
         try {
-            state = (State) layout.stateOf(snapshot, partSkipper);
+            state = (State) layout.readState(snapshot, partSkipper);
         } catch (CodecException e) {
             skip(Extent.STATE, unknownIn(e, index));
         }

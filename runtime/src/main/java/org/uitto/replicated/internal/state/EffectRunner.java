@@ -105,7 +105,7 @@ final class EffectRunner<Event, State> {
                     origin.number(),
                     attempt,
                     limits.reply(message, origin.sending().acceptsChunks(), codec));
-        } catch (CodecException | RoundTripCheck.Refusal e) {
+        } catch (CodecException | RoundTripCheck.RoundTripException e) {
             log.error("Cannot serialize a reply", e);
             return new Failed(
                     origin.number(), attempt, Failure.REJECTED, "Its reply cannot be sent: " + e.getMessage());

@@ -53,7 +53,7 @@ import org.uitto.replicated.internal.session.CommandKey;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.Deduplicator;
 import org.uitto.replicated.internal.session.ReplyBatcher;
-import org.uitto.replicated.internal.session.SessionOpening;
+import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.replicated.internal.session.SpeculativeState;
 import org.uitto.replicated.internal.state.HandledCommand.Proposed;
@@ -165,7 +165,7 @@ public final class Leadership<Command, Event, State> {
     public void openSession(ActorRef<ProxyInput> proxy) {
         advanceTime();
         ReplicaSettings settings = setup.settings();
-        SessionOpening opening = new SessionOpening(
+        SessionEntry opening = new SessionEntry(
                 timeMillis, settings.sessionExpiry().toMillis(), settings.maxSessions(), ownerOf(proxy));
         proposals.add(EntryKind.SESSION_OPENED, opening.toBytes());
         sessionRequesters.add(proxy);
@@ -310,7 +310,7 @@ public final class Leadership<Command, Event, State> {
             } else {
                 awaitCommit(origin, effect, command);
             }
-        } catch (CodecException | RoundTripCheck.Refusal e) {
+        } catch (CodecException | RoundTripCheck.RoundTripException e) {
             rejections.logRejection(command, "cannot be replicated", e);
             reject(origin, String.valueOf(e.getMessage()));
         } catch (Throwable thrown) { // Crashing would not help, because the next leader would get the same command.

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.uitto.replicated.internal.codec.RoundTripCheck.Refusal;
+import org.uitto.replicated.internal.codec.RoundTripCheck.RoundTripException;
 
 // The classes here are written as applications write them, mistakes included.
 @SuppressWarnings({
@@ -346,7 +346,7 @@ final class RoundTripCheckTest {
         Box[] chain = {new Box(null)};
         int[] length = {1};
 
-        String message = assertThrows(Refusal.class, () -> {
+        String message = assertThrows(RoundTripException.class, () -> {
                     for (; length[0] < 1_000; length[0]++) {
                         check.require(chain[0], false);
                         chain[0] = new Box(chain[0]);
@@ -366,7 +366,7 @@ final class RoundTripCheckTest {
             timed.require(new Cents(0), false);
         }
 
-        assertThrows(Refusal.class, () -> timed.require(new Cents(1), false));
+        assertThrows(RoundTripException.class, () -> timed.require(new Cents(1), false));
     }
 
     private void useUpFirstChecks(Object value) {
@@ -377,6 +377,7 @@ final class RoundTripCheckTest {
     }
 
     private String refusalOf(Object value) {
-        return assertThrows(Refusal.class, () -> check.require(value, false)).getMessage();
+        return assertThrows(RoundTripException.class, () -> check.require(value, false))
+                .getMessage();
     }
 }

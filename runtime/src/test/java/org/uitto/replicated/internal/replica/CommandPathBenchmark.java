@@ -44,7 +44,7 @@ import org.uitto.replicated.internal.proxy.ProxySettings;
 import org.uitto.replicated.internal.proxy.ReplyHandler;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.ReplyBatcher;
-import org.uitto.replicated.internal.session.SessionOpening;
+import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.replicated.internal.session.SpeculativeState;
 import org.uitto.replicated.internal.state.CommittedState;
@@ -100,7 +100,7 @@ public class CommandPathBenchmark {
     private final Words.Say command = new Words.Say("w".repeat(100), asker);
     private final EntryBatch opening = new EntryBatch(
             new LogPosition(1, SESSION),
-            Payloads.single(EntryKind.SESSION_OPENED, new SessionOpening(TIME_MILLIS, 60_000, 10).toBytes()));
+            Payloads.single(EntryKind.SESSION_OPENED, new SessionEntry(TIME_MILLIS, 60_000, 10).toBytes()));
     private final byte[] packed =
             ((SerializedCommands) packedAnew().payload()).bytes().toArrayUnsafe();
     private final EntryBatch entries = new EntryBatch(new LogPosition(1, SESSION + 1), handledAnew());

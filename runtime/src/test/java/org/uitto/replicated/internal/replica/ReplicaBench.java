@@ -42,7 +42,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.CommandOrigin;
-import org.uitto.replicated.internal.session.SessionOpening;
+import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.state.ReplicaSettings;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.Propose;
@@ -111,7 +111,7 @@ public final class ReplicaBench implements AutoCloseable {
                 EventRetention.OFF);
         this.replica = kit.spawn(Replica.create(parts, new Words(signals)));
         this.notices = given.get(60, TimeUnit.SECONDS);
-        SessionOpening opening = new SessionOpening(TIME_MILLIS, 60_000, 10);
+        SessionEntry opening = new SessionEntry(TIME_MILLIS, 60_000, 10);
         committed(new EntryBatch(
                 new LogPosition(1, nextIndex++), Payloads.single(EntryKind.SESSION_OPENED, opening.toBytes())));
         settled();

@@ -27,7 +27,7 @@ class SessionsTest {
     private final Sessions sessions = new Sessions();
 
     private void open(long index, long timeMillis) {
-        sessions.open(index, new SessionOpening(timeMillis, 1_000, 3));
+        sessions.open(index, new SessionEntry(timeMillis, 1_000, 3));
     }
 
     private static CommandEntry command(long session, long number, long firstUnanswered, long timeMillis) {
@@ -94,12 +94,12 @@ class SessionsTest {
         sessions.record(command(5, 1, 1, 10));
         sessions.record(command(5, 2, 1, 10));
         assertArrayEquals(REPLY, sessions.reply(5, 1).orElseThrow());
-        assertFalse(sessions.isAnswered(5, 1));
+        assertFalse(sessions.isAcknowledged(5, 1));
 
         sessions.record(command(5, 3, 2, 10));
 
         assertEquals(Optional.empty(), sessions.reply(5, 1));
-        assertTrue(sessions.isAnswered(5, 1));
+        assertTrue(sessions.isAcknowledged(5, 1));
         assertArrayEquals(REPLY, sessions.reply(5, 2).orElseThrow());
         assertEquals(Optional.empty(), sessions.reply(5, 4));
         assertEquals(Optional.empty(), sessions.reply(6, 2));
@@ -167,7 +167,7 @@ class SessionsTest {
 
         assertEquals("what follows", input.readString());
         assertArrayEquals(REPLY, restored.reply(5, 9).orElseThrow());
-        assertTrue(restored.isAnswered(5, 6));
+        assertTrue(restored.isAcknowledged(5, 6));
         Output again = new Output(64, -1);
         restored.write(again);
         assertArrayEquals(Arrays.copyOf(output.toBytes(), again.position()), again.toBytes());
@@ -229,9 +229,9 @@ class SessionsTest {
     @Test
     void ownersSurviveASnapshot() throws Exception {
         Sessions opened = new Sessions();
-        opened.open(3, new SessionOpening(0, 1_000, 10));
-        byte[] entry = new SessionOpening(0, 1_000, 10, 77).toBytes();
-        opened.open(4, SessionOpening.read(entry, 0, entry.length));
+        opened.open(3, new SessionEntry(0, 1_000, 10));
+        byte[] entry = new SessionEntry(0, 1_000, 10, 77).toBytes();
+        opened.open(4, SessionEntry.read(entry, 0, entry.length));
         Output snapshot = new Output(64, -1);
         opened.write(snapshot);
 

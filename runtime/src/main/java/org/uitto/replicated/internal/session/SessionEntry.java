@@ -7,19 +7,20 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
 
 /**
- * What the log holds where a session begins; the session's name is the index of this entry. The bounds are the leader's, so
- * that all replicas forget the same sessions.
+ * The log entry that opens a session; its index is the session id. It carries the leader's limits, so that all replicas
+ * expire the same sessions.
  *
- * @param timeMillis the group's time, see {@link Sessions#timeMillis()}
- * @param expiryMillis how long after its last command a session is forgotten
- * @param maxSessions how many sessions are kept; at least 1
- * @param owner the proxy that asked for it, see {@link ProxyAddress#ownerOf}; stored last, where Uitto 0.1 and 0.2 do not read
+ * @param timeMillis the group's time; see {@link Sessions#timeMillis()}
+ * @param expiryMillis the time after its last command at which a session expires
+ * @param maxSessions the maximum number of sessions; at least 1
+ * @param owner the proxy that requested it, see {@link ProxyAddress#ownerOf}; stored last, so that Uitto 0.1 and 0.2
+ *     ignore it
  */
-public record SessionOpening(long timeMillis, long expiryMillis, int maxSessions, long owner) {
+public record SessionEntry(long timeMillis, long expiryMillis, int maxSessions, long owner) {
     private static final byte VERSION = 1;
 
     /** Creates an opening without an owner, as Uitto 0.2 does. */
-    public SessionOpening(long timeMillis, long expiryMillis, int maxSessions) {
+    public SessionEntry(long timeMillis, long expiryMillis, int maxSessions) {
         this(timeMillis, expiryMillis, maxSessions, ProxyAddress.NO_OWNER);
     }
 
@@ -35,22 +36,22 @@ public record SessionOpening(long timeMillis, long expiryMillis, int maxSessions
         return output.toBytes();
     }
 
-    /** What {@code length} bytes of {@code array} from {@code offset} hold. */
-    public static SessionOpening read(byte[] array, int offset, int length) throws CodecException {
+    /** Decodes {@code length} bytes of {@code array} from {@code offset}. */
+    public static SessionEntry read(byte[] array, int offset, int length) throws CodecException {
         Input input = new Input(array, offset, length);
         try {
             byte version = input.readByte();
             if (version != VERSION) {
-                throw new CodecException("The entry of a session has layout " + version
+                throw new CodecException("The session entry has unsupported format " + version
                         + "; this version of Uitto reads " + VERSION + ". Was it written by another version?");
             }
-            return new SessionOpening(
+            return new SessionEntry(
                     input.readVarLong(true),
                     input.readVarLong(true),
                     input.readVarInt(true),
                     input.end() ? ProxyAddress.NO_OWNER : input.readLong());
         } catch (KryoException | IndexOutOfBoundsException e) {
-            throw new CodecException("The entry of a session is damaged: " + e.getMessage(), e);
+            throw new CodecException("The session entry is corrupt: " + e.getMessage(), e);
         }
     }
 }

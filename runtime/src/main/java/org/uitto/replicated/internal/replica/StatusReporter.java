@@ -1,0 +1,108 @@
+package org.uitto.replicated.internal.replica;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.internal.codec.SkippedData;
+import org.uitto.replicated.internal.divergence.StateRepair;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetStateError;
+import org.uitto.replicated.internal.protocol.ReplicaInput.StateDigested;
+import org.uitto.replicated.internal.state.CommittedState;
+import org.uitto.replicated.internal.state.Snapshotter;
+import org.uitto.role.GroupStatus;
+
+/** Replies to status requests, combining Raft's status with that of the replica. */
+final class StatusReporter<Event, State> {
+    private final ActorContext<ReplicaInput> context;
+    private final Runnable requestRaftStatus;
+    private final CommittedState<Event, State> applied;
+    private final Snapshotter snapshots;
+    private final StateRepair repair;
+    private final OutdatedLeaderTransfer outdatedLeader;
+    private final List<GetReplicaStatus> pending = new ArrayList<>();
+
+    /** @param requestRaftStatus requests Raft's status, which arrives at {@link #onRaftStatus} */
+    StatusReporter(
+            ActorContext<ReplicaInput> context,
+            Runnable requestRaftStatus,
+            CommittedState<Event, State> applied,
+            Snapshotter snapshots,
+            StateRepair repair,
+            OutdatedLeaderTransfer outdatedLeader) {
+        this.context = context;
+        this.requestRaftStatus = requestRaftStatus;
+        this.applied = applied;
+        this.snapshots = snapshots;
+        this.repair = repair;
+        this.outdatedLeader = outdatedLeader;
+    }
+
+    /** Replies to {@code request} once Raft's status has arrived. */
+    void handle(GetReplicaStatus request) {
+        pending.add(request);
+        requestRaftStatus.run();
+    }
+
+    /**
+     * Replies with the reason why the state must not be backed up. Skipped data is missing from this replica's
+     * snapshots too.
+     */
+    void replyWithStateError(GetStateError request) {
+        SkippedData skipped = applied.skipped();
+        request.replyTo()
+                .tell(repair.backupBlocker()
+                        .orElse(skipped.isEmpty() ? "" : "Its classes cannot represent " + skipped + ". Update them."));
+    }
+
+    /** Replies to the pending requests. */
+    void onRaftStatus(GroupStatus group) {
+        List<ActorRef<ReplicaStatus>> forDigest = new ArrayList<>();
+        for (GetReplicaStatus request : pending) {
+            if (request.withDigest()) {
+                forDigest.add(request.replyTo());
+            } else {
+                request.replyTo().tell(status(group, ""));
+            }
+        }
+        pending.clear();
+        if (!forDigest.isEmpty()) {
+            digest(group, forDigest);
+        }
+    }
+
+    private ReplicaStatus status(GroupStatus group, String digest) {
+        SkippedData skipped = applied.skipped();
+        return new ReplicaStatus(
+                group.trouble()
+                        .or(repair::error)
+                        .or(outdatedLeader::error)
+                        .or(snapshots::error)
+                        .map(group::withTrouble)
+                        .orElse(group),
+                applied.index(),
+                snapshots.isInProgress(),
+                applied.sessions().count(),
+                skipped.isEmpty() ? digest : "",
+                applied.failedEntities());
+    }
+
+    /** Computes the checksum in the background, like a snapshot. */
+    private void digest(GroupStatus group, List<ActorRef<ReplicaStatus>> requesters) {
+        ReplicaStatus status = status(group, "");
+        boolean isComparable = applied.isComparable(); // Otherwise its state legitimately differs from the others.
+        if (!isComparable || !applied.hasState()) {
+            requesters.forEach(requester -> requester.tell(status));
+            return;
+        }
+        CompletableFuture<String> digest = snapshots.checksum();
+        context.pipeToSelf(
+                digest,
+                (checksum, failure) ->
+                        new StateDigested(failure == null ? status.withDigest(checksum) : status, requesters));
+    }
+}

@@ -1,0 +1,142 @@
+package org.uitto.replicated.internal.state;
+
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.util.ByteString;
+import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.Omission;
+import org.uitto.log.internal.EntryMetadata;
+import org.uitto.log.internal.SnapshotSum;
+import org.uitto.log.store.SnapshotBytes;
+import org.uitto.log.store.SnapshotDraft;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.codec.ValueCodec.WrittenBy;
+import org.uitto.replicated.internal.session.Sessions;
+
+/**
+ * Encodes and decodes a snapshot. Layout: the {@link Sessions}; the state as {@link ValueCodec} writes any value,
+ * preceded by serializer id, manifest and length (4 bytes); the {@link EntryMetadata}. A state of 2 GiB or more has the
+ * length -1, and its real length (8 bytes) follows the metadata. Not thread-safe.
+ */
+public final class SnapshotCodec {
+    private static final int LENGTH_AT_THE_END = -1;
+    private static final int HEADER_BUFFER_BYTES = 4 << 10;
+
+    private final ValueCodec codec;
+
+    SnapshotCodec(ValueCodec codec) {
+        this.codec = codec;
+    }
+
+    /** The content of a snapshot. It never changes, so another thread can write it. */
+    @SuppressWarnings("ArrayRecordComponent")
+    public // Never compared.
+    record Content(byte[] sessions, Object state) {}
+
+    /**
+     * Writes the whole snapshot to {@code draft}, blocking at the speed of the disk.
+     *
+     * @param isOfAnySize whether the state may exceed the maximum message size
+     * @param metadata creates the metadata from the schemas of the state's classes
+     */
+    void write(Content content, boolean isOfAnySize, Function<ClassShapes, EntryMetadata> metadata, SnapshotDraft draft)
+            throws CodecException {
+        int headerBytes = header(content, 0).length;
+        draft.leaveRoom(headerBytes);
+        ClassShapes schemas = codec.writeInPieces(content.state(), isOfAnySize, draft::add);
+        long stateBytes = draft.lengthBytes() - headerBytes;
+        draft.add(ByteString.fromArrayUnsafe(metadata.apply(schemas).toBytes()));
+        if (stateBytes > Integer.MAX_VALUE) {
+            draft.add(ByteString.fromArrayUnsafe(
+                    ByteBuffer.allocate(Long.BYTES).putLong(stateBytes).array()));
+        }
+        draft.finish(header(content, stateBytes));
+    }
+
+    /**
+     * Returns the hexadecimal checksum of everything before the metadata, which is the same on all replicas. The bytes
+     * are discarded.
+     */
+    String checksum(Content content) throws CodecException {
+        SnapshotSum sum = new SnapshotSum();
+        codec.writeInPieces(content.state(), true, chunk -> sum.add(chunk.getByteBuffers()));
+        return String.format(Locale.ROOT, "%08x", sum.checksumBehind(header(content, sum.lengthBytes())));
+    }
+
+    private byte[] header(Content content, long stateBytes) throws CodecException {
+        WrittenBy writer = codec.writerOf(content.state());
+        Output header = new Output(content.sessions().length + 64, -1);
+        header.writeBytes(content.sessions());
+        header.writeInt(writer.serializerId());
+        header.writeString(writer.manifest());
+        header.writeInt(stateBytes > Integer.MAX_VALUE ? LENGTH_AT_THE_END : (int) stateBytes);
+        return header.toBytes();
+    }
+
+    /**
+     * Reads everything except the state.
+     *
+     * @throws UncheckedIOException if the disk fails
+     */
+    Opened open(SnapshotBytes bytes) throws CodecException {
+        Input header = new Input(bytes.from(0), HEADER_BUFFER_BYTES);
+        Sessions sessions = Sessions.read(header);
+        int serializerId = header.readInt();
+        String manifest = header.readString();
+        WrittenBy writer = new WrittenBy(serializerId, manifest == null ? "" : manifest);
+        long stateBytes = header.readInt();
+        long begin = header.total();
+        long end = bytes.lengthBytes();
+        if (stateBytes == LENGTH_AT_THE_END && end - begin > Integer.MAX_VALUE) {
+            end -= Long.BYTES;
+            stateBytes = ByteBuffer.wrap(read(bytes, end, Long.BYTES)).getLong();
+        }
+        long metadataBytes = end - begin - stateBytes;
+        if (stateBytes < 0 || metadataBytes < 0 || metadataBytes > Integer.MAX_VALUE) {
+            throw new CodecException("The snapshot is corrupt: its state has length " + stateBytes + ", but "
+                    + (end - begin) + " bytes remain");
+        }
+        byte[] metadata = read(bytes, begin + stateBytes, (int) metadataBytes);
+        try {
+            return new Opened(
+                    sessions,
+                    EntryMetadata.ofBytes(metadata, 0, metadata.length),
+                    writer,
+                    bytes.from(begin),
+                    stateBytes);
+        } catch (IllegalArgumentException e) {
+            throw new CodecException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static byte[] read(SnapshotBytes bytes, long offset, int count) {
+        try {
+            return bytes.from(offset).readNBytes(count);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A snapshot whose state has not been read yet. */
+    record Opened(Sessions sessions, EntryMetadata metadata, WrittenBy writer, InputStream state, long stateBytes) {}
+
+    /**
+     * Reads the state. Can be called only once.
+     *
+     * @param omissions receives the data that this node's classes cannot represent
+     * @throws UncheckedIOException if the disk fails
+     */
+    Object readState(Opened opened, Consumer<Omission> omissions) throws CodecException {
+        byte[] schemas = opened.metadata().get(EntryMetadata.CLASS_SCHEMAS).orElse(new byte[0]);
+        ClassShapes writtenAs = codec.shapes(schemas, 0, schemas.length);
+        return codec.readInPieces(opened.writer(), opened.state(), opened.stateBytes(), writtenAs, omissions);
+    }
+}

@@ -1,0 +1,344 @@
+package org.uitto.replicated.internal.state;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.jspecify.annotations.Nullable;
+import org.uitto.log.NodeId;
+import org.uitto.log.internal.EntryMetadata;
+import org.uitto.log.internal.LineageFormat;
+import org.uitto.log.store.SnapshotDraft;
+import org.uitto.replicated.SnapshotOutcome;
+import org.uitto.replicated.internal.codec.SnapshotProbe;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.ReplicaInput.SnapshotPrepared;
+import org.uitto.role.internal.RaftInput.SnapshotTaken;
+
+/**
+ * Takes snapshots of a replica's committed state, automatically after a number of log bytes or on request. The state is
+ * immutable, so it is serialized in the background while the replica continues (paper §7). Not thread-safe.
+ */
+public final class Snapshotter {
+    /**
+     * While data is skipped, the log may exceed its usual size by this multiple of
+     * {@code uitto.snapshot.after-log-bytes}.
+     */
+    private static final int SKIPPED_DATA_LOG_FACTOR = 3;
+
+    /** The log between two snapshots of a large state is this many times the size of the state (thesis §5.1.2). */
+    private static final int LOG_TO_STATE_RATIO = 2;
+
+    /** The log between two snapshots of a large state may take the heap size divided by this. */
+    private static final int HEAP_DIVISOR = 8;
+
+    /** A smaller state is so cheap to write that only the setting applies. */
+    private static final long LARGE_STATE_BYTES = 1 << 20;
+
+    private static final String NOT_PARTICIPATING =
+            "this node has stopped participating in the group; see its status for the reason";
+
+    private static final String FAILED_ENTITIES =
+            "the log keeps the events of failed entities (see status), and a snapshot can hold them only"
+                    + " in protocol version 3. Deploy code that can apply them, or run upgrade";
+
+    private final NodeId self;
+    private final ReplicaSettings settings;
+    private final CommittedState<?, ?> applied;
+    private final ActorContext<ReplicaInput> context;
+    private final LongFunction<CompletableFuture<Void>> whenCompactable;
+    private final Consumer<SnapshotTaken> raft;
+    private final SnapshotProbe probe;
+
+    private long bytesSinceSnapshot;
+
+    /** The size of the last snapshot that was taken or installed; 0 before the first. */
+    private long stateBytes;
+
+    private boolean isStateValid = true;
+    private boolean isOfAnySize;
+    private boolean isStopped;
+    private @Nullable SnapshotDraft inProgress;
+    private long inProgressIndex;
+    private long latestIndex;
+    private Optional<ActorRef<SnapshotOutcome>> requester = Optional.empty();
+
+    /**
+     * Creates an instance without a snapshot.
+     *
+     * @param context the context of the replica, which receives {@link SnapshotPrepared}
+     * @param whenCompactable completes when the log up to an index is no longer needed
+     * @param raft receives each snapshot
+     */
+    public Snapshotter(
+            NodeId self,
+            ReplicaSettings settings,
+            CommittedState<?, ?> applied,
+            ActorContext<ReplicaInput> context,
+            LongFunction<CompletableFuture<Void>> whenCompactable,
+            Consumer<SnapshotTaken> raft,
+            LongSupplier clock) {
+        this.self = self;
+        this.settings = settings;
+        this.applied = applied;
+        this.context = context;
+        this.whenCompactable = whenCompactable;
+        this.raft = raft;
+        this.probe = new SnapshotProbe(context.getSystem(), clock);
+    }
+
+    /**
+     * Returns why the state cannot be serialized, if that is known, and starts a probe of a changed state for a later
+     * call.
+     */
+    public Optional<String> error() {
+        if (applied.hasState() && !isStopped && !isInProgress() && applied.index() != latestIndex) {
+            probe.startIfDue(applied.index(), applied.state(), isOfAnySize, blockingExecutor());
+        }
+        return probe.failure();
+    }
+
+    public boolean isInProgress() {
+        return inProgress != null;
+    }
+
+    /** Returns the index of the latest snapshot, including one in progress. */
+    public long latestIndex() {
+        return isInProgress() ? Math.max(latestIndex, inProgressIndex) : latestIndex;
+    }
+
+    /** Sets whether the state is valid. No snapshot is taken of a diverged state. */
+    public void setStateValid(boolean isValid) {
+        isStateValid = isValid;
+    }
+
+    /** Allows states above the maximum message size, because all members can now read them. */
+    public void allowAnySize() {
+        isOfAnySize = true;
+    }
+
+    /** Records applied entries, and takes a snapshot if one is due. */
+    public void applied(long lengthBytes) {
+        bytesSinceSnapshot += lengthBytes;
+        if (isStateValid && !isStopped && !isInProgress() && applied.hasState() && isDue() && !isLogNeeded()) {
+            if (!applied.skipped().isEmpty()) {
+                context.getLog()
+                        .error(
+                                "The log has grown to {} bytes while this node's classes cannot represent {}. Taking a snapshot"
+                                        + " without that data: after updating this node, delete its data so that it gets the complete"
+                                        + " state from its peers.",
+                                bytesSinceSnapshot,
+                                applied.skipped());
+            }
+            take();
+        }
+    }
+
+    /**
+     * Returns whether the log must be kept, because it has data that the state lacks until this node is updated. For
+     * skipped fields and events, the log is kept only up to a limit.
+     */
+    private boolean isLogNeeded() {
+        return applied.skipped().isStateless()
+                || applied.needsLogForFailedEntities()
+                || (!applied.skipped().isEmpty()
+                        && (bytesSinceSnapshot - thresholdBytes()) / SKIPPED_DATA_LOG_FACTOR
+                                < settings.snapshotAfterBytes());
+    }
+
+    /**
+     * Returns the snapshot threshold. It is higher for a large state, so that snapshots stay a small part of the work,
+     * but limited by the heap size.
+     */
+    private long thresholdBytes() {
+        long forLargeState = stateBytes < LARGE_STATE_BYTES
+                ? 0
+                : Math.min(LOG_TO_STATE_RATIO * stateBytes, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+        return Math.max(settings.snapshotAfterBytes(), forLargeState);
+    }
+
+    /**
+     * Returns whether a snapshot is due. The threshold has jitter that differs by replica and over time, so that
+     * replicas do not all take one at once.
+     */
+    private boolean isDue() {
+        long threshold = thresholdBytes();
+        if (bytesSinceSnapshot < threshold / 2) {
+            return false; // The common case, which skips computing the jitter.
+        }
+        int jitter = Math.floorMod((self + " " + applied.index() / 1024).hashCode(), 256);
+        // Floating point, because a threshold that means never would overflow a long.
+        return bytesSinceSnapshot >= threshold - (long) (threshold / 4.0 * jitter / 256);
+    }
+
+    /** Records that the state was restored from a snapshot at this index. */
+    public void onRestored(long index, long lengthBytes) {
+        latestIndex = index;
+        probe.record(Optional.empty());
+        stateBytes = lengthBytes;
+        bytesSinceSnapshot = 0;
+    }
+
+    /** Takes a snapshot now, if anything was applied since the last one. */
+    public void request(ActorRef<SnapshotOutcome> replyTo) {
+        if (isStopped) {
+            replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, Optional.of(NOT_PARTICIPATING)));
+        } else if (!isStateValid) {
+            Optional<String> error = Optional.of("its state has diverged from the other nodes and is being replaced");
+            replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, error));
+        } else if (isInProgress()) {
+            replyTo.tell(outcome(SnapshotOutcome.Result.UNDER_WAY, Optional.empty()));
+        } else if (!applied.skipped().isEmpty()) {
+            replyTo.tell(outcome(
+                    SnapshotOutcome.Result.FAILED,
+                    Optional.of("This node's classes cannot represent " + applied.skipped()
+                            + ", so its state is incomplete. Update this node.")));
+        } else if (applied.needsLogForFailedEntities()) {
+            replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, Optional.of(FAILED_ENTITIES)));
+        } else if (applied.index() == latestIndex || !applied.hasState()) {
+            replyTo.tell(outcome(SnapshotOutcome.Result.NOTHING_NEW, Optional.empty()));
+        } else {
+            requester = Optional.of(replyTo);
+            take();
+        }
+    }
+
+    private SnapshotOutcome outcome(SnapshotOutcome.Result result, Optional<String> error) {
+        return new SnapshotOutcome(result, latestIndex, error);
+    }
+
+    private void take() {
+        SnapshotDraft draft = new SnapshotDraft(settings.snapshotBufferBytes());
+        inProgress = draft;
+        inProgressIndex = applied.index();
+        bytesSinceSnapshot = 0;
+        Runnable writeTask = writeTask(draft);
+        // Starts only when the log can be compacted: a reader of the log may need the very thread that would block
+        // here.
+        var unused = whenCompactable
+                .apply(inProgressIndex)
+                .thenRunAsync(writeTask, blockingExecutor())
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        draft.fail(failure.getCause() == null ? failure : failure.getCause());
+                    }
+                });
+        context.pipeToSelf(draft.ready(), (done, failure) -> new SnapshotPrepared(failure));
+    }
+
+    /** Returns a task for another thread that writes the current state, with its schemas and those of the log. */
+    private Runnable writeTask(SnapshotDraft draft) {
+        SnapshotCodec layout = new SnapshotCodec(new ValueCodec(context.getSystem()));
+        SnapshotCodec.Content content = applied.content();
+        EntryMetadata logMetadata = metadataOfLog();
+        boolean anySize = isOfAnySize;
+        return () -> {
+            try {
+                layout.write(
+                        content,
+                        anySize,
+                        schemas -> schemas.isEmpty()
+                                ? logMetadata
+                                : logMetadata.with(EntryMetadata.CLASS_SCHEMAS, schemas.toBytes()),
+                        draft);
+            } catch (CodecException e) {
+                throw new CompletionException(e);
+            }
+        };
+    }
+
+    private EntryMetadata metadataOfLog() {
+        EntryMetadata metadata = EntryMetadata.NONE.with(
+                EntryMetadata.SESSION_OWNERS, applied.sessions().ownersToBytes());
+        if (applied.lineage().isKnown()) {
+            metadata = metadata.with(EntryMetadata.LINEAGE, LineageFormat.toBytes(applied.lineage()));
+        }
+        if (applied.schemas().isWhole()) {
+            metadata = metadata.with(
+                            EntryMetadata.LOG_SCHEMAS, applied.schemas().toBytes())
+                    .with(
+                            EntryMetadata.EARLIER_LOG_SCHEMAS,
+                            applied.earlierSchemas().toBytes());
+        }
+        byte[] omissions = applied.skipped().toBytes();
+        return omissions.length > 0 ? metadata.with(EntryMetadata.OMISSIONS, omissions) : metadata;
+    }
+
+    /** Computes the checksum of the current state in the background. It is the same on all replicas. */
+    public CompletableFuture<String> checksum() {
+        SnapshotCodec layout = new SnapshotCodec(new ValueCodec(context.getSystem()));
+        SnapshotCodec.Content content = applied.content();
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return layout.checksum(content);
+                    } catch (CodecException e) {
+                        throw new CompletionException(e);
+                    }
+                },
+                blockingExecutor());
+    }
+
+    /** Returns the dispatcher for blocking work. */
+    private Executor blockingExecutor() {
+        return context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+    }
+
+    /** Called when the first bytes are ready, or serialization has failed. */
+    public void onPrepared(SnapshotPrepared prepared) {
+        if (inProgress == null) {
+            return;
+        } else if (prepared.failure() == null) {
+            raft.accept(new SnapshotTaken(inProgressIndex, inProgress));
+        } else {
+            onEnded(Optional.of(prepared.failure().toString()));
+        }
+    }
+
+    /** Called when the snapshot is stored or has failed. */
+    public void onEnded(Optional<String> error) {
+        SnapshotDraft draft = inProgress;
+        if (draft == null) {
+            return;
+        }
+        Optional<String> reason =
+                draft.failure().map(this::logSerializationFailure).or(() -> error);
+        draft.abandon();
+        inProgress = null;
+        stateBytes = reason.isEmpty() ? draft.lengthBytes() : Math.max(stateBytes, draft.lengthBytes());
+        if (reason.isEmpty()) {
+            latestIndex = Math.max(latestIndex, inProgressIndex);
+            probe.record(Optional.empty());
+        }
+        SnapshotOutcome.Result result = reason.isEmpty() ? SnapshotOutcome.Result.TAKEN : SnapshotOutcome.Result.FAILED;
+        requester.ifPresent(replyTo -> replyTo.tell(outcome(result, reason)));
+        requester = Optional.empty();
+    }
+
+    /** Logs a serialization failure, and returns the error text for the requester. */
+    private String logSerializationFailure(Throwable failure) {
+        context.getLog()
+                .error(
+                        "Cannot serialize the state at index {}, so the log cannot be compacted. If one of its classes is unknown to"
+                                + " Pekko Serialization, give it an id in uitto.kryo.registrations. If it is too large, upgrade the group to protocol"
+                                + " version 2, which allows states of any size: see docs/operate/upgrade.md.",
+                        inProgressIndex,
+                        failure);
+        probe.record(Optional.of(String.valueOf(failure.getMessage())));
+        return "the state cannot be serialized: " + failure;
+    }
+
+    /** Stops taking snapshots, and releases any waiting thread or requester. */
+    public void stop() {
+        isStopped = true;
+        onEnded(Optional.of(NOT_PARTICIPATING));
+    }
+}

@@ -1,6 +1,6 @@
 /**
- * The values of a replicated log that users meet: positions, nodes, groups and their members, and the mutations that are made durable. Plain
- * Java.
+ * The public value types of a replicated log: positions, nodes, groups and their members, and the persisted mutations.
+ * Plain Java.
  */
 @NullMarked
 package org.uitto.log;

@@ -55,8 +55,8 @@ final class RestoreWriter {
         this.data = data;
         this.self = self;
         this.partBytes = partBytes;
-        this.members =
-                LogRewriter.beginningWith(self, data.recovered().storage().own(), members);
+        this.members = LogRewriter.initialConfiguration(
+                self, data.recovered().storage().own(), members);
     }
 
     /**
@@ -117,24 +117,25 @@ final class RestoreWriter {
      */
     void finish(OptionalInt skipped) {
         long nowMillis = platform.currentTimeMillis();
-        long term = LogRewriter.termBehind(last.term(), nowMillis);
+        long term = LogRewriter.termAfter(last.term(), nowMillis);
         GroupIdentity identity = GroupIdentity.fromRandom(platform.randomLong());
         int skippedCount = Math.max(1, skipped.orElse(LogRewriter.indexesToSkip(last)));
-        EntriesAppended start = LogRewriter.starting(last, term, identity, skippedCount, nowMillis);
+        EntriesAppended start = LogRewriter.historyStart(last, term, identity, skippedCount, nowMillis);
         data.write(List.of(start));
         last = start.last();
         for (int left = skippedCount - 1; left > 0; left -= MAX_SKIPPED_PER_EVENT) {
-            EntriesAppended skipping = LogRewriter.skipping(last, term, Math.min(left, MAX_SKIPPED_PER_EVENT));
+            EntriesAppended skipping = LogRewriter.noOps(last, term, Math.min(left, MAX_SKIPPED_PER_EVENT));
             data.write(List.of(skipping));
             last = skipping.last();
         }
         data.write(List.of(
-                LogRewriter.deciding(last, term, members),
+                LogRewriter.configurationEntry(last, term, members),
                 new TermAndVoteSaved(new TermAndVote(term, Optional.of(self))),
-                new StorageSaved(StorageRecord.begun(data.recovered().storage().own())
-                        .as(StorageRecord.Admission.BY_THE_LOG)
-                        .of(identity)
-                        .givingUp(formerStorages))));
+                new StorageSaved(
+                        StorageRecord.initial(data.recovered().storage().own())
+                                .withAdmission(StorageRecord.Admission.BY_THE_LOG)
+                                .withGroup(identity)
+                                .withLost(formerStorages))));
         data.close();
     }
 }

@@ -68,7 +68,7 @@ record GroupIdentityRules(NodeView node) {
                 .identityAt(before.commitIndex())
                 .or(() -> byLeader)
                 .map(identity -> transition.write(new StorageSaved(
-                        new StorageRules(node, before).recordAfter(transition).of(identity))))
+                        new StorageRules(node, before).recordAfter(transition).withGroup(identity))))
                 .orElse(transition);
     }
 }

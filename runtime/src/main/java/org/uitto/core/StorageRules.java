@@ -59,7 +59,7 @@ record StorageRules(NodeView node, RoleState state) {
         Newcomer newcomer = (Newcomer) transition.next();
         return transition
                 .next(new Follower(newcomer.current(), newcomer.commitIndex(), newcomer.contact()))
-                .write(new StorageSaved(recordAfter(transition).as(admission)));
+                .write(new StorageSaved(recordAfter(transition).withAdmission(admission)));
     }
 
     /**
@@ -68,7 +68,8 @@ record StorageRules(NodeView node, RoleState state) {
      */
     private Transition startRejoining(Transition transition) {
         RoleState next = transition.next();
-        StorageRecord renamed = recordAfter(transition).renamed(node.storages().unusedName());
+        StorageRecord renamed =
+                recordAfter(transition).withNewStorageId(node.storages().unusedName());
         return transition
                 .next(new Newcomer(next.current(), next.commitIndex(), Optional.empty(), Set.of()))
                 .write(new StorageSaved(renamed))
@@ -99,7 +100,7 @@ record StorageRules(NodeView node, RoleState state) {
     Transition onHello(Hello hello) {
         NodeId peer = hello.from();
         StorageId announced = hello.start().storage();
-        StorageRecord record = node.storages().record().knowing(peer, announced);
+        StorageRecord record = node.storages().record().withPeerIfAbsent(peer, announced);
         StorageId first = requireNonNull(record.peers().get(peer));
         StorageId known = node.log()
                 .configurations()

@@ -33,7 +33,7 @@ class AgreementRulesTest {
     AgreementRulesTest() {
         for (NodeId peer : Set.of(B, C)) {
             leader.storages.started(peer, KnownStorages.storageOf(peer), 1);
-            leader.storages.save(leader.storages.record().knowing(peer, KnownStorages.storageOf(peer)));
+            leader.storages.save(leader.storages.record().withPeerIfAbsent(peer, KnownStorages.storageOf(peer)));
         }
         leader.on(new RequestVoteReply(2, B, true));
         leader.persisted();

@@ -16,9 +16,9 @@ final class KnownStorages implements StorageView {
     private StorageRecord record;
 
     KnownStorages(NodeId self) {
-        this.record = StorageRecord.begun(storageOf(self))
-                .as(StorageRecord.Admission.FIRST)
-                .of(new GroupIdentity(1));
+        this.record = StorageRecord.initial(storageOf(self))
+                .withAdmission(StorageRecord.Admission.FIRST)
+                .withGroup(new GroupIdentity(1));
     }
 
     /** The first storage of {@code node} in these tests. */
@@ -65,7 +65,7 @@ final class KnownStorages implements StorageView {
 
     @Override
     public boolean hasForgotten(NodeIncarnation start) {
-        return latest.values().stream().anyMatch(known -> known.isForgottenBy(start));
+        return latest.values().stream().anyMatch(known -> known.isRolledBackBy(start));
     }
 
     @Override

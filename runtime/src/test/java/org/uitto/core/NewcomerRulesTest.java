@@ -55,7 +55,7 @@ class NewcomerRulesTest {
     private static SoloNode newcomer(long term, LogWindow log) {
         SoloNode node = new SoloNode(
                 A, THREE, log, new Newcomer(new TermAndVote(term, Optional.empty()), 0, Optional.empty(), Set.of()));
-        node.storages.save(StorageRecord.begun(NEW));
+        node.storages.save(StorageRecord.initial(NEW));
         return node;
     }
 
@@ -292,7 +292,7 @@ class NewcomerRulesTest {
             "A15 one that has itself come in the place of another confirms nothing: it does not know what the other had seen")
     void oneThatIsInThePlaceOfAnotherConfirmsNothing() {
         SoloNode node = SoloNode.follower(3, log());
-        node.storages.save(StorageRecord.begun(storageOf(A)).as(StorageRecord.Admission.BY_THE_LOG));
+        node.storages.save(StorageRecord.initial(storageOf(A)).withAdmission(StorageRecord.Admission.BY_THE_LOG));
 
         Transition greeted = node.on(new Hello(0, B, new NodeIncarnation(NEW, 1, 2)));
 

@@ -39,7 +39,7 @@ class PromotionRulesTest {
     PromotionRulesTest() {
         for (NodeId peer : List.of(B, C)) {
             leader.storages.started(peer, KnownStorages.storageOf(peer), 1);
-            leader.storages.save(leader.storages.record().knowing(peer, KnownStorages.storageOf(peer)));
+            leader.storages.save(leader.storages.record().withPeerIfAbsent(peer, KnownStorages.storageOf(peer)));
         }
         leader.on(new RequestVoteReply(2, B, true));
         allIsOn(B);

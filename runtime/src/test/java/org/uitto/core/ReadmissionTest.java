@@ -58,7 +58,8 @@ class ReadmissionTest {
         SoloNode node = new SoloNode(A, THREE, configured(1, 2, 2), SoloNode.follower(4, log()).state);
         node.storages.started(B, storageOf(B), 1);
         node.storages.started(C, storageOf(C), 1);
-        node.storages.save(node.storages.record().knowing(B, storageOf(B)).knowing(C, storageOf(C)));
+        node.storages.save(
+                node.storages.record().withPeerIfAbsent(B, storageOf(B)).withPeerIfAbsent(C, storageOf(C)));
         node.state = new Candidate(node.state.current().votingFor(A), 0, java.util.Set.of(A));
         node.on(new RequestVoteReply(4, B, true));
         node.persisted();

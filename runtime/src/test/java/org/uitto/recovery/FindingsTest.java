@@ -137,7 +137,7 @@ class FindingsTest {
     void aRecoveryThatWasInterruptedIsFinished() {
         SortedMap<NodeId, Member> both = new TreeMap<>();
         nodes("a", "b").forEach(node -> both.put(node, Member.at(node + ":1")));
-        Configuration alone = LogRewriter.beginningWith(new NodeId("a"), StorageId.drawn(7), both);
+        Configuration alone = LogRewriter.initialConfiguration(new NodeId("a"), StorageId.drawn(7), both);
         Reply begun = answer("a", Role.LEADER, 20_000, alone, "");
 
         RecoveryAnalysis findings =

@@ -9,34 +9,37 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the entries of a log rest until they are compacted: one behind the other in arrays that are then used again. So a log
- * that grows and is compacted for ever leaves the garbage collector nothing that has grown old.
+ * Stores the older entries of a log contiguously in pooled arrays until they are compacted, so that a log that keeps
+ * growing and being compacted creates no old-generation garbage.
  *
- * <p>What is in an array now may be something else once it was released: nothing that is {@link #keep kept} here may be handed
- * out but as a copy. Owned by one log; not thread-safe.
+ * <p>A released array is reused, so entries that were {@linkplain #store stored} here must only be handed out as
+ * copies. Owned by one log; not thread-safe.
  */
 final class LogArena {
-    /** A little less than half of G1's smallest region, from where on it takes arrays for humongous. */
+    /** Slightly less than half of G1's smallest region, the size from which arrays are humongous. */
     private static final int ARRAY_BYTES = 480 * 1024;
 
-    /** What all logs of this process have released. The garbage collector may take from it when memory is short. */
+    /**
+     * The arrays that any log of this process has released. The garbage collector may reclaim them when memory is
+     * short.
+     */
     private static final Queue<SoftReference<byte[]>> RELEASED = new ConcurrentLinkedQueue<>();
 
     /** An array in use. */
-    private static final class Part {
+    private static final class Block {
         final byte[] bytes;
         int usedBytes;
 
-        /** The highest index of an entry that was put here, also if it has been cut off since. */
+        /** The highest index of an entry that was stored here, even if it has been truncated since. */
         long lastIndex;
 
-        Part(byte[] bytes) {
+        Block(byte[] bytes) {
             this.bytes = bytes;
         }
     }
 
     private final int arrayBytes;
-    private final Deque<Part> parts = new ArrayDeque<>();
+    private final Deque<Block> blocks = new ArrayDeque<>();
 
     LogArena() {
         this(ARRAY_BYTES);
@@ -46,24 +49,24 @@ final class LogArena {
         this.arrayBytes = arrayBytes;
     }
 
-    /** The same batch, resting here; or as it is, if it is larger than an array. */
-    EntryBatch keep(EntryBatch batch) {
+    /** Returns a copy of {@code batch} in the arena, or the batch itself if it is larger than an array. */
+    EntryBatch store(EntryBatch batch) {
         int lengthBytes = batch.lengthBytes();
         if (lengthBytes > arrayBytes) {
             return batch;
         }
-        @Nullable Part part = parts.peekLast();
-        if (part == null || part.bytes.length - part.usedBytes < lengthBytes) {
-            part = new Part(taken());
-            parts.add(part);
+        @Nullable Block block = blocks.peekLast();
+        if (block == null || block.bytes.length - block.usedBytes < lengthBytes) {
+            block = new Block(acquireArray());
+            blocks.add(block);
         }
-        Payloads kept = batch.payloads().copyTo(part.bytes, part.usedBytes);
-        part.usedBytes += lengthBytes;
-        part.lastIndex = Math.max(part.lastIndex, batch.lastIndex());
-        return new EntryBatch(batch.first(), kept);
+        Payloads stored = batch.payloads().copyTo(block.bytes, block.usedBytes);
+        block.usedBytes += lengthBytes;
+        block.lastIndex = Math.max(block.lastIndex, batch.lastIndex());
+        return new EntryBatch(batch.first(), stored);
     }
 
-    private byte[] taken() {
+    private byte[] acquireArray() {
         for (SoftReference<byte[]> next = RELEASED.poll(); next != null; next = RELEASED.poll()) {
             byte @Nullable [] bytes = next.get();
             if (bytes != null && bytes.length == arrayBytes) {
@@ -73,17 +76,17 @@ final class LogArena {
         return new byte[arrayBytes];
     }
 
-    /** No entry up to {@code index} is needed here any more. */
+    /** Releases the arrays that hold only entries up to {@code index}. */
     void releaseUpTo(long index) {
-        while (!parts.isEmpty() && parts.element().lastIndex <= index) {
-            byte[] bytes = parts.remove().bytes;
-            assert isSpoilt(bytes);
+        while (!blocks.isEmpty() && blocks.element().lastIndex <= index) {
+            byte[] bytes = blocks.remove().bytes;
+            assert poison(bytes);
             RELEASED.add(new SoftReference<>(bytes));
         }
     }
 
-    /** Shows in tests who still reads what was released. */
-    private static boolean isSpoilt(byte[] bytes) {
+    /** Overwrites a released array when assertions are enabled, to expose reads after release. */
+    private static boolean poison(byte[] bytes) {
         Arrays.fill(bytes, (byte) 0xee);
         return true;
     }

@@ -16,14 +16,15 @@ import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 
 /**
- * Makes the log of one group the beginning of another's, with the same state at the same indexes. What only the former group can go by is
- * taken out: whose log it was, who took part, and by what its replicas were compared. What the state is made of stays as it is.
+ * Rewrites the log of one group as the start of another's, with the same state at the same indexes. It removes what
+ * applies only to the former group: its identity, its configurations and the data of its divergence check. The entries
+ * that make up the state are unchanged.
  */
 public final class LogRewriter {
     /** A margin for elections that the inherited log does not record, in case the clock is behind. */
     private static final long SKIPPED_TERMS = 1_000;
 
-    private static final int[] INHERITED_REMARKS = {
+    private static final int[] INHERITED_TAGS = {
         EntryMetadata.GROUP_IDENTITY,
         EntryMetadata.FORMER_IDENTITY,
         EntryMetadata.HISTORY_START,
@@ -31,43 +32,45 @@ public final class LogRewriter {
         EntryMetadata.TIME_SET_BACK
     };
 
-    private static final int FEWEST_SKIPPED = 10_000;
-    private static final int MOST_SKIPPED = 1_000_000;
-    private static final int SKIPPED_TOGETHER = 10_000;
-    private static final byte[] NOTHING = new byte[0];
+    private static final int MIN_SKIPPED = 10_000;
+    private static final int MAX_SKIPPED = 1_000_000;
+    private static final int SKIP_BATCH_SIZE = 10_000;
+    private static final byte[] EMPTY = new byte[0];
 
     private LogRewriter() {}
 
-    /** The same entries without what was the former group's own; the very batch if there is nothing of that. */
+    /** Returns the entries without the data of the former group; the same batch if it has none. */
     public static EntryBatch cleaned(EntryBatch batch) {
-        Cleaning cleaning = new Cleaning();
-        batch.payloads().forEach(cleaning::add);
-        return cleaning.changes ? new EntryBatch(batch.first(), cleaning.entries.build()) : batch;
+        BatchCleaner cleaner = new BatchCleaner();
+        batch.payloads().forEach(cleaner::add);
+        return cleaner.isChanged ? new EntryBatch(batch.first(), cleaner.entries.build()) : batch;
     }
 
-    private static final class Cleaning {
+    private static final class BatchCleaner {
         final Payloads.Builder entries = new Payloads.Builder();
-        boolean changes;
+        boolean isChanged;
 
         void add(EntryKind kind, byte[] array, int offset, int length) {
             if (kind == EntryKind.CONFIGURATION) {
-                changes = true;
-                entries.add(EntryKind.NO_OP, NOTHING);
+                isChanged = true;
+                entries.add(EntryKind.NO_OP, EMPTY);
             } else if (kind == EntryKind.NO_OP && length > 0) {
                 byte[] kept = inherited(array, offset, length);
-                changes |= !Arrays.equals(kept, 0, kept.length, array, offset, offset + length);
+                isChanged |= !Arrays.equals(kept, 0, kept.length, array, offset, offset + length);
                 entries.add(kind, kept);
             } else {
                 entries.add(kind, array, offset, length);
             }
         }
 
-        /** Keeps the class shapes, which a replica needs to read the events, the lineage and corrections of the time. */
+        /**
+         * Keeps the class schemas, which a replica needs to read the events, the lineage and corrections of the time.
+         */
         private static byte[] inherited(byte[] array, int offset, int length) {
             try {
                 EntryMetadata all = EntryMetadata.ofBytes(array, offset, length);
                 EntryMetadata kept = EntryMetadata.NONE;
-                for (int tag : INHERITED_REMARKS) {
+                for (int tag : INHERITED_TAGS) {
                     Optional<byte[]> content = all.get(tag);
                     if (content.isPresent()) {
                         kept = kept.with(
@@ -77,20 +80,20 @@ public final class LogRewriter {
                 }
                 return kept.toBytes();
             } catch (IllegalArgumentException e) {
-                return NOTHING; // Of a version that put something else there: it changes no state.
+                return EMPTY; // Written by a version with another format; it changes no state.
             }
         }
     }
 
     /**
-     * Who takes part in a group that begins with one node's data: that node alone decides until the others have it all, and then all of
-     * them do, by themselves.
+     * Returns the first configuration of a group that starts from one node's data. That node is the only voter until
+     * the others have caught up, and then they are promoted automatically.
      *
-     * @param first whose data it is
-     * @param storage where they are
-     * @param all who is to take part, {@code first} among them, and where each is reached
+     * @param first the node that has the data
+     * @param storage its storage id
+     * @param all all members with their addresses, including {@code first}
      */
-    public static Configuration beginningWith(NodeId first, StorageId storage, SortedMap<NodeId, Member> all) {
+    public static Configuration initialConfiguration(NodeId first, StorageId storage, SortedMap<NodeId, Member> all) {
         SortedMap<NodeId, Member> members = new TreeMap<>();
         all.forEach((node, member) -> members.put(node, new Member(member.contact(), Optional.empty())));
         TreeSet<NodeId> voters = new TreeSet<>(List.of(first));
@@ -99,10 +102,11 @@ public final class LogRewriter {
     }
 
     /**
-     * Returns the first term of a history that follows a log whose latest known term is {@code latest}. It is the time of day unless the
-     * clock is behind, so that it also exceeds the terms of every earlier restore of the same backup, which no log here records.
+     * Returns the first term of a history that follows a log whose latest known term is {@code latest}. It is the time
+     * of day unless the clock is behind, so that it also exceeds the terms of every earlier restore of the same backup,
+     * which no log here records.
      */
-    public static long termBehind(long latest, long nowMillis) {
+    public static long termAfter(long latest, long nowMillis) {
         return Math.max(latest + SKIPPED_TERMS, nowMillis);
     }
 
@@ -111,13 +115,16 @@ public final class LogRewriter {
      *
      * @param skippedCount how many indexes the history leaves unused, including this entry's; at least 1
      */
-    public static EntriesAppended starting(
+    public static EntriesAppended historyStart(
             LogPosition last, long term, GroupIdentity identity, int skippedCount, long nowMillis) {
-        return starting(last, last.index(), term, identity, skippedCount, nowMillis);
+        return historyStart(last, last.index(), term, identity, skippedCount, nowMillis);
     }
 
-    /** The same for a log that is known to be committed only up to {@code commitIndex}. */
-    public static EntriesAppended starting(
+    /**
+     * Returns the first entry of a history that follows a log that is known to be committed only up to
+     * {@code commitIndex}.
+     */
+    public static EntriesAppended historyStart(
             LogPosition last, long commitIndex, long term, GroupIdentity identity, int skippedCount, long nowMillis) {
         LogPosition first = new LogPosition(term, last.index() + 1);
         byte[] body = LineageFormat.firstEntry(
@@ -126,31 +133,34 @@ public final class LogRewriter {
     }
 
     /**
-     * How many indexes to leave out behind a log that ends with {@code last}, so that none comes again that the former group may have given to a
-     * session or an event: as many as it has given out in all its time, within bounds. Each costs five bytes until the next snapshot.
+     * Returns how many indexes to skip after a log that ends with {@code last}, so that none is reused that the former
+     * group may have assigned to a session or an event. That is the length of the log, within bounds. Each costs five
+     * bytes until the next snapshot.
      */
     public static int indexesToSkip(LogPosition last) {
-        return (int) Math.max(FEWEST_SKIPPED, Math.min(MOST_SKIPPED, last.index()));
+        return (int) Math.max(MIN_SKIPPED, Math.min(MAX_SKIPPED, last.index()));
     }
 
-    /** Puts {@code count} entries of {@code term} that change nothing behind a log that ends with {@code last}. */
-    public static EntriesAppended skipping(LogPosition last, long term, int count) {
+    /** Returns the append of {@code count} no-op entries of {@code term} to a log that ends with {@code last}. */
+    public static EntriesAppended noOps(LogPosition last, long term, int count) {
         Payloads.Builder empty = new Payloads.Builder();
-        for (int i = 0; i < Math.min(count, SKIPPED_TOGETHER); i++) {
-            empty.add(EntryKind.NO_OP, NOTHING);
+        for (int i = 0; i < Math.min(count, SKIP_BATCH_SIZE); i++) {
+            empty.add(EntryKind.NO_OP, EMPTY);
         }
-        Payloads together = empty.build();
+        Payloads fullBatch = empty.build();
         List<EntryBatch> batches = new ArrayList<>();
-        for (int done = 0; done < count; done += SKIPPED_TOGETHER) {
+        for (int done = 0; done < count; done += SKIP_BATCH_SIZE) {
             batches.add(new EntryBatch(
                     new LogPosition(term, last.index() + 1 + done),
-                    together.first(Math.min(SKIPPED_TOGETHER, count - done))));
+                    fullBatch.first(Math.min(SKIP_BATCH_SIZE, count - done))));
         }
         return new EntriesAppended(last, batches);
     }
 
-    /** Puts {@code configuration} behind a log that ends with {@code last}, as a leader of {@code term} would. */
-    public static EntriesAppended deciding(LogPosition last, long term, Configuration configuration) {
+    /**
+     * Returns the append of {@code configuration} to a log that ends with {@code last}, as by a leader of {@code term}.
+     */
+    public static EntriesAppended configurationEntry(LogPosition last, long term, Configuration configuration) {
         Payloads entry = Payloads.single(EntryKind.CONFIGURATION, configuration.toBytes());
         return new EntriesAppended(last, List.of(new EntryBatch(new LogPosition(term, last.index() + 1), entry)));
     }

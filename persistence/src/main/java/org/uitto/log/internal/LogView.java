@@ -7,37 +7,43 @@ import org.uitto.log.Configuration;
 import org.uitto.log.LogPosition;
 
 /**
- * A log as its readers see it. Indexes are 1-based, bounds inclusive; terms never decrease along the log. A log that was
- * compacted begins behind its {@link #base()}; all up to there was committed.
+ * A read-only view of a log. Indexes are 1-based and bounds inclusive; terms never decrease along the log. A compacted
+ * log starts after its {@link #base()}, up to which everything is committed.
  */
 public interface LogView {
     /** The position of the last entry, durable or not; {@link #base()} if there is none. */
     LogPosition last();
 
-    /** The position before the first entry: the last of those that were compacted, {@link LogPosition#ZERO} if none were. */
+    /**
+     * The position before the first entry: that of the last compacted entry, or {@link LogPosition#ZERO} if there is
+     * none.
+     */
     LogPosition base();
 
-    /** The snapshot that holds what was compacted; present if anything was. */
+    /** The snapshot that covers the compacted entries; present if there are any. */
     Optional<StoredSnapshot> snapshot();
 
     /**
-     * The newest configuration at or before {@code index}, among the entries and the snapshot; empty if there is none: then
-     * the group has none of its own yet.
+     * Returns the newest configuration at or before {@code index} in the entries or the snapshot; empty if the log has
+     * none yet.
      *
-     * @param index at least the snapshot's
+     * @param index at least the index of the snapshot
      */
     Optional<Configuration> configurationAt(long index);
 
     /**
-     * Whose log this is, by the newest entry at or before {@code index} that says so; empty if none does, or if it was compacted:
-     * {@link StorageRecord#group()} has it then.
+     * Returns the group identity of the newest entry at or before {@code index} that has one. Empty if there is none or
+     * it was compacted, in which case {@link StorageRecord#group()} has it.
      */
     Optional<GroupIdentity> identityAt(long index);
 
-    /** All configurations in the snapshot and in the entries behind it, the oldest first. */
+    /** Returns the configurations of the snapshot and the entries after it, oldest first. */
     Stream<Configuration> configurations();
 
-    /** Where the newest configuration is; 0 if there is none, the snapshot's index if that has it. */
+    /**
+     * Returns the index of the newest configuration: 0 if there is none, and the snapshot's index if it is in the
+     * snapshot.
+     */
     long configurationIndex();
 
     /**
@@ -48,34 +54,33 @@ public interface LogView {
     long termAt(long index);
 
     /**
-     * The largest index, at most {@code maxIndex}, whose term is known to be at most {@code maxTerm}; the base counts, what
-     * is before it is not known; 0 if there is none. What a conflict hint is made of: it passes over a whole conflicting
-     * term at once (paper §5.3).
+     * Returns the largest index, from the base up to {@code maxIndex}, whose term is at most {@code maxTerm}; 0 if
+     * there is none. Conflict hints use it to skip a whole conflicting term at once (paper §5.3).
      *
      * @param maxIndex at most the index of the last entry
      */
     long lastIndexUpTo(long maxIndex, long maxTerm);
 
     /**
-     * The entries from {@code firstIndex} to {@code lastIndex}, or as many of them, at least one, as fit into
-     * {@code maxBytes}. Empty if {@code firstIndex} is beyond {@code lastIndex}.
+     * Returns the entries from {@code firstIndex} to {@code lastIndex}, limited to {@code maxBytes} but at least one.
+     * Empty if {@code firstIndex} is beyond {@code lastIndex}.
      */
     List<EntryBatch> read(long firstIndex, long lastIndex, long maxBytes);
 
     /**
-     * Where the log could begin so that at least {@code keptBytes} of entries up to {@code lastIndex} remain, if it has so
-     * many: an index from the base's on, to compact up to.
+     * Returns the index up to which to compact so that at least {@code keptBytes} of entries up to {@code lastIndex}
+     * remain, if there are that many. Never less than the base.
      */
     long indexBeforeBytes(long lastIndex, long keptBytes);
 
-    /** The position at {@code index}, which the log holds or which is its base's. */
+    /** Returns the position at {@code index}, which must be that of an entry or of the base. */
     default LogPosition positionAt(long index) {
         return index == 0 ? LogPosition.ZERO : new LogPosition(termAt(index), index);
     }
 
     /**
-     * Whether the log holds this very entry, or begins behind it, and with it the whole prefix that the position names. No
-     * for what is before the base, for it can't be told.
+     * Returns whether {@code position} is that of an entry or of the base, which implies that the whole prefix matches.
+     * False for positions before the base, which cannot be checked.
      */
     default boolean contains(LogPosition position) {
         return position.index() >= base().index()

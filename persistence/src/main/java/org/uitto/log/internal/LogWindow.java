@@ -16,22 +16,22 @@ import org.uitto.log.LogMutation.SnapshotInstalled;
 import org.uitto.log.LogPosition;
 
 /**
- * The log of one group in memory, as one node has it: everything appended and not compacted, durable or not. Owned by one
- * actor; not thread-safe. The batches that it hands out are immutable and may go anywhere.
+ * The in-memory log of one replica: all entries that are not compacted, durable or not. Owned by one actor; not
+ * thread-safe. The batches that it returns are immutable and may be shared.
  *
- * <p>The newest entries are kept as they came, for they are about to be sent and applied; those before them rest in a
- * {@link LogArena}, and are copied if somebody still wants them.
+ * <p>The newest entries are kept as they arrived, because they are about to be sent and applied. Older ones are moved
+ * to a {@link LogArena}, and copied when they are read.
  */
 public final class LogWindow implements LogView {
     private static final int FRESH_BYTES = 1024 * 1024;
 
-    /** Contiguous behind {@link #base}; terms never decrease. */
+    /** Contiguous after {@link #base}; terms never decrease. */
     private final List<EntryBatch> batches = new ArrayList<>();
 
-    /** The configurations behind the snapshot's, by the index of their entries. */
+    /** The configurations after the snapshot's, by entry index. */
     private final NavigableMap<Long, Configuration> configurations = new TreeMap<>();
 
-    /** The identities that entries say, by the index of these. */
+    /** The group identities in the entries, by entry index. */
     private final NavigableMap<Long, GroupIdentity> identities = new TreeMap<>();
 
     private final LogArena arena;
@@ -42,29 +42,29 @@ public final class LogWindow implements LogView {
     private @Nullable StoredSnapshot snapshot;
     private long lengthBytes;
 
-    /** Up to here entries rest in the arena; a batch does so as a whole or not at all. */
-    private long restingTo;
+    /** The last index that has been moved to the arena. A batch is moved as a whole. */
+    private long arenaLastIndex;
 
-    /** The size of those that rest. */
-    private long restingBytes;
+    /** The size of the entries in the arena. */
+    private long arenaBytes;
 
-    /** A log without entries that was never compacted. */
+    /** Creates an empty log that was never compacted. */
     public LogWindow() {
         this(LogPosition.ZERO);
     }
 
-    /** A log without entries that was compacted up to {@code base}; which snapshot has that is still to be told. */
+    /** Creates an empty log that is compacted up to {@code base}. Its snapshot is set by a later mutation. */
     public LogWindow(LogPosition base) {
         this(base, new LogArena(), FRESH_BYTES);
     }
 
-    /** A log that keeps {@code freshBytes} of its newest entries, and a little more, as they came. */
+    /** Creates a log that keeps at least {@code freshBytes} of its newest entries outside the arena. */
     LogWindow(LogPosition base, LogArena arena, long freshBytes) {
         this.base = base;
         this.last = base;
         this.arena = arena;
         this.freshBytes = freshBytes;
-        this.restingTo = base.index();
+        this.arenaLastIndex = base.index();
     }
 
     @Override
@@ -82,19 +82,19 @@ public final class LogWindow implements LogView {
         return Optional.ofNullable(snapshot);
     }
 
-    /** The size of the entries that the log holds, headers included. */
+    /** The size of the retained entries, including headers. */
     public long lengthBytes() {
         return lengthBytes;
     }
 
-    /** Does what {@code mutation} says: cuts the log after its {@code prev}, then appends. */
+    /** Truncates the log after the mutation's {@code prev}, and appends its entries. */
     public void apply(EntriesAppended mutation) {
         if (!contains(mutation.prev())) {
             throw new IllegalStateException(
                     "Entries after " + mutation.prev() + " do not fit a log that ends with " + last);
         }
         if (mutation.prev().index() < last.index()) {
-            cutAfter(mutation.prev().index());
+            truncateAfter(mutation.prev().index());
         }
         for (EntryBatch batch : mutation.batches()) {
             batches.add(batch);
@@ -109,38 +109,38 @@ public final class LogWindow implements LogView {
             }
         }
         last = mutation.last();
-        layToRest();
+        moveToArena();
     }
 
-    private void layToRest() {
-        if (lengthBytes - restingBytes <= 2 * freshBytes) {
-            return; // Many at a time: each time they have to be looked for.
+    private void moveToArena() {
+        if (lengthBytes - arenaBytes <= 2 * freshBytes) {
+            return; // Move many at a time, since each move starts with a search.
         }
-        for (int at = batchOf(restingTo + 1); lengthBytes - restingBytes > freshBytes; at++) {
+        for (int at = batchOf(arenaLastIndex + 1); lengthBytes - arenaBytes > freshBytes; at++) {
             EntryBatch batch = batches.get(at);
-            batches.set(at, arena.keep(batch));
-            restingTo = batch.lastIndex();
-            restingBytes += batch.lengthBytes();
+            batches.set(at, arena.store(batch));
+            arenaLastIndex = batch.lastIndex();
+            arenaBytes += batch.lengthBytes();
         }
     }
 
-    /** Does what {@code mutation} says: cuts the log before its base, unless that was done before. */
+    /** Compacts the log up to the mutation's base, unless it already is. */
     public void apply(PrefixCompacted mutation) {
         if (mutation.snapshot().position().index() >= base.index()) {
-            take(mutation.snapshot());
-        } // Else it is of old: a log that is read back may begin behind what an earlier compaction left.
+            setSnapshot(mutation.snapshot());
+        } // An old mutation is ignored: a recovered log may start after the base of an earlier compaction.
         if (mutation.base().index() > base.index()) {
-            cutUpTo(mutation.base().index());
+            compactUpTo(mutation.base().index());
         }
     }
 
-    /** Does what {@code mutation} says: forgets all entries and begins behind the snapshot. */
+    /** Discards all entries and restarts the log after the snapshot. */
     public void apply(SnapshotInstalled mutation) {
         clear(mutation.snapshot().position());
-        take(mutation.snapshot());
+        setSnapshot(mutation.snapshot());
     }
 
-    /** Does what the mutation says: forgets everything. */
+    /** Discards all entries and the snapshot. */
     public void apply(LogDiscarded mutation) {
         clear(LogPosition.ZERO);
         snapshot = null;
@@ -153,58 +153,58 @@ public final class LogWindow implements LogView {
         lengthBytes = 0;
         base = newBase;
         last = base;
-        restingTo = base.index();
-        restingBytes = 0;
+        arenaLastIndex = base.index();
+        arenaBytes = 0;
         arena.releaseUpTo(Long.MAX_VALUE);
     }
 
-    private void take(StoredSnapshot taken) {
-        snapshot = taken;
-        configurations.headMap(taken.position().index(), true).clear(); // It has the newest of them.
+    private void setSnapshot(StoredSnapshot newSnapshot) {
+        snapshot = newSnapshot;
+        configurations.headMap(newSnapshot.position().index(), true).clear(); // The snapshot has the newest of them.
     }
 
-    private void cutUpTo(long index) {
+    private void compactUpTo(long index) {
         LogPosition newBase = positionAt(index);
         int dead = index < last.index() ? batchOf(index + 1) : batches.size();
         List<EntryBatch> prefix = batches.subList(0, dead);
-        prefix.forEach(this::noteGone);
+        prefix.forEach(this::subtractSize);
         prefix.clear();
         if (!batches.isEmpty() && batches.get(0).firstIndex() <= index) {
             EntryBatch first = batches.get(0);
-            noteGone(first.upTo(index));
+            subtractSize(first.upTo(index));
             batches.set(0, first.from(index + 1));
         }
         base = newBase;
         identities.headMap(index, true).clear();
-        restingTo = Math.max(restingTo, index);
+        arenaLastIndex = Math.max(arenaLastIndex, index);
         arena.releaseUpTo(index);
     }
 
-    private void noteGone(EntryBatch batch) {
+    private void subtractSize(EntryBatch batch) {
         lengthBytes -= batch.lengthBytes();
-        if (isResting(batch)) {
-            restingBytes -= batch.lengthBytes();
+        if (isInArena(batch)) {
+            arenaBytes -= batch.lengthBytes();
         }
     }
 
-    private boolean isResting(EntryBatch batch) {
-        return batch.firstIndex() <= restingTo;
+    private boolean isInArena(EntryBatch batch) {
+        return batch.firstIndex() <= arenaLastIndex;
     }
 
-    private void cutAfter(long index) {
+    private void truncateAfter(long index) {
         configurations.tailMap(index, false).clear();
         identities.tailMap(index, false).clear();
         while (last.index() > index) {
             EntryBatch tail = batches.remove(batches.size() - 1);
             if (tail.firstIndex() <= index) {
                 batches.add(tail.upTo(index));
-                noteGone(tail.from(index + 1));
+                subtractSize(tail.from(index + 1));
             } else {
-                noteGone(tail);
+                subtractSize(tail);
             }
             last = batches.isEmpty() ? base : batches.get(batches.size() - 1).last();
         }
-        restingTo = Math.min(restingTo, index);
+        arenaLastIndex = Math.min(arenaLastIndex, index);
     }
 
     @Override
@@ -273,7 +273,7 @@ public final class LogWindow implements LogView {
     @Override
     public List<EntryBatch> read(long firstIndex, long lastIndex, long maxBytes) {
         List<EntryBatch> found = new ArrayList<>();
-        long roomBytes = maxBytes;
+        long remainingBytes = maxBytes;
         long next = firstIndex;
         for (int at = next > lastIndex ? batches.size() : batchOf(next);
                 at < batches.size() && next <= lastIndex;
@@ -281,42 +281,41 @@ public final class LogWindow implements LogView {
             EntryBatch wanted = batches.get(at)
                     .from(next)
                     .upTo(Math.min(lastIndex, batches.get(at).lastIndex()));
-            if (wanted.lengthBytes() > roomBytes) {
-                if (found.isEmpty() || roomBytes > 0) {
-                    addFirstThatFit(found, wanted, roomBytes);
+            if (wanted.lengthBytes() > remainingBytes) {
+                if (found.isEmpty() || remainingBytes > 0) {
+                    addFirstThatFit(found, wanted, remainingBytes);
                 }
                 break;
             }
             found.add(wanted);
-            roomBytes -= wanted.lengthBytes();
+            remainingBytes -= wanted.lengthBytes();
             next = wanted.lastIndex() + 1;
         }
-        found.replaceAll(this::handedOut);
+        found.replaceAll(this::detach);
         return found;
     }
 
-    /** What rests is not to be seen by others: its place may be taken by other entries one day. */
-    private EntryBatch handedOut(EntryBatch batch) {
-        return isResting(batch) ? new EntryBatch(batch.first(), batch.payloads().copy()) : batch;
+    /** Copies a batch out of the arena, whose space may be reused. */
+    private EntryBatch detach(EntryBatch batch) {
+        return isInArena(batch) ? new EntryBatch(batch.first(), batch.payloads().copy()) : batch;
     }
 
-    private static void addFirstThatFit(List<EntryBatch> found, EntryBatch wanted, long roomBytes) {
-        int fitting = wanted.payloads().countWithin(roomBytes);
-        if (found.isEmpty() || wanted.payloads().first(fitting).lengthBytes() <= roomBytes) {
+    private static void addFirstThatFit(List<EntryBatch> found, EntryBatch wanted, long remainingBytes) {
+        int fitting = wanted.payloads().countWithin(remainingBytes);
+        if (found.isEmpty() || wanted.payloads().first(fitting).lengthBytes() <= remainingBytes) {
             found.add(wanted.upTo(wanted.firstIndex() + fitting - 1));
         }
     }
 
-    /** Where in {@link #batches} the entry at {@code index} is. */
+    /** Returns the position in {@link #batches} of the entry at {@code index}. */
     private int batchOf(long index) {
         if (index <= base.index() || index > last.index()) {
             throw new IndexOutOfBoundsException(
-                    "No entry at " + index + " in a log from behind " + base + " to " + last);
+                    "No entry at " + index + " in a log with base " + base + " and last entry " + last);
         }
         int high = batches.size() - 1;
         int low = high;
-        // From the end, in ever longer steps: nearly all that is asked for is there, and the rest far from the
-        // processor.
+        // Exponential search from the end: nearly all lookups are there, and older batches are not in the CPU cache.
         for (int step = 1; batches.get(low).firstIndex() > index; step *= 2) {
             high = low - 1;
             low = Math.max(0, low - step);

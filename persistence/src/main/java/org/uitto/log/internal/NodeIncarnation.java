@@ -3,12 +3,12 @@ package org.uitto.log.internal;
 import org.uitto.log.StorageId;
 
 /**
- * Names one start of a node on its data of one group, so that what it says can be told from what earlier starts said, and
- * from what a disk that was set back says.
+ * Identifies one start of a node on its data of one group. It distinguishes the node's messages from those of earlier
+ * starts, and from those of a rolled-back disk.
  *
- * @param storage the data that it started on
- * @param incarnation counts the starts on that data, from 1
- * @param nonce drawn at random: a disk that was set back counts the same start again, and draws another
+ * @param storage the storage id
+ * @param incarnation counts the starts on that storage, from 1
+ * @param nonce a random number: a rolled-back disk repeats the incarnation, but with another nonce
  */
 public record NodeIncarnation(StorageId storage, long incarnation, int nonce) {
     public NodeIncarnation {
@@ -17,13 +17,16 @@ public record NodeIncarnation(StorageId storage, long incarnation, int nonce) {
         }
     }
 
-    /** Whether both are of the same data, and this one is the later. */
+    /** Returns whether both are on the same storage and this one is later. */
     public boolean isLaterThan(NodeIncarnation other) {
         return storage.equals(other.storage) && incarnation > other.incarnation;
     }
 
-    /** Whether data of which {@code other} was the last start has once had this one, and has forgotten it. */
-    public boolean isForgottenBy(NodeIncarnation other) {
+    /**
+     * Returns whether {@code other} is a start on the same storage that does not know of this one, so that the storage
+     * was rolled back.
+     */
+    public boolean isRolledBackBy(NodeIncarnation other) {
         return storage.equals(other.storage) && !equals(other) && incarnation >= other.incarnation;
     }
 }

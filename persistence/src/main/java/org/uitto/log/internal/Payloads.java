@@ -4,13 +4,13 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The contents of consecutive entries as one run of bytes, which is how they travel, rest and are proposed: nothing takes
- * them apart before they are applied.
+ * The contents of consecutive entries as one byte range. They are proposed, sent and stored in this form, and not
+ * parsed until they are applied.
  *
  * <p>Layout, repeated {@link #count()} times: length of the body (4 bytes, big endian), {@link EntryKind#code()} (1
  * byte), body.
  *
- * <p>Immutable as long as nobody writes to the array it was made of, which nobody may.
+ * <p>Immutable, provided that the underlying array is not modified.
  */
 public final class Payloads {
     private static final int HEADER_BYTES = Integer.BYTES + 1;
@@ -28,40 +28,40 @@ public final class Payloads {
     }
 
     /**
-     * Takes bytes that came from disk or from a peer.
+     * Wraps and validates bytes from disk or from a peer.
      *
      * @throws IllegalArgumentException if they are not {@code count} well-formed entries
      */
     public static Payloads of(int count, byte[] bytes) {
         Payloads payloads = new Payloads(count, bytes, 0, bytes.length);
         if (count < 1 || payloads.offsetAfter(count) != bytes.length) {
-            throw new IllegalArgumentException(
-                    "These " + bytes.length + " bytes are not " + count + " log entries, as their header says.");
+            throw new IllegalArgumentException("These " + bytes.length + " bytes are not the " + count
+                    + " log entries that their header declares.");
         }
         return payloads;
     }
 
-    /** A single entry. */
+    /** Returns a single entry. */
     public static Payloads single(EntryKind kind, byte[] body) {
         return new Builder().add(kind, body).build();
     }
 
-    /** How many entries these are; at least 1. */
+    /** The number of entries; at least 1. */
     public int count() {
         return count;
     }
 
-    /** The size of the run, headers included, in bytes. */
+    /** The total size in bytes, including headers. */
     public int lengthBytes() {
         return lengthBytes;
     }
 
-    /** The array that holds the run, from {@link #offset()}. Not to be written to. */
+    /** The underlying array, which must not be modified. The entries start at {@link #offset()}. */
     public byte[] array() {
         return bytes;
     }
 
-    /** Where in {@link #array()} the run begins. */
+    /** The offset of the entries in {@link #array()}. */
     public int offset() {
         return offset;
     }
@@ -80,18 +80,18 @@ public final class Payloads {
         return new Payloads(checked(count - n), bytes, start, offset + lengthBytes - start);
     }
 
-    /** The same entries in {@code array} from {@code at}, where they are copied to. */
+    /** Copies the entries to {@code array} at {@code at}, and returns a view of the copy. */
     Payloads copyTo(byte[] array, int at) {
         System.arraycopy(bytes, offset, array, at, lengthBytes);
         return new Payloads(count, array, at, lengthBytes);
     }
 
-    /** The same entries in an array of their own. */
+    /** Returns a copy with its own array. */
     Payloads copy() {
         return copyTo(new byte[lengthBytes], 0);
     }
 
-    /** Shows each entry to {@code reader}, in order. */
+    /** Passes each entry to {@code reader}, in order. */
     public <E extends Exception> void forEach(Reader<E> reader) throws E {
         ByteBuffer buffer = ByteBuffer.wrap(bytes, offset, lengthBytes);
         for (int i = 0; i < count; i++) {
@@ -102,18 +102,18 @@ public final class Payloads {
         }
     }
 
-    /** Whether this is one entry, of that kind. */
+    /** Returns whether this is exactly one entry of the given kind. */
     public boolean isSingle(EntryKind kind) {
         return count == 1 && bytes[offset + Integer.BYTES] == kind.code();
     }
 
-    /** A copy of what the first entry holds. */
+    /** Returns a copy of the first entry's body. */
     public byte[] firstBody() {
         int begin = offset + HEADER_BYTES;
         return Arrays.copyOfRange(bytes, begin, begin + bodyBytesAt(offset));
     }
 
-    /** How many of the entries, from the first, fit into {@code maxBytes}; at least 1. */
+    /** Returns how many leading entries fit into {@code maxBytes}; at least 1. */
     public int countWithin(long maxBytes) {
         int fitting = 0;
         int position = offset;
@@ -129,12 +129,12 @@ public final class Payloads {
 
     private int checked(int n) {
         if (n < 1 || n > count) {
-            throw new IllegalArgumentException("No " + n + " of " + count + " entries");
+            throw new IllegalArgumentException("Cannot take " + n + " of " + count + " entries");
         }
         return n;
     }
 
-    /** Where the first {@code n} entries end in the array, or -1 if they do not fit into the run. */
+    /** Returns the array offset after the first {@code n} entries, or -1 if they exceed the range. */
     private int offsetAfter(int n) {
         int end = offset + lengthBytes;
         int position = offset;
@@ -182,17 +182,20 @@ public final class Payloads {
     }
 
     /**
-     * Sees one entry.
+     * Receives entries.
      *
-     * @param <E> what it may throw: the rest of the entries is not shown then
+     * @param <E> the exception that it may throw, which ends the iteration
      */
     @FunctionalInterface
     public interface Reader<E extends Exception> {
-        /** The entry's body is {@code length} bytes of {@code array} from {@code offset}; not to be written to. */
+        /**
+         * Receives an entry whose body is {@code length} bytes of {@code array} at {@code offset}. The array must not
+         * be modified.
+         */
         void entry(EntryKind kind, byte[] array, int offset, int length) throws E;
     }
 
-    /** Gathers entries. Not thread-safe; of no use after {@link #build()}. */
+    /** Collects entries. Not thread-safe; must not be used after {@link #build()}. */
     public static final class Builder {
         private byte[] bytes = new byte[256];
         private int lengthBytes;
@@ -217,17 +220,17 @@ public final class Payloads {
             return this;
         }
 
-        /** How many entries were added. */
+        /** The number of entries added. */
         public int count() {
             return count;
         }
 
-        /** Their size so far, headers included, in bytes. */
+        /** The size of the entries added, in bytes, including headers. */
         public int lengthBytes() {
             return lengthBytes;
         }
 
-        /** The entries added, at least one. */
+        /** Returns the entries, of which there must be at least one. */
         public Payloads build() {
             if (count == 0) {
                 throw new IllegalStateException("No entry was added");

@@ -3,14 +3,15 @@ package org.uitto.log.internal;
 import org.uitto.log.Configuration;
 
 /**
- * What nodes write and say, as a small number. A group agrees on one by an operator's word, see {@link Configuration#version()}: until then
- * its nodes write and say nothing for good that an earlier version could not go on with.
+ * The versions of the storage and wire formats. A group upgrades on an operator's request, see
+ * {@link Configuration#version()}. Until then its nodes write and send nothing that would prevent a rollback to an
+ * earlier release.
  */
 public final class ProtocolVersion {
-    /** Uitto 0.1, which knows nothing of versions; and what every group begins with. */
+    /** Uitto 0.1, which has no notion of versions. Every group starts with it. */
     public static final int FIRST = 1;
 
-    /** Uitto 0.2: class descriptions in messages, chunked messages, and states of any size. */
+    /** Uitto 0.2: class schemas in messages, chunked messages, and states of any size. */
     public static final int SECOND = 2;
 
     /** The formats that were added after Uitto 0.2. */

@@ -10,83 +10,88 @@ import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 
 /**
- * What a node has to remember of its own storage and of its peers', so that nobody's lost disk goes unnoticed.
+ * A node's persistent record of its own and its peers' storage ids, with which lost disks are detected.
  *
- * @param own this node's
- * @param admission whether this node's word counts
- * @param peers the first storage that each peer has shown; it stays, whatever a peer shows later
- * @param group whose log this is; empty until an entry that says so is known to be committed
+ * @param own this node's storage id
+ * @param admission this node's voting status
+ * @param peers the first storage id that each peer has announced; later ones do not replace it
+ * @param group the group identity; empty until an entry with it is known to be committed
  */
 public record StorageRecord(
         StorageId own, Admission admission, SortedMap<NodeId, StorageId> peers, Optional<GroupIdentity> group) {
-    /** Whether a node's word counts, and why. */
+    /** Whether a node's votes and acknowledgements count, and why. */
     public enum Admission {
-        /** It does not: an earlier storage of the same node may have voted or acknowledged something that this one does not know of. */
+        /**
+         * They do not count: an earlier storage of the same node may have voted or acknowledged something that this one
+         * does not know.
+         */
         NEWCOMER,
-        /** It counts since the log says so: whatever an earlier storage has promised makes no difference any more. */
+        /**
+         * They count because a committed configuration names this storage, so the promises of earlier storages no
+         * longer matter.
+         */
         BY_THE_LOG,
-        /** It counts since all peers have said that this is the first storage of this node. */
+        /** They count because all peers have confirmed that this is the node's first storage. */
         FIRST
     }
 
-    private static final String GIVEN_UP = "0.given.up.";
+    private static final String LOST = "0.given.up.";
     private static final String FENCED = "0.fenced.";
 
     public StorageRecord {
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
     }
 
-    /** A storage that has just begun. */
-    public static StorageRecord begun(StorageId own) {
+    /** Returns the record of a new storage. */
+    public static StorageRecord initial(StorageId own) {
         return new StorageRecord(own, Admission.NEWCOMER, Collections.emptySortedMap(), Optional.empty());
     }
 
-    /** Whether this node's word counts. */
+    /** Returns whether this node's votes and acknowledgements count. */
     public boolean admitted() {
         return admission != Admission.NEWCOMER;
     }
 
-    /** The same, with another admission. */
-    public StorageRecord as(Admission newAdmission) {
+    public StorageRecord withAdmission(Admission newAdmission) {
         return new StorageRecord(own, newAdmission, peers, group);
     }
 
-    /** The same data under another name, without a say. */
-    public StorageRecord renamed(StorageId name) {
-        return new StorageRecord(name, Admission.NEWCOMER, peers, group);
+    /** Returns a copy with a new storage id, which must be admitted again. */
+    public StorageRecord withNewStorageId(StorageId id) {
+        return new StorageRecord(id, Admission.NEWCOMER, peers, group);
     }
 
-    /** The same, knowing {@code storage} as the first of {@code peer}, if it knew none. */
-    public StorageRecord knowing(NodeId peer, StorageId storage) {
+    /** Returns a copy with {@code storage} as the first storage of {@code peer}, unless one is already recorded. */
+    public StorageRecord withPeerIfAbsent(NodeId peer, StorageId storage) {
         SortedMap<NodeId, StorageId> more = new TreeMap<>(peers);
         more.putIfAbsent(peer, storage);
         return new StorageRecord(own, admission, more, group);
     }
 
     /**
-     * The same, believing nothing any more that comes from {@code storages}: their group goes on without them. They stand among the peers,
-     * under names that no node has, as version 0.1 keeps them too.
+     * Returns a copy that ignores all messages from {@code storages}, because the group continues without them. They
+     * are recorded among the peers, under reserved names, so that release 0.1 preserves them.
      */
-    public StorageRecord givingUp(Collection<StorageId> storages) {
-        return marking(GIVEN_UP, storages);
+    public StorageRecord withLost(Collection<StorageId> storages) {
+        return withMark(LOST, storages);
     }
 
-    /** Like {@link #givingUp}, and the nodes on {@code storages} are also told to halt. Only a recovery does this. */
-    public StorageRecord fencing(Collection<StorageId> storages) {
-        return givingUp(storages).marking(FENCED, storages);
+    /** Like {@link #withLost}, and the nodes on {@code storages} are also told to halt. Only a recovery does this. */
+    public StorageRecord withFenced(Collection<StorageId> storages) {
+        return withLost(storages).withMark(FENCED, storages);
     }
 
-    /** Whether nothing that comes from {@code storage} counts any more, see {@link #givingUp}. */
-    public boolean hasGivenUp(StorageId storage) {
-        return isMarked(GIVEN_UP, storage);
+    /** Returns whether messages from {@code storage} are ignored, see {@link #withLost}. */
+    public boolean isLost(StorageId storage) {
+        return isMarked(LOST, storage);
     }
 
-    /** Returns whether the node on {@code storage} must halt, see {@link #fencing}. */
-    public boolean hasFenced(StorageId storage) {
+    /** Returns whether the node on {@code storage} must halt, see {@link #withFenced}. */
+    public boolean isFenced(StorageId storage) {
         return isMarked(FENCED, storage);
     }
 
-    private StorageRecord marking(String mark, Collection<StorageId> storages) {
+    private StorageRecord withMark(String mark, Collection<StorageId> storages) {
         SortedMap<NodeId, StorageId> more = new TreeMap<>(peers);
         for (StorageId storage : storages) {
             more.put(new NodeId(mark + storage), storage);
@@ -95,7 +100,8 @@ public record StorageRecord(
     }
 
     private boolean isMarked(String mark, StorageId storage) {
-        for (Map.Entry<NodeId, StorageId> known : peers.entrySet()) { // For each message: no name is made for it.
+        for (Map.Entry<NodeId, StorageId> known :
+                peers.entrySet()) { // Runs for each message, so it avoids building the name.
             if (known.getValue().equals(storage) && known.getKey().value().startsWith(mark)) {
                 return true;
             }
@@ -103,8 +109,8 @@ public record StorageRecord(
         return false;
     }
 
-    /** The same, of this group. */
-    public StorageRecord of(GroupIdentity identity) {
+    /** Returns a copy with the group identity. */
+    public StorageRecord withGroup(GroupIdentity identity) {
         return new StorageRecord(own, admission, peers, Optional.of(identity));
     }
 }

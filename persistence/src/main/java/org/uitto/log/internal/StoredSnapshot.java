@@ -3,11 +3,11 @@ package org.uitto.log.internal;
 import org.uitto.log.LogPosition;
 
 /**
- * A snapshot as one node keeps it. A node has room for two, so that the one in use is never written over: the next goes
- * where the one before was.
+ * A snapshot as one node stores it. A node has two slots and alternates between them, so the current snapshot is never
+ * overwritten.
  *
- * @param slot in which of the two places it is: 0 or 1
- * @param partBytes the size of the parts in which it is stored, of all but the last; at least 1
+ * @param slot 0 or 1
+ * @param partBytes the size of each stored part except the last; at least 1
  */
 public record StoredSnapshot(SnapshotInfo info, int slot, int partBytes) {
     public StoredSnapshot {

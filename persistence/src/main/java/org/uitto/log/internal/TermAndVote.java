@@ -11,26 +11,26 @@ import org.uitto.log.NodeId;
  *     empty to a node
  */
 public record TermAndVote(long term, Optional<NodeId> votedFor) {
-    /** What a node knows before it has heard of any term. */
+    /** The term and vote of a new node. */
     public static final TermAndVote INITIAL = new TermAndVote(0, Optional.empty());
 
     public TermAndVote {
         if (term < 0) {
-            throw new IllegalArgumentException("A term is not negative: " + term);
+            throw new IllegalArgumentException("A term must not be negative: " + term);
         }
     }
 
-    /** This term, or {@code newTerm} without a vote if that is later. The vote of an equal term is kept. */
+    /** Returns {@code newTerm} without a vote if it is later, and otherwise this. */
     public TermAndVote atLeast(long newTerm) {
         return newTerm > term ? new TermAndVote(newTerm, Optional.empty()) : this;
     }
 
-    /** Whether the vote of this term is still free or was already given to {@code candidate}. */
+    /** Returns whether this node has not voted in this term, or has voted for {@code candidate}. */
     public boolean mayVoteFor(NodeId candidate) {
         return votedFor.map(candidate::equals).orElse(true);
     }
 
-    /** The same term with the vote given to {@code candidate}. */
+    /** Returns this term with the vote for {@code candidate}. */
     public TermAndVote votingFor(NodeId candidate) {
         if (!mayVoteFor(candidate)) {
             throw new IllegalStateException("Term " + term + ": the vote went to " + votedFor + ", not " + candidate);

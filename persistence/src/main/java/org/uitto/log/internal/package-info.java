@@ -1,6 +1,6 @@
 /**
- * What a replicated log is made of, for Uitto alone: entries in batches, terms and votes, snapshots, and the log as it is kept in memory.
- * Plain Java; both the durable side (Pekko Persistence) and the rules of Raft speak these words. It may change with every release.
+ * The building blocks of a replicated log: entry batches, terms and votes, snapshots, and the in-memory log. Plain
+ * Java, shared by the log store and the Raft rules. Not part of the API.
  */
 @NullMarked
 package org.uitto.log.internal;

@@ -33,8 +33,8 @@ import org.uitto.log.store.SnapshotStorage.StorageSetup;
 import org.uitto.platform.Platform;
 
 /**
- * What a node keeps of a group while no replica runs there, for whoever has to change it by hand. Every method waits until the disk has done
- * what it says, so it is for threads that may block. Not thread-safe.
+ * Offline access to a replica's log and snapshots while the replica is not running, for restores and recoveries. Every
+ * method blocks until the disk has completed the operation. Not thread-safe.
  */
 @InternalApi
 public final class DataAtRest implements AutoCloseable {
@@ -44,19 +44,19 @@ public final class DataAtRest implements AutoCloseable {
     private final GroupId group;
     private final NodeId node;
     private final LongSupplier ids;
-    private final Duration patience;
+    private final Duration timeout;
     private final BlockingQueue<Object> notices = new LinkedBlockingQueue<>();
     private final ActorRef<Object> owner;
     private org.apache.pekko.actor.ActorRef log;
     private final Recovered recovered;
     private long lastWrite;
 
-    private DataAtRest(ActorSystem<?> system, GroupId group, NodeId node, LongSupplier ids, Duration patience) {
+    private DataAtRest(ActorSystem<?> system, GroupId group, NodeId node, LongSupplier ids, Duration timeout) {
         this.system = (ExtendedActorSystem) Adapter.toClassic(system);
         this.group = group;
         this.node = node;
         this.ids = ids;
-        this.patience = patience;
+        this.timeout = timeout;
         this.owner = system.systemActorOf(
                 Behaviors.receiveMessage(notice -> {
                     notices.add(notice);
@@ -66,41 +66,42 @@ public final class DataAtRest implements AutoCloseable {
                 org.apache.pekko.actor.typed.Props.empty());
         this.log = start(LogStore.props(LogStore.persistenceId(group, node, 1), ids, owner));
         try {
-            this.recovered = readBack();
+            this.recovered = recover();
         } catch (RuntimeException e) {
-            close(); // Else it would write beside the replica that is started next.
+            close(); // Otherwise it would write concurrently with the replica that starts next.
             throw e;
         }
     }
 
     /**
-     * Reads back what {@code node} has of {@code group}, which counts as a start of the node.
+     * Recovers the data of {@code group} on {@code node}. This counts as a start of the node.
      *
-     * @param ids draws the identity of a storage that is new, by chance
-     * @param patience how long to wait for the disk each time
-     * @throws IllegalStateException if it can't be read
+     * @param ids generates the random id of a new storage
+     * @param timeout the timeout of each disk operation
+     * @throws IllegalStateException if the data cannot be read
      */
     public static DataAtRest open(
-            ActorSystem<?> system, GroupId group, NodeId node, LongSupplier ids, Duration patience) {
-        return new DataAtRest(system, group, node, ids, patience);
+            ActorSystem<?> system, GroupId group, NodeId node, LongSupplier ids, Duration timeout) {
+        return new DataAtRest(system, group, node, ids, timeout);
     }
 
     /**
-     * Whether {@code node} has ever had anything of {@code group}. Changes nothing, also if a replica runs there.
+     * Returns whether {@code node} has ever stored data of {@code group}. Changes nothing, and is safe while a replica
+     * is running.
      *
-     * @throws IllegalStateException if the journal does not say
+     * @throws IllegalStateException if the journal does not reply
      */
-    public static boolean isThere(ActorSystem<?> system, GroupId group, NodeId node, Duration patience) {
+    public static boolean isThere(ActorSystem<?> system, GroupId group, NodeId node, Duration timeout) {
         ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
-        org.apache.pekko.actor.ActorRef past = classic.systemActorOf(
+        org.apache.pekko.actor.ActorRef reader = classic.systemActorOf(
                 HighestSequenceNrReader.props(LogStore.persistenceId(group, node, 1)),
                 "uitto-past-" + COUNT.incrementAndGet());
         try {
-            return (Long) Platform.of(system).join(Patterns.ask(past, "how many", patience)) > 0;
+            return (Long) Platform.of(system).join(Patterns.ask(reader, "how many", timeout)) > 0;
         } catch (CompletionException e) {
-            throw new IllegalStateException("The journal does not say whether " + node + " has data of " + group, e);
+            throw new IllegalStateException("The journal did not report whether " + node + " has data of " + group, e);
         } finally {
-            classic.stop(past);
+            classic.stop(reader);
         }
     }
 
@@ -108,10 +109,10 @@ public final class DataAtRest implements AutoCloseable {
         return system.systemActorOf(props, "uitto-at-rest-" + COUNT.incrementAndGet());
     }
 
-    /** As a node does it: a damaged log was given up, and the next one counts. */
-    private Recovered readBack() {
+    /** Recovers like a replica: a corrupt log was abandoned, and its next generation is used. */
+    private Recovered recover() {
         for (int generation = 2; ; generation++) {
-            Object notice = next();
+            Object notice = nextNotice();
             if (notice instanceof Recovered found) {
                 return found;
             } else if (notice instanceof LogFailed failed && failed.damaged()) {
@@ -122,12 +123,12 @@ public final class DataAtRest implements AutoCloseable {
         }
     }
 
-    private Object next() {
+    private Object nextNotice() {
         try {
-            Object notice = Platform.of(system).poll(notices, patience);
+            Object notice = Platform.of(system).poll(notices, timeout);
             if (notice == null) {
                 throw new IllegalStateException(
-                        "The disk has not done its part for " + group + " within " + patience.toSeconds() + " s");
+                        "The disk operation for " + group + " timed out after " + timeout.toSeconds() + " s");
             }
             return notice;
         } catch (InterruptedException e) {
@@ -140,25 +141,25 @@ public final class DataAtRest implements AutoCloseable {
         if (notice instanceof LogFailed failed) {
             return new IllegalStateException(failed.reason(), failed.cause());
         }
-        return new IllegalStateException("Not what was asked for: " + notice);
+        return new IllegalStateException("Unexpected notice: " + notice);
     }
 
-    /** What was there when this was opened. */
+    /** Returns the data as it was when it was opened. */
     public Recovered recovered() {
         return recovered;
     }
 
-    /** Does {@code mutations}, all or nothing. */
+    /** Applies {@code mutations} atomically. */
     public void write(List<LogMutation> mutations) {
         log.tell(new LogStore.Write(++lastWrite, mutations), org.apache.pekko.actor.ActorRef.noSender());
-        Object notice = next();
+        Object notice = nextNotice();
         if (!(notice instanceof Persisted persisted) || persisted.writeNumber() != lastWrite) {
             throw failure(notice);
         }
     }
 
     /**
-     * Begins to keep a state, whose bytes are yet to be added.
+     * Starts storing a snapshot, whose bytes are added afterwards.
      *
      * @param partBytes the size of its parts in the store
      */
@@ -166,7 +167,10 @@ public final class DataAtRest implements AutoCloseable {
         return new StateSaving(position, configuration, partBytes);
     }
 
-    /** A state on its way to the disk. Nothing else is asked of these data from its first byte until it is finished. */
+    /**
+     * A snapshot that is being stored. No other operation may run on this data between its first byte and
+     * {@link #finish}.
+     */
     public final class StateSaving {
         private final SnapshotStorage.Save save;
         private final int partBytes;
@@ -187,41 +191,41 @@ public final class DataAtRest implements AutoCloseable {
             return storage;
         }
 
-        /** Its next bytes, which are not copied. */
+        /** Appends {@code bytes} without copying them. */
         public void add(byte[] bytes) {
             storage();
             try {
                 save.draft().add(ByteString.fromArrayUnsafe(bytes));
             } catch (CancellationException e) {
-                outcome(); // Says why.
+                outcome(); // Throws the cause.
                 throw e;
             }
         }
 
-        /** All were added. The state counts once a mutation of the log says so. */
+        /** Completes the snapshot. It becomes current once a log mutation refers to it. */
         public StoredSnapshot finish() {
             save.draft().finish(new byte[0]);
             return outcome();
         }
 
         private StoredSnapshot outcome() {
-            org.apache.pekko.actor.ActorRef asked = storage();
-            Object notice = next();
-            stop(asked);
+            org.apache.pekko.actor.ActorRef storageActor = storage();
+            Object notice = nextNotice();
+            stop(storageActor);
             if (notice instanceof Saved saved) {
                 return saved.snapshot();
             }
-            throw notice instanceof NotSaved not
-                    ? new IllegalStateException("The state of " + group + " can't be stored: " + not.reason())
+            throw notice instanceof NotSaved notSaved
+                    ? new IllegalStateException("The state of " + group + " cannot be stored: " + notSaved.reason())
                     : failure(notice);
         }
     }
 
     private void stop(org.apache.pekko.actor.ActorRef actor) {
-        Platform.of(system).join(Patterns.gracefulStop(actor, patience));
+        Platform.of(system).join(Patterns.gracefulStop(actor, timeout));
     }
 
-    /** Ends it: a replica can begin with what is there. */
+    /** Closes the data, so that a replica can start on it. */
     @Override
     public void close() {
         stop(log);

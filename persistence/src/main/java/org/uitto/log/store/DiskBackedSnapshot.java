@@ -17,11 +17,11 @@ import scala.jdk.javaapi.DurationConverters;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * The bytes of a snapshot that is too large to be held, for which its storage is asked part by part. Whoever reads waits in a way that
- * dispatchers know of: they go on with another thread, so the storage answers though it had the same.
+ * A snapshot that is too large to hold in memory, and is read from its storage part by part. Readers use managed
+ * blocking, so the storage can reply even if it shares their dispatcher.
  */
 record DiskBackedSnapshot(SnapshotInfo info, ActorRef storage) implements SnapshotBytes {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration READ_TIMEOUT = Duration.ofMinutes(1);
 
     @Override
     public long lengthBytes() {
@@ -33,15 +33,17 @@ record DiskBackedSnapshot(SnapshotInfo info, ActorRef storage) implements Snapsh
         return new Reader(offset);
     }
 
-    private ByteString pieceAt(long offset) throws IOException {
-        CompletionStage<Object> answer = Patterns.askWithReplyTo(
-                storage, replyTo -> new ReadPiece(info, offset, Integer.MAX_VALUE, Adapter.toTyped(replyTo)), PATIENCE);
+    private ByteString chunkAt(long offset) throws IOException {
+        CompletionStage<Object> reply = Patterns.askWithReplyTo(
+                storage,
+                replyTo -> new ReadPiece(info, offset, Integer.MAX_VALUE, Adapter.toTyped(replyTo)),
+                READ_TIMEOUT);
         ByteString bytes;
         try {
-            bytes = ((Piece) Await.result(FutureConverters.asScala(answer), DurationConverters.toScala(PATIENCE)))
+            bytes = ((Piece) Await.result(FutureConverters.asScala(reply), DurationConverters.toScala(READ_TIMEOUT)))
                     .bytes();
         } catch (TimeoutException e) {
-            throw new IOException("The snapshot store does not answer for byte " + offset + " of " + info, e);
+            throw new IOException("The snapshot store did not reply to the read at byte " + offset + " of " + info, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("Interrupted at byte " + offset + " of " + info, e);
@@ -54,7 +56,7 @@ record DiskBackedSnapshot(SnapshotInfo info, ActorRef storage) implements Snapsh
 
     private final class Reader extends InputStream {
         private long nextOffset;
-        private ByteString piece = ByteString.emptyByteString();
+        private ByteString chunk = ByteString.emptyByteString();
 
         Reader(long offset) {
             this.nextOffset = offset;
@@ -68,15 +70,15 @@ record DiskBackedSnapshot(SnapshotInfo info, ActorRef storage) implements Snapsh
 
         @Override
         public int read(byte[] target, int offset, int count) throws IOException {
-            if (count > 0 && piece.isEmpty()) {
+            if (count > 0 && chunk.isEmpty()) {
                 if (nextOffset >= lengthBytes()) {
                     return -1;
                 }
-                piece = pieceAt(nextOffset);
-                nextOffset += piece.length();
+                chunk = chunkAt(nextOffset);
+                nextOffset += chunk.length();
             }
-            int copied = piece.copyToArray(target, offset, count);
-            piece = piece.drop(copied);
+            int copied = chunk.copyToArray(target, offset, count);
+            chunk = chunk.drop(copied);
             return copied;
         }
     }

@@ -4,7 +4,9 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.Recovery;
 
-/** Tells whoever asks, by a {@link Long}, how many events a journal was ever given for a log. Writes nothing itself. */
+/**
+ * Replies to any message with the highest sequence number of a log in the journal, as a {@link Long}. Writes nothing.
+ */
 final class HighestSequenceNrReader extends AbstractPersistentActor {
     private final String persistenceId;
 
@@ -44,7 +46,7 @@ final class HighestSequenceNrReader extends AbstractPersistentActor {
     @Override
     public Receive createReceive() {
         return receiveBuilder()
-                .matchAny(question -> getSender().tell(lastSequenceNr(), getSelf()))
+                .matchAny(request -> getSender().tell(lastSequenceNr(), getSelf()))
                 .build();
     }
 }

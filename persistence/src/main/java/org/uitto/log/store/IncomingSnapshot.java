@@ -3,17 +3,20 @@ package org.uitto.log.store;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
+import org.uitto.log.internal.SnapshotChecksum;
 import org.uitto.log.internal.SnapshotInfo;
-import org.uitto.log.internal.SnapshotSum;
 
-/** The bytes of a snapshot as they come from the disk or from another node: all are checked, and kept if they are few. Used by one actor. */
+/**
+ * A snapshot that is being loaded from disk or received from another node. Verifies all bytes, and keeps them in memory
+ * if the snapshot is small. Used by one actor.
+ */
 final class IncomingSnapshot {
     private final SnapshotInfo info;
     private final boolean isHeld;
-    private final SnapshotSum sum = new SnapshotSum();
+    private final SnapshotChecksum sum = new SnapshotChecksum();
     private final ByteStringBuilder held = ByteString.createBuilder();
 
-    /** @param bufferBytes more are not kept */
+    /** @param bufferBytes the maximum size of a snapshot that is kept in memory */
     IncomingSnapshot(SnapshotInfo info, int bufferBytes) {
         this.info = info;
         this.isHeld = info.lengthBytes() <= bufferBytes;
@@ -26,23 +29,23 @@ final class IncomingSnapshot {
         }
     }
 
-    /** How many have come. */
-    long count() {
+    /** Returns the number of bytes received. */
+    long receivedBytes() {
         return sum.lengthBytes();
     }
 
-    /** How many are yet to come. */
-    long missing() {
-        return info.lengthBytes() - count();
+    /** Returns the number of bytes outstanding. */
+    long remainingBytes() {
+        return info.lengthBytes() - receivedBytes();
     }
 
-    /** Whether all have come, and are those of the snapshot. */
-    boolean areRight() {
-        return info.isOf(sum);
+    /** Returns whether the snapshot is complete and its checksum matches. */
+    boolean isValid() {
+        return info.matches(sum);
     }
 
-    /** All of them, which {@code storage} has on its disk by now. */
-    SnapshotBytes keptBy(ActorRef storage) {
+    /** Returns the complete snapshot, which {@code storage} must have on disk by now. */
+    SnapshotBytes contents(ActorRef storage) {
         return isHeld ? new SnapshotBytes.Held(held.result()) : new DiskBackedSnapshot(info, storage);
     }
 }

@@ -12,12 +12,12 @@ import org.uitto.log.LogMutation.StorageSaved;
 import org.uitto.log.LogMutation.TermAndVoteSaved;
 
 /**
- * Which of a journal's events a log still needs. An index of the log is no sequence number of the journal: an event holds
- * many entries, and entries that were cut off are in it too.
+ * Tracks which journal events a log still needs. Log indexes are not journal sequence numbers: an event holds many
+ * entries, including ones that were truncated later.
  */
 final class JournalRetention implements LogMutation.Handler {
     /**
-     * An event that holds entries which are still in the log.
+     * An event with entries that are still in the log.
      *
      * @param prevIndex the index before the first of them; the last is the next span's {@code prevIndex}
      */
@@ -30,17 +30,17 @@ final class JournalRetention implements LogMutation.Handler {
     private long lastIndex;
     private long compactedAtSequenceNr;
 
-    /** The event that the mutation in hand is in. */
+    /** The sequence number of the event that contains the current mutation. */
     private long storedAt;
 
-    /** Notes a mutation that the event of this sequence number holds; to be called in their order. */
-    void stored(long sequenceNr, LogMutation mutation) {
+    /** Records a mutation of the event {@code sequenceNr}. Must be called in order. */
+    void onStored(long sequenceNr, LogMutation mutation) {
         storedAt = sequenceNr;
         mutation.accept(this);
     }
 
     @Override
-    public void onStarted(Started started) {} // What is no entry is said again with each compaction.
+    public void onStarted(Started started) {} // Everything but the entries is rewritten with each compaction.
 
     @Override
     public void onStorageSaved(StorageSaved saved) {}
@@ -50,14 +50,14 @@ final class JournalRetention implements LogMutation.Handler {
 
     @Override
     public void onEntriesAppended(EntriesAppended appended) {
-        cutAfter(appended.prev().index());
+        truncateAfter(appended.prev().index());
         spans.addLast(new Span(storedAt, appended.prev().index()));
         lastIndex = appended.last().index();
     }
 
     @Override
     public void onPrefixCompacted(PrefixCompacted compacted) {
-        cutUpTo(compacted.base().index());
+        compactUpTo(compacted.base().index());
         compactedAtSequenceNr = storedAt;
     }
 
@@ -76,13 +76,13 @@ final class JournalRetention implements LogMutation.Handler {
         baseIndex = 0;
     }
 
-    private void cutAfter(long index) {
+    private void truncateAfter(long index) {
         while (!spans.isEmpty() && Math.max(baseIndex, spans.getLast().prevIndex()) >= index) {
             spans.removeLast();
         }
     }
 
-    private void cutUpTo(long index) {
+    private void compactUpTo(long index) {
         baseIndex = Math.max(baseIndex, index);
         while (!spans.isEmpty()) {
             Span first = spans.removeFirst();
@@ -95,8 +95,8 @@ final class JournalRetention implements LogMutation.Handler {
     }
 
     /**
-     * The sequence number up to which, inclusive, no event holds anything that is needed; 0 if all are needed. The event of
-     * the newest compaction says everything that is not an entry again, so those before it hold nothing but entries.
+     * Returns the sequence number up to which, inclusive, events may be deleted; 0 if all are needed. The event of the
+     * newest compaction repeats all state other than entries, so earlier events matter only for their entries.
      */
     long deletableTo() {
         long firstNeeded = spans.isEmpty()

@@ -19,27 +19,30 @@ import org.uitto.log.internal.Payloads;
 import org.uitto.log.internal.SnapshotInfo;
 
 /**
- * How the parts of a log stand in bytes, on disk and on the wire. Numbers are written in 1 to 9 bytes, the lower seven bits
- * first. Every layout is fixed: another one gets another registration id.
+ * The storage and wire format of the parts of a log. Numbers are varints of 1 to 9 bytes, least significant seven bits
+ * first. Each format is fixed: a new one gets a new registration id.
  */
 @InternalApi
 public final class LogLayout {
-    private static final int SMALLEST_BATCH_BYTES = 9;
+    private static final int MIN_BATCH_BYTES = 9;
 
     private LogLayout() {}
 
-    /** Term, index. */
+    /** Writes the term and the index. */
     public static void writePosition(Output output, LogPosition position) {
         output.writeVarLong(position.term(), true);
         output.writeVarLong(position.index(), true);
     }
 
-    /** What {@link #writePosition} wrote. */
+    /** Reads what {@link #writePosition} wrote. */
     public static LogPosition readPosition(Input input) {
         return valid(() -> new LogPosition(input.readVarLong(true), input.readVarLong(true)));
     }
 
-    /** Position, configuration (how many bytes, the bytes of {@link Configuration#toBytes()}), length, checksum. */
+    /**
+     * Writes the position, the configuration (length, then {@link Configuration#toBytes()}), the length and the
+     * checksum.
+     */
     public static void writeSnapshotInfo(Output output, SnapshotInfo info) {
         writePosition(output, info.position());
         byte[] configuration = info.configuration().toBytes();
@@ -49,7 +52,7 @@ public final class LogLayout {
         output.writeVarLong(info.checksum(), true);
     }
 
-    /** What {@link #writeSnapshotInfo} wrote. */
+    /** Reads what {@link #writeSnapshotInfo} wrote. */
     public static SnapshotInfo readSnapshotInfo(Input input, KryoLimits limits) {
         LogPosition position = readPosition(input);
         byte[] bytes = input.readBytes(limits.readLength(input));
@@ -57,59 +60,61 @@ public final class LogLayout {
         return valid(() -> new SnapshotInfo(position, configuration, input.readVarLong(true), input.readVarLong(true)));
     }
 
-    /** Storage (8 bytes), incarnation, nonce (4 bytes). */
+    /** Writes the storage id (8 bytes), the incarnation and the nonce (4 bytes). */
     public static void writeStart(Output output, NodeIncarnation start) {
         writeStorage(output, start.storage());
         output.writeVarLong(start.incarnation(), true);
         output.writeInt(start.nonce());
     }
 
-    /** What {@link #writeStart} wrote. */
+    /** Reads what {@link #writeStart} wrote. */
     public static NodeIncarnation readStart(Input input) {
         StorageId storage = readStorage(input);
         return valid(() -> new NodeIncarnation(storage, input.readVarLong(true), input.readInt()));
     }
 
-    /** 8 bytes. */
+    /** Writes a storage id in 8 bytes. */
     public static void writeStorage(Output output, StorageId storage) {
         output.writeLong(storage.value());
     }
 
-    /** What {@link #writeStorage} wrote. */
+    /** Reads what {@link #writeStorage} wrote. */
     public static StorageId readStorage(Input input) {
         return valid(() -> new StorageId(input.readLong()));
     }
 
-    /** The id as a string. */
+    /** Writes a node id as a string. */
     public static void writeNode(Output output, NodeId node) {
         output.writeString(node.value());
     }
 
-    /** What {@link #writeNode} wrote. */
+    /** Reads what {@link #writeNode} wrote. */
     public static NodeId readNode(Input input) {
         return valid(() -> new NodeId(text(input)));
     }
 
-    /** The id as a string. */
+    /** Writes a group id as a string. */
     public static void writeGroup(Output output, GroupId group) {
         output.writeString(group.value());
     }
 
-    /** What {@link #writeGroup} wrote. */
+    /** Reads what {@link #writeGroup} wrote. */
     public static GroupId readGroup(Input input) {
         return valid(() -> new GroupId(text(input)));
     }
 
-    /** A string that is never null. */
+    /** Reads a string that must not be null. */
     public static String text(Input input) {
         String text = input.readString();
         if (text == null) {
-            throw new KryoException("A text is missing");
+            throw new KryoException("Expected a string, but found null");
         }
         return text;
     }
 
-    /** How many, then each: the position of the first entry, how many entries, how many bytes, the bytes as they are. */
+    /**
+     * Writes the number of batches, then for each its first position, its number of entries, its length and its bytes.
+     */
     public static void writeBatches(Output output, KryoLimits limits, List<EntryBatch> batches) {
         limits.writeCount(output, batches.size());
         for (EntryBatch batch : batches) {
@@ -121,9 +126,9 @@ public final class LogLayout {
         }
     }
 
-    /** What {@link #writeBatches} wrote. */
+    /** Reads what {@link #writeBatches} wrote. */
     public static List<EntryBatch> readBatches(Input input, KryoLimits limits) {
-        int count = limits.readCount(input, SMALLEST_BATCH_BYTES);
+        int count = limits.readCount(input, MIN_BATCH_BYTES);
         List<EntryBatch> batches = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             LogPosition first = readPosition(input);
@@ -134,12 +139,12 @@ public final class LogLayout {
         return batches;
     }
 
-    /** A value that checks itself: what it refuses was never written by Uitto. */
+    /** Creates a value that validates its arguments, and reports a validation failure as corrupt input. */
     public static <T> T valid(Supplier<T> value) {
         try {
             return value.get();
         } catch (IllegalArgumentException e) {
-            throw new KryoException("These bytes were not written by Uitto, or are damaged: " + e.getMessage(), e);
+            throw new KryoException("These bytes were not written by Uitto, or are corrupt: " + e.getMessage(), e);
         }
     }
 }

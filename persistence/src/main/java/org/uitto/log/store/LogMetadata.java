@@ -13,14 +13,14 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.internal.StorageRecord;
 import org.uitto.log.internal.TermAndVote;
 
-/** What a log's mutations come to, beside its entries: each fact as the last of them has it. Not thread-safe. */
+/** The state of a log other than its entries, as the mutations so far have left it. Not thread-safe. */
 final class LogMetadata implements LogMutation.Handler {
     private @Nullable Started start;
     private @Nullable StorageRecord storage;
     private LogPosition last = LogPosition.ZERO;
     private TermAndVote saved = TermAndVote.INITIAL;
 
-    /** The same facts, which go on by themselves from here. */
+    /** Returns an independent copy. */
     LogMetadata copy() {
         LogMetadata copy = new LogMetadata();
         copy.start = start;
@@ -36,13 +36,13 @@ final class LogMetadata implements LogMutation.Handler {
         return start;
     }
 
-    /** What the node remembers of storages; null before its first start. */
+    /** The storage record; null before the node's first start. */
     @Nullable
     StorageRecord storage() {
         return storage;
     }
 
-    /** The position that the log ends with. */
+    /** The last position of the log. */
     LogPosition last() {
         return last;
     }

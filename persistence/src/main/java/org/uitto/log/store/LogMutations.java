@@ -6,9 +6,9 @@ import org.uitto.kryo.KeptRecord;
 import org.uitto.log.LogMutation;
 
 /**
- * The event that a journal holds: all the mutations that gathered while the write before was under way.
+ * A journal event of a log: the mutations that accumulated while the previous write was in flight.
  *
- * @param mutations in the order in which they were decided; at least one
+ * @param mutations in order; at least one
  */
 @InternalApi
 public record LogMutations(List<LogMutation> mutations) implements KeptRecord {

@@ -8,32 +8,33 @@ import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.internal.StorageRecord;
 import org.uitto.log.internal.TermAndVote;
 
-/** What a {@link LogStore} tells the actor that owns the log. */
+/** A notice from a {@link LogStore} to the actor that owns the log. */
 @InternalApi
 public sealed interface LogNotice extends NoSerializationVerificationNeeded {
     /**
-     * The first notice of a start: all that was ever made durable.
+     * The first notice after a start, with the recovered state.
      *
-     * @param log handed over: the store keeps no reference to it
-     * @param start names this start, already durable
+     * @param log the log; the store keeps no reference to it
+     * @param start the current incarnation, which is already durable
      */
     record Recovered(LogWindow log, TermAndVote saved, StorageRecord storage, NodeIncarnation start)
             implements LogNotice {}
 
     /**
-     * Every write up to a number is durable.
+     * All writes up to {@code writeNumber} are durable.
      *
      * @param writeNumber the number of the newest durable {@link LogStore.Write}
-     * @param last the position that the durable log ends with
+     * @param last the last position of the durable log
      * @param saved the durable term and vote
      */
     record Persisted(long writeNumber, LogPosition last, TermAndVote saved) implements LogNotice {}
 
     /**
-     * The log can't be read or written any more; what was not reported durable may or may not be. The last notice.
+     * The log can no longer be read or written, and writes that were not reported durable have an unknown outcome. This
+     * is the last notice.
      *
-     * @param reason what failed, where, and what to do, for the operator
-     * @param damaged whether it is this very log that is damaged, while the journal goes on with others
+     * @param reason the failure, its location and the remedy, for the operator
+     * @param damaged whether only this log is corrupt, while the journal still serves others
      */
     record LogFailed(String reason, Throwable cause, boolean damaged) implements LogNotice {}
 }

@@ -36,26 +36,29 @@ import org.uitto.log.internal.TermAndVote;
 import org.uitto.log.store.SnapshotTransfer.Chunk;
 import org.uitto.log.store.SnapshotTransfer.FetchChunk;
 
-/** The layouts of the journal's events and of snapshots on their way between nodes; named in {@code uitto.kryo.registrars}. */
+/**
+ * Registers the serializers of a log's journal events and of the snapshot transfer messages. Named in
+ * {@code uitto.kryo.registrars}.
+ */
 @InternalApi
 public final class LogRegistrar implements KryoRegistrar {
     private static final int LOG_MUTATIONS = 100;
     private static final int FETCH_CHUNK = 101;
     private static final int CHUNK = 102;
-    private static final int SMALLEST_PEER_BYTES = 9;
+    private static final int MIN_PEER_BYTES = 9;
 
     /** Called when the actor system starts. */
     public LogRegistrar() {}
 
     @Override
     public void register(KryoRegistrations registrations) {
-        registrations.register(LogMutations.class, LOG_MUTATIONS, new LogMutationsLayout(registrations.limits()));
-        registrations.register(FetchChunk.class, FETCH_CHUNK, new FetchChunkLayout(registrations.limits()));
-        registrations.register(Chunk.class, CHUNK, new ChunkLayout(registrations.limits()));
+        registrations.register(LogMutations.class, LOG_MUTATIONS, new LogMutationsSerializer(registrations.limits()));
+        registrations.register(FetchChunk.class, FETCH_CHUNK, new FetchChunkSerializer(registrations.limits()));
+        registrations.register(Chunk.class, CHUNK, new ChunkSerializer(registrations.limits()));
     }
 
-    /** How many, then each: what it is (1 byte), its parts. */
-    private static final class LogMutationsLayout extends ImmutableSerializer<LogMutations> {
+    /** Format: the number of mutations, then each with its type (1 byte) and its fields. */
+    private static final class LogMutationsSerializer extends ImmutableSerializer<LogMutations> {
         private static final int STARTED = 1;
         private static final int TERM_AND_VOTE_SAVED = 2;
         private static final int ENTRIES_APPENDED = 3;
@@ -66,10 +69,13 @@ public final class LogRegistrar implements KryoRegistrar {
 
         private final KryoLimits limits;
 
-        /** What was written under other limits is read back all the same: its bytes bound what it can hold. */
+        /**
+         * No limits apply to reading, since the data may have been written under higher ones; its length still bounds
+         * allocations.
+         */
         private final KryoLimits readLimits;
 
-        LogMutationsLayout(KryoLimits limits) {
+        LogMutationsSerializer(KryoLimits limits) {
             this.limits = limits;
             this.readLimits = new KryoLimits(Integer.MAX_VALUE, Integer.MAX_VALUE, limits.maxDepth());
         }
@@ -139,13 +145,13 @@ public final class LogRegistrar implements KryoRegistrar {
             value.votedFor().ifPresent(node -> LogLayout.writeNode(output, node));
         }
 
-        /** Each stands in the bytes as its number here, from 0. */
+        /** Each is stored as its 0-based position in this list. */
         private static final List<Admission> ADMISSIONS =
                 List.of(Admission.NEWCOMER, Admission.BY_THE_LOG, Admission.FIRST);
 
         /**
-         * Stands among the peers for the group's identity: version 0.1, which knows nothing of it, keeps it there as the storage of a peer
-         * that it never hears of. So a node can be taken back to that version.
+         * A reserved peer name under which the group identity is stored. Release 0.1 preserves it as the storage of an
+         * unknown peer, so a node can be rolled back to that release.
          */
         private static final NodeId GROUP = new NodeId("0.identity.of.the.group");
 
@@ -182,8 +188,8 @@ public final class LogRegistrar implements KryoRegistrar {
                 case STORAGE_SAVED -> new StorageSaved(readStorageRecord(input));
                 case LOG_DISCARDED -> new LogDiscarded();
                 default ->
-                    throw new KryoException("A change of kind " + kind
-                            + " is not known. A newer version of Uitto has written it: update this node.");
+                    throw new KryoException("Unknown log mutation type " + kind
+                            + ". A newer version of Uitto wrote it: update this node.");
             };
         }
 
@@ -191,11 +197,11 @@ public final class LogRegistrar implements KryoRegistrar {
             StorageId own = LogLayout.readStorage(input);
             int admission = input.readByte();
             if (admission < 0 || admission >= ADMISSIONS.size()) {
-                throw new KryoException("A storage of standing " + admission
-                        + " is not known. A newer version of Uitto has written it: update this node.");
+                throw new KryoException("Unknown storage admission " + admission
+                        + ". A newer version of Uitto wrote it: update this node.");
             }
             SortedMap<NodeId, StorageId> peers = new TreeMap<>();
-            for (int left = readLimits.readCount(input, SMALLEST_PEER_BYTES); left > 0; left--) {
+            for (int left = readLimits.readCount(input, MIN_PEER_BYTES); left > 0; left--) {
                 peers.put(LogLayout.readNode(input), LogLayout.readStorage(input));
             }
             Optional<GroupIdentity> group =
@@ -234,11 +240,11 @@ public final class LogRegistrar implements KryoRegistrar {
         }
     }
 
-    /** Who asks, for which snapshot, from which byte on. */
-    private static final class FetchChunkLayout extends ImmutableSerializer<FetchChunk> {
+    /** Format: the sender, the snapshot and the offset. */
+    private static final class FetchChunkSerializer extends ImmutableSerializer<FetchChunk> {
         private final KryoLimits limits;
 
-        FetchChunkLayout(KryoLimits limits) {
+        FetchChunkSerializer(KryoLimits limits) {
             this.limits = limits;
         }
 
@@ -256,11 +262,11 @@ public final class LogRegistrar implements KryoRegistrar {
         }
     }
 
-    /** Who answers, of which snapshot, from which byte on, how many bytes, the bytes. */
-    private static final class ChunkLayout extends ImmutableSerializer<Chunk> {
+    /** Format: the sender, the snapshot, the offset, the length and the bytes. */
+    private static final class ChunkSerializer extends ImmutableSerializer<Chunk> {
         private final KryoLimits limits;
 
-        ChunkLayout(KryoLimits limits) {
+        ChunkSerializer(KryoLimits limits) {
             this.limits = limits;
         }
 

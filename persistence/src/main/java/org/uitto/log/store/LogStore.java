@@ -42,15 +42,15 @@ import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.log.store.LogNotice.Recovered;
 
 /**
- * Makes one node's log of one group durable. Term, vote and entries share one persistence id, so their order is total:
- * whoever knows a write to be durable knows it of all earlier ones.
+ * Persists one replica's log. Term, vote and entries share one persistence id, so they are totally ordered: if a write
+ * is durable, so are all earlier ones.
  *
- * <p>One event is under way at a time; the writes that come meanwhile become the next, or several that are stored all or not at all
- * if one would be larger than {@code uitto.kryo.limits} allow. Nothing is ever tried again: after
- * a failure the state of the disk is unknown, and the store says {@link LogFailed} and stops.
+ * <p>One journal write is in flight at a time. The writes that arrive meanwhile form the next event, or several events
+ * that are stored atomically if one would exceed {@code uitto.kryo.limits}. Nothing is retried: after a failure the
+ * state of the disk is unknown, so the store sends {@link LogFailed} and stops.
  *
- * <p>When the log was compacted, the events that hold nothing else any more are deleted from the journal. What must outlive
- * them (term, vote, the number of this start) is written again with the compaction, in one event.
+ * <p>After a compaction, the events that are no longer needed are deleted from the journal. The state that must outlive
+ * them (term, vote, incarnation and storage record) is rewritten together with the compaction.
  */
 @InternalApi
 public final class LogStore extends AbstractPersistentActor {
@@ -60,9 +60,9 @@ public final class LogStore extends AbstractPersistentActor {
     public static final String JOURNAL_SETTING = "uitto.log.journal";
 
     /**
-     * Asks for mutations to be made durable, behind all that was asked before.
+     * Requests that mutations be made durable, after all earlier writes.
      *
-     * @param number counts up from 1 with each write
+     * @param number increases with each write, from 1
      */
     public record Write(long number, List<LogMutation> mutations) implements NoSerializationVerificationNeeded {
         public Write {
@@ -71,61 +71,61 @@ public final class LogStore extends AbstractPersistentActor {
     }
 
     private final String persistenceId;
-    private final LongSupplier chance;
+    private final LongSupplier random;
     private final ActorRef<? super LogNotice> owner;
     private final KryoLimits limits;
     private final UnaryOperator<Logger> log;
 
-    // While recovering: what is being recovered, and up to which event.
+    // During recovery: the log so far, and the last event replayed.
     private final Replay replay = new Replay();
     private LogWindow recovering = new LogWindow();
     private long replayedTo;
 
-    // What is durable.
-    private final JournalRetention extent = new JournalRetention();
+    // The durable state.
+    private final JournalRetention retention = new JournalRetention();
     private final LogMetadata durable = new LogMetadata();
 
-    // What gathers while a write is under way.
-    private List<LogMutation> gathered = new ArrayList<>();
-    private long gatheredNumber;
+    // The mutations that accumulate while a write is in flight.
+    private List<LogMutation> pending = new ArrayList<>();
+    private long pendingNumber;
     private LogMetadata newest = new LogMetadata();
     private long deletedTo;
-    private int eventsUnderWay;
+    private int eventsInFlight;
 
     private LogStore(
-            String persistenceId, LongSupplier chance, ActorRef<? super LogNotice> owner, UnaryOperator<Logger> log) {
+            String persistenceId, LongSupplier random, ActorRef<? super LogNotice> owner, UnaryOperator<Logger> log) {
         this.persistenceId = persistenceId;
-        this.chance = chance;
+        this.random = random;
         this.owner = owner;
         this.limits = KryoCodec.get(getContext().getSystem()).limits();
         this.log = log;
     }
 
     /**
-     * How to make a store of a log.
+     * Returns the props of a log store.
      *
-     * @param persistenceId as {@link #persistenceId(GroupId, NodeId, int)} says
-     * @param chance draws numbers, any of 64 bits, to name a new storage and this start
-     * @param owner gets the notices
+     * @param persistenceId see {@link #persistenceId(GroupId, NodeId, int)}
+     * @param random generates 64-bit numbers for the id of a new storage and the nonce of this start
+     * @param owner receives the notices
      */
-    public static Props props(String persistenceId, LongSupplier chance, ActorRef<? super LogNotice> owner) {
-        return props(persistenceId, chance, owner, UnaryOperator.identity());
+    public static Props props(String persistenceId, LongSupplier random, ActorRef<? super LogNotice> owner) {
+        return props(persistenceId, random, owner, UnaryOperator.identity());
     }
 
     /**
-     * The same for a store that says elsewhere what goes wrong.
+     * Returns the props of a log store with a custom logger.
      *
-     * @param log where, given the log that is its own
+     * @param log maps the store's own logger to the one to use
      */
     public static Props props(
-            String persistenceId, LongSupplier chance, ActorRef<? super LogNotice> owner, UnaryOperator<Logger> log) {
-        return Props.create(LogStore.class, () -> new LogStore(persistenceId, chance, owner, log));
+            String persistenceId, LongSupplier random, ActorRef<? super LogNotice> owner, UnaryOperator<Logger> log) {
+        return Props.create(LogStore.class, () -> new LogStore(persistenceId, random, owner, log));
     }
 
     /**
-     * The persistence id under which a journal keeps {@code node}'s log of {@code group}.
+     * Returns the persistence id of {@code node}'s log of {@code group}.
      *
-     * @param generation 1, and one more for each log that was damaged and given up
+     * @param generation 1, plus one for each corrupt log that was abandoned
      */
     public static String persistenceId(GroupId group, NodeId node, int generation) {
         return generation == 1
@@ -163,18 +163,18 @@ public final class LogStore extends AbstractPersistentActor {
     }
 
     private void replay(LogMutations event) {
-        checkNothingIsMissingBefore(lastSequenceNr());
+        checkNoGapBefore(lastSequenceNr());
         replayedTo = lastSequenceNr();
         for (LogMutation mutation : event.mutations()) {
             mutation.accept(replay);
-            nowDurable(mutation);
+            onDurable(mutation);
         }
     }
 
-    /** Does to the log that is being read back what was done to it. */
+    /** Applies replayed mutations to the log that is being recovered. */
     private final class Replay implements LogMutation.Handler {
         @Override
-        public void onStarted(Started started) {} // Nothing of the log, as the next two.
+        public void onStarted(Started started) {} // Does not affect the entries, nor do the next two.
 
         @Override
         public void onStorageSaved(StorageSaved changed) {}
@@ -184,14 +184,14 @@ public final class LogStore extends AbstractPersistentActor {
 
         @Override
         public void onEntriesAppended(EntriesAppended appended) {
-            beginBehind(appended.prev());
-            beginAgainBehind(appended.prev());
+            skipCompactedTo(appended.prev());
+            restartIfTruncatedAt(appended.prev());
             recovering.apply(appended);
         }
 
         @Override
         public void onPrefixCompacted(PrefixCompacted compacted) {
-            beginBehind(compacted.base());
+            skipCompactedTo(compacted.base());
             recovering.apply(compacted);
         }
 
@@ -206,35 +206,38 @@ public final class LogStore extends AbstractPersistentActor {
         }
     }
 
-    /** A prefix was deleted with a compaction; but from there on events have been written without a gap. */
-    private void checkNothingIsMissingBefore(long sequenceNr) {
+    /** Checks for gaps. A compaction deletes a prefix, but the remaining events are contiguous. */
+    private void checkNoGapBefore(long sequenceNr) {
         if (replayedTo > 0 && sequenceNr != replayedTo + 1) {
             throw new MissingEventsException(
-                    persistenceId, "behind sequence number " + replayedTo + " it goes on with " + sequenceNr);
+                    persistenceId, "sequence number " + replayedTo + " is followed by " + sequenceNr);
         }
     }
 
     /**
-     * If the log that was read so far does not reach to {@code base}, then what lies between was compacted by a later event,
-     * and its events were deleted: the log begins there.
+     * Restarts the log at {@code base} if it does not reach that far: the entries in between were compacted by a later
+     * event, and their events deleted.
      */
-    private void beginBehind(LogPosition base) {
+    private void skipCompactedTo(LogPosition base) {
         if (base.index() > recovering.last().index()) {
             recovering = new LogWindow(base);
         }
     }
 
     /**
-     * If entries follow {@code prev} though the log that was read so far begins behind it, then all of that was cut off by them. Their
-     * event was kept, and has it all; those before it were not.
+     * Restarts the log at {@code prev} if that is before its base: the new entries truncate everything replayed so far.
+     * Their event was retained, while the events before it were not.
      */
-    private void beginAgainBehind(LogPosition prev) {
+    private void restartIfTruncatedAt(LogPosition prev) {
         if (prev.index() < recovering.base().index() && recovering.snapshot().isEmpty()) {
             recovering = new LogWindow(prev);
         }
     }
 
-    /** A peer must be able to tell this start from all before it: it is counted on disk before anything else is said. */
+    /**
+     * Persists the new incarnation before reporting the recovered log, so that peers can distinguish this start from
+     * all earlier ones.
+     */
     private void start() {
         long snapshotIndex = recovering
                 .snapshot()
@@ -242,22 +245,22 @@ public final class LogStore extends AbstractPersistentActor {
                 .orElse(LogPosition.ZERO)
                 .index();
         if (replayedTo > 0 && lastSequenceNr() > replayedTo) {
-            refuse("it ends with sequence number " + replayedTo + ", though " + lastSequenceNr() + " was written");
+            failRecovery("it ends with sequence number " + replayedTo + ", but " + lastSequenceNr() + " was written");
             return;
         } else if (snapshotIndex < recovering.base().index()) {
-            refuse("it begins behind " + recovering.base() + ", but no snapshot reaches further than index "
+            failRecovery("it starts after " + recovering.base() + ", but no snapshot reaches further than index "
                     + snapshotIndex);
             return;
         }
         StorageRecord known = durable.storage();
-        StorageRecord own = known == null ? StorageRecord.begun(StorageId.drawn(chance.getAsLong())) : known;
-        NodeIncarnation start = new NodeIncarnation(own.own(), incarnation() + 1, (int) chance.getAsLong());
+        StorageRecord own = known == null ? StorageRecord.initial(StorageId.drawn(random.getAsLong())) : known;
+        NodeIncarnation start = new NodeIncarnation(own.own(), incarnation() + 1, (int) random.getAsLong());
         List<LogMutation> mutations = new ArrayList<>(List.of(new Started(start.incarnation(), start.nonce())));
         if (known == null) {
             mutations.add(new StorageSaved(own));
         }
         persistAsync(new LogMutations(mutations), event -> {
-            event.mutations().forEach(this::nowDurable);
+            event.mutations().forEach(this::onDurable);
             newest = durable.copy();
             LogWindow log = recovering;
             recovering = new LogWindow();
@@ -270,8 +273,8 @@ public final class LogStore extends AbstractPersistentActor {
         return before == null ? 0 : before.incarnation();
     }
 
-    private void refuse(String what) {
-        failed("can't be read back", new MissingEventsException(persistenceId, what));
+    private void failRecovery(String what) {
+        reportFailure("cannot be recovered", new MissingEventsException(persistenceId, what));
         getContext().stop(getSelf());
     }
 
@@ -280,15 +283,15 @@ public final class LogStore extends AbstractPersistentActor {
         return receiveBuilder()
                 .match(Write.class, this::write)
                 .match(DeleteMessagesSuccess.class, deleted -> {}) // Nothing waits for it.
-                .match(DeleteMessagesFailure.class, this::notDeleted)
+                .match(DeleteMessagesFailure.class, this::onDeleteFailure)
                 .build();
     }
 
-    private void notDeleted(DeleteMessagesFailure failure) {
+    private void onDeleteFailure(DeleteMessagesFailure failure) {
         log.apply(LOG)
                 .warn(
-                        "The journal {} did not delete what the log {} no longer needs, up to sequence number {}; the next"
-                                + " compaction deletes it with the rest.",
+                        "The journal {} failed to delete the compacted events of log {}, up to sequence number {}; the next"
+                                + " compaction will retry.",
                         journalPluginId(),
                         persistenceId,
                         failure.toSequenceNr(),
@@ -297,55 +300,55 @@ public final class LogStore extends AbstractPersistentActor {
 
     private void write(Write write) {
         for (LogMutation mutation : write.mutations()) {
-            gathered.add(mutation);
+            pending.add(mutation);
             mutation.accept(newest);
             if (mutation instanceof PrefixCompacted || mutation instanceof SnapshotInstalled) {
-                sayAgain();
+                rewriteMetadata();
             }
         }
-        gatheredNumber = write.number();
-        if (eventsUnderWay == 0) {
-            writeGathered();
+        pendingNumber = write.number();
+        if (eventsInFlight == 0) {
+            writePending();
         }
     }
 
-    /** What the events hold that may be deleted now, beside entries. */
-    private void sayAgain() {
-        gathered.add(new TermAndVoteSaved(newest.saved()));
-        gathered.add(Objects.requireNonNull(newest.start()));
-        gathered.add(new StorageSaved(Objects.requireNonNull(newest.storage())));
+    /** Rewrites the state, other than entries, of the events that the compaction allows to delete. */
+    private void rewriteMetadata() {
+        pending.add(new TermAndVoteSaved(newest.saved()));
+        pending.add(Objects.requireNonNull(newest.start()));
+        pending.add(new StorageSaved(Objects.requireNonNull(newest.storage())));
     }
 
-    private void writeGathered() {
-        long number = gatheredNumber;
-        List<LogMutations> events = MutationSplitter.of(gathered, limits);
-        gathered = new ArrayList<>();
-        eventsUnderWay = events.size();
+    private void writePending() {
+        long number = pendingNumber;
+        List<LogMutations> events = MutationSplitter.of(pending, limits);
+        pending = new ArrayList<>();
+        eventsInFlight = events.size();
         persistAllAsync(events, written -> {
-            written.mutations().forEach(this::nowDurable);
-            eventsUnderWay--;
-            if (eventsUnderWay == 0) {
-                allWritten(number);
+            written.mutations().forEach(this::onDurable);
+            eventsInFlight--;
+            if (eventsInFlight == 0) {
+                onWritten(number);
             }
         });
     }
 
-    private void allWritten(long number) {
+    private void onWritten(long number) {
         owner.tell(new Persisted(number, durable.last(), durable.saved()));
         deleteCompacted();
-        if (!gathered.isEmpty()) {
-            writeGathered();
+        if (!pending.isEmpty()) {
+            writePending();
         }
     }
 
-    private void nowDurable(LogMutation mutation) {
-        extent.stored(lastSequenceNr(), mutation);
+    private void onDurable(LogMutation mutation) {
+        retention.onStored(lastSequenceNr(), mutation);
         mutation.accept(durable);
     }
 
-    /** What the journal need not keep any longer goes; nothing waits for that. */
+    /** Deletes the events that are no longer needed, asynchronously. */
     private void deleteCompacted() {
-        long deletableTo = extent.deletableTo();
+        long deletableTo = retention.deletableTo();
         if (deletableTo > deletedTo) {
             deletedTo = deletableTo;
             deleteMessages(deletableTo);
@@ -354,23 +357,25 @@ public final class LogStore extends AbstractPersistentActor {
 
     @Override
     public void onRecoveryFailure(Throwable cause, scala.Option<Object> event) {
-        failed("can't be read back", cause);
+        reportFailure("cannot be recovered", cause);
     }
 
     @Override
     public void onPersistFailure(Throwable cause, Object event, long seqNr) {
-        failed("can't be written, at sequence number " + seqNr, cause);
+        reportFailure("cannot be written, at sequence number " + seqNr, cause);
     }
 
     @Override
     public void onPersistRejected(Throwable cause, Object event, long seqNr) {
-        failed("was refused by the journal, at sequence number " + seqNr, cause);
+        reportFailure("was refused by the journal, at sequence number " + seqNr, cause);
         getContext().stop(getSelf());
     }
 
-    private void failed(String what, Throwable cause) {
+    private void reportFailure(String what, Throwable cause) {
         String reason = "The log " + persistenceId + " in journal " + journalPluginId() + " " + what + ": "
-                + (cause instanceof FileSystemException ? cause : cause.getMessage()); // Its message is the file alone.
+                + (cause instanceof FileSystemException
+                        ? cause
+                        : cause.getMessage()); // Its message is only the file name.
         boolean isDamaged = DamagedEvents.in(cause)
                 .flatMap(DamagedEvents::persistenceId)
                 .filter(persistenceId::equals)

@@ -3,7 +3,7 @@ package org.uitto.log.store;
 import java.util.Optional;
 import org.uitto.damage.DamagedEvents;
 
-/** A log was read back without events that the journal had acknowledged. What is left of it is not a log of this node. */
+/** Thrown when a recovered log lacks events that the journal had acknowledged. The rest of it must not be used. */
 final class MissingEventsException extends IllegalStateException implements DamagedEvents {
     private static final long serialVersionUID = 1L;
 

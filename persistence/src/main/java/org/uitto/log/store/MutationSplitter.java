@@ -8,12 +8,15 @@ import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
 import org.uitto.log.internal.EntryBatch;
 
-/** Divides what has gathered for a journal into events that {@code uitto.kryo.limits} let be written. */
+/** Splits pending mutations into journal events that stay within {@code uitto.kryo.limits}. */
 final class MutationSplitter {
-    /** What stands before entries, at most; and before the mutations of an event. */
+    /** The maximum size of the header of a batch, and of an event. */
     private static final int HEADER_BYTES = 64;
 
-    /** What a mutation without entries takes, at most: a node on a storage, or a snapshot, of a group with many members. */
+    /**
+     * The maximum size of a mutation without entries, such as the storage record or snapshot of a group with many
+     * members.
+     */
     private static final int OTHER_BYTES = 4 * 1024;
 
     private final long maxBytes;
@@ -27,18 +30,21 @@ final class MutationSplitter {
         this.maxCount = limits.maxCollectionSize();
     }
 
-    /** Events that hold {@code gathered} in its order; most often one. An entry that is too large for any stands in one by itself. */
-    static List<LogMutations> of(List<LogMutation> gathered, KryoLimits limits) {
-        MutationSplitter portions = new MutationSplitter(limits);
-        for (LogMutation mutation : gathered) {
-            if (mutation instanceof EntriesAppended appended && !portions.isSmallEnough(appended)) {
-                portions.addDivided(appended);
+    /**
+     * Returns events with the {@code pending} mutations in order; usually one. An entry that exceeds the limit gets an
+     * event of its own.
+     */
+    static List<LogMutations> of(List<LogMutation> pending, KryoLimits limits) {
+        MutationSplitter splitter = new MutationSplitter(limits);
+        for (LogMutation mutation : pending) {
+            if (mutation instanceof EntriesAppended appended && !splitter.isSmallEnough(appended)) {
+                splitter.addSplit(appended);
             } else {
-                portions.add(mutation);
+                splitter.add(mutation);
             }
         }
-        portions.end();
-        return portions.events;
+        splitter.finishEvent();
+        return splitter.events;
     }
 
     private static long bytesOf(LogMutation mutation) {
@@ -56,8 +62,8 @@ final class MutationSplitter {
         return bytesOf(appended) <= maxBytes && appended.batches().size() <= maxCount;
     }
 
-    /** As if the entries had come little by little. */
-    private void addDivided(EntriesAppended appended) {
+    /** Splits an append into several, as if the entries had arrived separately. */
+    private void addSplit(EntriesAppended appended) {
         LogPosition prev = appended.prev();
         for (EntryBatch batch : appended.batches()) {
             while (prev.index() < batch.lastIndex()) {
@@ -73,13 +79,13 @@ final class MutationSplitter {
     private void add(LogMutation mutation) {
         long more = bytesOf(mutation);
         if (!mutations.isEmpty() && (bytes + more > maxBytes || mutations.size() == maxCount)) {
-            end();
+            finishEvent();
         }
         mutations.add(mutation);
         bytes += more;
     }
 
-    private void end() {
+    private void finishEvent() {
         events.add(new LogMutations(mutations));
         mutations = new ArrayList<>();
         bytes = 0;

@@ -6,25 +6,25 @@ import com.esotericsoftware.kryo.io.Output;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A number with a small one beside it, in a place where version 0.1 does not look: the number takes as many bytes more than it needs as the
- * note says. Whoever reads it as {@link Input#readVarLong} does gets the number alone.
+ * A varint that carries a second, small number in its padding, for compatibility with release 0.1. It is written with
+ * {@code note} more bytes than it needs, and {@link Input#readVarLong} reads just the value.
  *
  * @param value 0 or more
- * @param note 0 or more; what there is no room for is left out
+ * @param note 0 or more; reduced if the padding would exceed the maximum length
  */
 @InternalApi
 public record NotedNumber(long value, int note) {
     private static final int MORE_FOLLOWS = 0x80;
     private static final int BITS = 0x7F;
     private static final int BITS_PER_BYTE = 7;
-    private static final int MOST_BYTES = 9;
+    private static final int MAX_BYTES = 9;
 
-    /** At most 9 bytes. */
+    /** Writes at most 9 bytes. */
     public void write(Output output) {
         long rest = value;
         int more = note;
         int taken = 1;
-        while (rest > BITS || (more > 0 && taken < MOST_BYTES)) {
+        while (rest > BITS || (more > 0 && taken < MAX_BYTES)) {
             boolean isNeeded = rest > BITS;
             output.writeByte((int) (rest & BITS) | MORE_FOLLOWS);
             rest >>>= BITS_PER_BYTE;
@@ -34,15 +34,15 @@ public record NotedNumber(long value, int note) {
         output.writeByte((int) rest);
     }
 
-    /** What {@link #write} wrote, or {@link Output#writeVarLong}. */
+    /** Reads what {@link #write} or {@link Output#writeVarLong} wrote. */
     public static NotedNumber read(Input input) {
         long value = 0;
         int needed = 1;
         int taken = 0;
         int next;
         do {
-            if (taken == MOST_BYTES) {
-                throw new KryoException("A number takes at most " + MOST_BYTES + " bytes");
+            if (taken == MAX_BYTES) {
+                throw new KryoException("A number takes at most " + MAX_BYTES + " bytes");
             }
             next = input.readByte();
             value |= (long) (next & BITS) << (taken * BITS_PER_BYTE);

@@ -9,8 +9,8 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.Configuration;
 import org.uitto.log.LogPosition;
+import org.uitto.log.internal.SnapshotChecksum;
 import org.uitto.log.internal.SnapshotInfo;
-import org.uitto.log.internal.SnapshotSum;
 import org.uitto.log.store.SnapshotTask.NumberedPart;
 
 /**
@@ -22,7 +22,7 @@ import org.uitto.log.store.SnapshotTask.NumberedPart;
 public final class SnapshotDraft {
     private final int bufferBytes;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
-    private final SnapshotSum bodySum = new SnapshotSum();
+    private final SnapshotChecksum bodySum = new SnapshotChecksum();
 
     /** Until the draft is finished, only its length is meaningful. */
     private byte[] header = {};
@@ -170,7 +170,8 @@ public final class SnapshotDraft {
     /** Returns the description of the snapshot; empty until the draft is finished. */
     synchronized Optional<SnapshotInfo> info(LogPosition position, Configuration configuration) {
         return isFinished
-                ? Optional.of(new SnapshotInfo(position, configuration, lengthBytes(), bodySum.checksumBehind(header)))
+                ? Optional.of(
+                        new SnapshotInfo(position, configuration, lengthBytes(), bodySum.checksumWithPrefix(header)))
                 : Optional.empty();
     }
 }

@@ -60,15 +60,15 @@ final class SnapshotReader {
 
     private void loadFrom(StoredSnapshot snapshot, IncomingSnapshot bytes, int part, Consumer<Throwable> onUnreadable) {
         if (part > snapshot.partCount()) {
-            if (bytes.areRight()) {
-                owner.tell(new Loaded(snapshot, bytes.keptBy(storage)));
+            if (bytes.isValid()) {
+                owner.tell(new Loaded(snapshot, bytes.contents(storage)));
             } else {
                 onUnreadable.accept(new CorruptSnapshotException("it is corrupt: its checksum does not match"));
             }
             return;
         }
         loader.read(new Part(snapshot.slot(), part), (found, failure) -> {
-            if (found == null || found.length != Math.min(snapshot.partBytes(), bytes.missing())) {
+            if (found == null || found.length != Math.min(snapshot.partBytes(), bytes.remainingBytes())) {
                 onUnreadable.accept(failure != null ? failure : corruptPart(snapshot, part));
                 return;
             }

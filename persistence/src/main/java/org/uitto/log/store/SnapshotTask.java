@@ -84,7 +84,7 @@ sealed interface SnapshotTask {
 
         @Override
         public Optional<NumberedPart> takePart() {
-            boolean isLast = received.missing() == 0 && !buffered.isEmpty();
+            boolean isLast = received.remainingBytes() == 0 && !buffered.isEmpty();
             if (buffered.length() < target.partBytes() && !isLast) {
                 return Optional.empty();
             }
@@ -96,12 +96,12 @@ sealed interface SnapshotTask {
 
         /** Returns whether {@code chunk} is the next one expected. */
         boolean expects(Chunk chunk) {
-            return chunk.info().equals(target.info()) && chunk.offset() == received.count();
+            return chunk.info().equals(target.info()) && chunk.offset() == received.receivedBytes();
         }
 
         /** Adds the next chunk. */
         void add(ByteString chunk) {
-            ByteString within = chunk.take((int) Math.min(chunk.length(), received.missing()));
+            ByteString within = chunk.take((int) Math.min(chunk.length(), received.remainingBytes()));
             received.add(within);
             buffered = buffered.concat(within);
         }

@@ -194,16 +194,17 @@ final class SnapshotWriter {
     }
 
     private void requestChunkOrFinish(Fetching fetching) {
-        if (fetching.received.missing() > 0) {
-            FetchChunk request = new FetchChunk(setup.node(), fetching.target.info(), fetching.received.count());
+        if (fetching.received.remainingBytes() > 0) {
+            FetchChunk request =
+                    new FetchChunk(setup.node(), fetching.target.info(), fetching.received.receivedBytes());
             setup.network().accept(fetching.source, request);
             disk.scheduleRetry();
             return;
         }
         clearTask();
-        if (fetching.received.areRight()) {
+        if (fetching.received.isValid()) {
             slots.onStored(fetching.target);
-            owner.tell(new Fetched(fetching.target, fetching.received.keptBy(disk.self())));
+            owner.tell(new Fetched(fetching.target, fetching.received.contents(disk.self())));
         } else {
             log().warn("{} of group {} was corrupt on arrival; it will be fetched again.", fetching, setup.group());
         }

@@ -30,8 +30,8 @@ class LineageTest {
     }
 
     private static EntryBatch start(int historyId, long backupIndex, long nowMillis) {
-        long term = LogRewriter.termBehind(1, nowMillis);
-        return LogRewriter.starting(new LogPosition(1, backupIndex), term, identity(historyId), 10, nowMillis)
+        long term = LogRewriter.termAfter(1, nowMillis);
+        return LogRewriter.historyStart(new LogPosition(1, backupIndex), term, identity(historyId), 10, nowMillis)
                 .batches()
                 .get(0);
     }
@@ -50,7 +50,7 @@ class LineageTest {
 
     @Test
     void aRecoverySharesOnlyTheEntriesThatWereKnownToBeCommitted() {
-        EntryBatch start = LogRewriter.starting(new LogPosition(1, 8), 5, 1_000, identity(222), 10, NOW_MILLIS)
+        EntryBatch start = LogRewriter.historyStart(new LogPosition(1, 8), 5, 1_000, identity(222), 10, NOW_MILLIS)
                 .batches()
                 .get(0);
 
@@ -115,7 +115,7 @@ class LineageTest {
 
     @Test
     void aRestoreHasAHigherTermEvenIfItsClockIsBehind() {
-        assertEquals(NOW_MILLIS + 1_000, LogRewriter.termBehind(NOW_MILLIS, 0));
+        assertEquals(NOW_MILLIS + 1_000, LogRewriter.termAfter(NOW_MILLIS, 0));
     }
 
     @Test

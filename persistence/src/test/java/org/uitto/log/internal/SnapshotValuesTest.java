@@ -35,18 +35,18 @@ class SnapshotValuesTest {
         SnapshotInfo info = SnapshotInfo.of(AT, GROUP, bytes);
 
         assertEquals(new SnapshotInfo(AT, GROUP, 9, 0xe3069283L), info, "the check value of CRC-32C");
-        assertTrue(info.isOf(sumOf(bytes)));
+        assertTrue(info.matches(sumOf(bytes)));
         for (int bit = 0; bit < 8 * bytes.length; bit++) {
             byte[] damaged = bytes.clone();
             damaged[bit / 8] ^= (byte) (1 << bit % 8);
-            assertFalse(info.isOf(sumOf(damaged)), "bit " + bit);
+            assertFalse(info.matches(sumOf(damaged)), "bit " + bit);
         }
-        assertFalse(info.isOf(sumOf("12345678".getBytes(StandardCharsets.US_ASCII))));
-        assertFalse(info.isOf(sumOf(new byte[0])));
+        assertFalse(info.matches(sumOf("12345678".getBytes(StandardCharsets.US_ASCII))));
+        assertFalse(info.matches(sumOf(new byte[0])));
     }
 
-    private static SnapshotSum sumOf(byte[]... pieces) {
-        SnapshotSum sum = new SnapshotSum();
+    private static SnapshotChecksum sumOf(byte[]... pieces) {
+        SnapshotChecksum sum = new SnapshotChecksum();
         sum.add(Arrays.stream(pieces).map(ByteBuffer::wrap).toList());
         return sum;
     }
@@ -60,7 +60,7 @@ class SnapshotValuesTest {
             random.nextBytes(front);
             random.nextBytes(rest);
 
-            assertEquals(sumOf(front, rest).checksum(), sumOf(rest).checksumBehind(front));
+            assertEquals(sumOf(front, rest).checksum(), sumOf(rest).checksumWithPrefix(front));
         }
     }
 
@@ -68,7 +68,7 @@ class SnapshotValuesTest {
     void aStateMayHaveNoBytes() {
         SnapshotInfo info = SnapshotInfo.of(AT, GROUP, new byte[0]);
 
-        assertTrue(info.isOf(sumOf(new byte[0])));
+        assertTrue(info.matches(sumOf(new byte[0])));
         assertEquals(0, new StoredSnapshot(info, 0, 10).partCount());
     }
 

@@ -104,22 +104,23 @@ class StorageValuesTest {
         assertFalse(second.isLaterThan(secondAgain));
         assertFalse(new NodeIncarnation(TWO, 3, 0).isLaterThan(first), "of other data");
 
-        assertTrue(second.isForgottenBy(secondAgain), "the same start cannot happen twice");
-        assertTrue(second.isForgottenBy(first));
-        assertFalse(first.isForgottenBy(second));
-        assertFalse(second.isForgottenBy(second));
-        assertFalse(second.isForgottenBy(new NodeIncarnation(TWO, 1, 0)), "other data knows nothing of it");
+        assertTrue(second.isRolledBackBy(secondAgain), "the same start cannot happen twice");
+        assertTrue(second.isRolledBackBy(first));
+        assertFalse(first.isRolledBackBy(second));
+        assertFalse(second.isRolledBackBy(second));
+        assertFalse(second.isRolledBackBy(new NodeIncarnation(TWO, 1, 0)), "other data knows nothing of it");
         assertThrows(IllegalArgumentException.class, () -> new NodeIncarnation(ONE, 0, 0));
     }
 
     @Test
     void theFirstStorageThatAPeerHasShownStays() {
-        StorageRecord record = StorageRecord.begun(ONE).knowing(B, ONE).knowing(B, TWO);
+        StorageRecord record =
+                StorageRecord.initial(ONE).withPeerIfAbsent(B, ONE).withPeerIfAbsent(B, TWO);
 
         assertEquals(Map.of(B, ONE), record.peers());
         assertFalse(record.admitted());
-        assertTrue(record.as(StorageRecord.Admission.FIRST).admitted());
-        assertTrue(record.as(StorageRecord.Admission.BY_THE_LOG).admitted());
-        assertEquals(record, record.as(StorageRecord.Admission.FIRST).renamed(ONE));
+        assertTrue(record.withAdmission(StorageRecord.Admission.FIRST).admitted());
+        assertTrue(record.withAdmission(StorageRecord.Admission.BY_THE_LOG).admitted());
+        assertEquals(record, record.withAdmission(StorageRecord.Admission.FIRST).withNewStorageId(ONE));
     }
 }

@@ -18,8 +18,8 @@ class TransplantTest {
         EntryBatch before = new EntryBatch(new LogPosition(2, 1), Payloads.single(EntryKind.EVENTS, EVENT));
         log.apply(new EntriesAppended(LogPosition.ZERO, List.of(before)));
 
-        long term = LogRewriter.termBehind(log.last().term(), 1_700_000_000_000L);
-        EntriesAppended skipped = LogRewriter.skipping(log.last(), term, 25_001);
+        long term = LogRewriter.termAfter(log.last().term(), 1_700_000_000_000L);
+        EntriesAppended skipped = LogRewriter.noOps(log.last(), term, 25_001);
         log.apply(skipped);
 
         assertEquals(new LogPosition(term, 25_002), log.last());

@@ -68,7 +68,7 @@ class JournalExtentTest {
                 event.add(mutation);
             }
             long number = sequenceNr;
-            event.forEach(mutation -> extent.stored(number, mutation));
+            event.forEach(mutation -> extent.onStored(number, mutation));
             committed =
                     Math.max(committed, random.nextLong(committed, log.last().index() + 1));
             term += random.nextInt(2);

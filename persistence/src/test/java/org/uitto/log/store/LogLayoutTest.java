@@ -35,9 +35,9 @@ import org.uitto.log.internal.TermAndVote;
 /** The journal's events as bytes. What stands here is on disks: a layout that changes needs another id. */
 class LogLayoutTest {
     private static final int LOG_MUTATIONS = 100;
-    private static final StorageRecord STORAGE = StorageRecord.begun(new StorageId(7))
-            .knowing(new NodeId("b"), new StorageId(8))
-            .as(StorageRecord.Admission.BY_THE_LOG);
+    private static final StorageRecord STORAGE = StorageRecord.initial(new StorageId(7))
+            .withPeerIfAbsent(new NodeId("b"), new StorageId(8))
+            .withAdmission(StorageRecord.Admission.BY_THE_LOG);
     private static final ActorTestKit KIT = ActorTestKit.create();
 
     private static LayoutCheck check;
@@ -118,7 +118,7 @@ class LogLayoutTest {
         String name = "302e6964656e746974792e6f662e7468652e67726f75f0"; // "0.identity.of.the.group"
 
         check.golden(
-                new LogMutations(List.of(new StorageSaved(STORAGE.of(new GroupIdentity(9))))),
+                new LogMutations(List.of(new StorageSaved(STORAGE.withGroup(new GroupIdentity(9))))),
                 LOG_MUTATIONS,
                 "01" + "06" + "0700000000000000" + "01" + "02" + name + "0900000000000000" + "8262"
                         + "0800000000000000");

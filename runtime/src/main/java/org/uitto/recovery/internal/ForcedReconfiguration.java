@@ -73,7 +73,7 @@ final class ForcedReconfiguration {
         int version =
                 log.configurationAt(Long.MAX_VALUE).map(Configuration::version).orElse(ProtocolVersion.FIRST);
         Configuration configuration =
-                LogRewriter.beginningWith(self, storage, members).speaking(version);
+                LogRewriter.initialConfiguration(self, storage, members).speaking(version);
 
         List<LogMutation> changes = new ArrayList<>();
         LogPosition base = log.base();
@@ -84,25 +84,25 @@ final class ForcedReconfiguration {
         }
         cleaned(log, base).ifPresent(changes::add);
         long nowMillis = platform.currentTimeMillis();
-        long term = LogRewriter.termBehind(
+        long term = LogRewriter.termAfter(
                 Math.max(log.last().term(), current.saved().term()), nowMillis);
         int skippedCount = LogRewriter.indexesToSkip(log.last());
-        EntriesAppended start = LogRewriter.starting(
+        EntriesAppended start = LogRewriter.historyStart(
                 log.last(),
                 Math.max(base.index(), Math.min(commitIndex, log.last().index())),
                 term,
                 successor,
                 skippedCount,
                 nowMillis);
-        EntriesAppended skipped = LogRewriter.skipping(start.last(), term, skippedCount - 1);
+        EntriesAppended skipped = LogRewriter.noOps(start.last(), term, skippedCount - 1);
         changes.add(start);
         changes.add(skipped);
-        changes.add(LogRewriter.deciding(skipped.last(), term, configuration));
+        changes.add(LogRewriter.configurationEntry(skipped.last(), term, configuration));
         changes.add(new TermAndVoteSaved(new TermAndVote(term, Optional.of(self))));
-        changes.add(new StorageSaved(StorageRecord.begun(storage)
-                .as(StorageRecord.Admission.BY_THE_LOG)
-                .of(successor)
-                .fencing(formerStorages())));
+        changes.add(new StorageSaved(StorageRecord.initial(storage)
+                .withAdmission(StorageRecord.Admission.BY_THE_LOG)
+                .withGroup(successor)
+                .withFenced(formerStorages())));
         disk.accept(changes);
         return successor;
     }
@@ -118,7 +118,7 @@ final class ForcedReconfiguration {
                 current.storage().peers().values()); // The storages of the initial members are recorded only here.
         // The cluster from whose backup this group was restored is another group, and may be running.
         former.removeIf(storage ->
-                current.storage().hasGivenUp(storage) && !current.storage().hasFenced(storage));
+                current.storage().isLost(storage) && !current.storage().isFenced(storage));
         return former;
     }
 
@@ -189,9 +189,9 @@ final class ForcedReconfiguration {
         disk.accept(List.of(
                 new LogDiscarded(),
                 new TermAndVoteSaved(TermAndVote.INITIAL),
-                new StorageSaved(StorageRecord.begun(StorageId.drawn(platform.randomLong()))
-                        .of(successor)
-                        .fencing(formerStoragesOfJoiner()))));
+                new StorageSaved(StorageRecord.initial(StorageId.drawn(platform.randomLong()))
+                        .withGroup(successor)
+                        .withFenced(formerStoragesOfJoiner()))));
         return successor;
     }
 }

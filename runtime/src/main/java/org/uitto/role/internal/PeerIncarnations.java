@@ -121,7 +121,7 @@ final class PeerIncarnations implements StorageView {
     @Override
     public boolean hasForgotten(NodeIncarnation start) {
         NodeIncarnation known = latestOn.get(start.storage());
-        return known != null && known.isForgottenBy(start);
+        return known != null && known.isRolledBackBy(start);
     }
 
     @Override

@@ -68,10 +68,10 @@ final class Peers {
     ForeignGroupFilter.Origin originOf(PeerEnvelope envelope) {
         NodeId peer = envelope.message().from();
         StorageId storage = envelope.start().storage();
-        boolean isDeclaredLost = storages.record().hasGivenUp(storage);
+        boolean isDeclaredLost = storages.record().isLost(storage);
         // After a restore the former cluster may still be running, and only a node without an identity could mistake
         // this group for its own.
-        boolean isFenced = isDeclaredLost && (storages.record().hasFenced(storage) || hasNoIdentity(envelope));
+        boolean isFenced = isDeclaredLost && (storages.record().isFenced(storage) || hasNoIdentity(envelope));
         groupFilter.recordStorage(peer, storage, isFenced);
         ForeignGroupFilter.Origin origin =
                 groupFilter.originOf(envelope, group().isPresent() ? group() : follow(envelope));
@@ -113,7 +113,7 @@ final class Peers {
         if (other.isEmpty()
                 || group().isEmpty()
                 || other.equals(group())
-                || storages.record().hasFenced(envelope.start().storage())
+                || storages.record().isFenced(envelope.start().storage())
                 || ForeignGroupFilter.isFromPredecessor(envelope, group())
                 || !foreignNodes.add(envelope, other.get(), nowNanos())) {
             return false;

@@ -145,7 +145,7 @@ final class Recovering extends AbstractBehavior<RaftInput> {
     private Behavior<RaftInput> discardLog(Recovered log, String reason) {
         logRebuild(reason);
         StorageId storageId = StorageId.drawn(setup.random().nextLong());
-        StorageRecord renamed = log.storage().renamed(storageId);
+        StorageRecord renamed = log.storage().withNewStorageId(storageId);
         NodeIncarnation start = new NodeIncarnation(
                 storageId, log.start().incarnation(), log.start().nonce());
         recovered = new Recovered(new LogWindow(), log.saved(), renamed, start);

@@ -135,8 +135,8 @@ class UittoSettingsTest {
     void refusesAMemberWithANameThatCannotBe() throws IOException {
         assertRefused(
                 "uitto.members.\"c/d\" = \"127.0.0.1:7354\"",
-                "uitto.members.\"c/d\" ($FILE: 5): A node id is 1 to 64 letters, digits, '.', '-' or '_' and starts with a"
-                        + " letter or digit; \"c/d\" is not.");
+                "uitto.members.\"c/d\" ($FILE: 5): Invalid node id \"c/d\": it must have 1 to 64 letters, digits, '.', '-' or '_' and start with a"
+                        + " letter or digit.");
     }
 
     @Test

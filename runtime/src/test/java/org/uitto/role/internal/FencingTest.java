@@ -23,9 +23,9 @@ import org.uitto.role.GroupStatus;
 class FencingTest {
     private static final GroupIdentity OURS = new GroupIdentity(1);
     private static final GroupIdentity THEIRS = new GroupIdentity(2);
-    private static final StorageRecord RECORD = StorageRecord.begun(storageOf(A))
-            .as(StorageRecord.Admission.BY_THE_LOG)
-            .of(OURS);
+    private static final StorageRecord RECORD = StorageRecord.initial(storageOf(A))
+            .withAdmission(StorageRecord.Admission.BY_THE_LOG)
+            .withGroup(OURS);
 
     private static Heartbeat heartbeat(NodeId leader, long term) {
         return new Heartbeat(term, leader, 0, 0, false);
@@ -44,14 +44,14 @@ class FencingTest {
 
     @Test
     void aRestoredNodeDoesNotTellTheClusterOfItsBackupToHalt() {
-        assertEquals(SenderInfo.declaring(Optional.of(OURS)), replyToB(RECORD.givingUp(List.of(storageOf(B)))));
+        assertEquals(SenderInfo.declaring(Optional.of(OURS)), replyToB(RECORD.withLost(List.of(storageOf(B)))));
     }
 
     @Test
     void aRecoveredNodeTellsALostNodeToHalt() {
         assertEquals(
                 SenderInfo.declaring(Optional.of(GroupIdentity.fencing(storageOf(B)))),
-                replyToB(RECORD.fencing(List.of(storageOf(B)))));
+                replyToB(RECORD.withFenced(List.of(storageOf(B)))));
     }
 
     @Test

@@ -171,9 +171,9 @@ final class NodeBench implements AutoCloseable {
     /** Holds what an earlier start wrote, on a storage that counts. */
     NodeBench presuming(LogMutation... mutations) {
         List<LogMutation> written = new ArrayList<>(List.of(mutations));
-        written.add(new StorageSaved(StorageRecord.begun(storageOf(A))
-                .as(StorageRecord.Admission.FIRST)
-                .of(new GroupIdentity(1))));
+        written.add(new StorageSaved(StorageRecord.initial(storageOf(A))
+                .withAdmission(StorageRecord.Admission.FIRST)
+                .withGroup(new GroupIdentity(1))));
         journal.stored(LogStore.persistenceId(GROUP, A, 1), List.of(new LogMutations(written)));
         return this;
     }

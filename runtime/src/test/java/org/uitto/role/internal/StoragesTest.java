@@ -22,7 +22,7 @@ class StoragesTest {
     private static final int SILENCE = 2000;
 
     private final PeerIncarnations storages = new PeerIncarnations(
-            StorageRecord.begun(new StorageId(1)),
+            StorageRecord.initial(new StorageId(1)),
             new NodeIncarnation(new StorageId(1), 1, 1),
             () -> 7,
             new ForeignGroupFilter(),

@@ -34,7 +34,7 @@ public record CountLimit(int maxCollectionSize) {
         long remaining = bytesLeft(input);
         if (count < 0 || (long) count * bytesEach > remaining) {
             throw new KryoException("A count of " + Integer.toUnsignedString(count) + " elements of " + bytesEach
-                    + " or more bytes cannot be true: " + remaining + " bytes are left.");
+                    + " or more bytes is invalid: " + remaining + " bytes are left.");
         }
         return count;
     }

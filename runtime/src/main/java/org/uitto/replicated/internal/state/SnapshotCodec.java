@@ -13,7 +13,7 @@ import org.apache.pekko.util.ByteString;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
 import org.uitto.log.internal.EntryMetadata;
-import org.uitto.log.internal.SnapshotSum;
+import org.uitto.log.internal.SnapshotChecksum;
 import org.uitto.log.store.SnapshotBytes;
 import org.uitto.log.store.SnapshotDraft;
 import org.uitto.replicated.internal.codec.ValueCodec;
@@ -66,9 +66,9 @@ public final class SnapshotCodec {
      * are discarded.
      */
     String checksum(Content content) throws CodecException {
-        SnapshotSum sum = new SnapshotSum();
+        SnapshotChecksum sum = new SnapshotChecksum();
         codec.writeInPieces(content.state(), true, chunk -> sum.add(chunk.getByteBuffers()));
-        return String.format(Locale.ROOT, "%08x", sum.checksumBehind(header(content, sum.lengthBytes())));
+        return String.format(Locale.ROOT, "%08x", sum.checksumWithPrefix(header(content, sum.lengthBytes())));
     }
 
     private byte[] header(Content content, long stateBytes) throws CodecException {

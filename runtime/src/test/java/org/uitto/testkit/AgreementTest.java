@@ -232,7 +232,7 @@ class AgreementTest extends ScriptedGroup {
         agree();
         world.node(away).kill();
         world.disks().of(away).wipe();
-        cluster.invariants().lost(away);
+        cluster.invariants().onDataLoss(away);
         cluster.update(away, EARLIER);
         List<String> words = new ArrayList<>();
 

@@ -23,7 +23,7 @@ class LostDiskTest extends ScriptedGroup {
 
         world.node(victim).kill();
         world.disks().of(victim).wipe();
-        cluster.invariants().lost(victim);
+        cluster.invariants().onDataLoss(victim);
         start(victim);
 
         isFollowerAgain(victim);
@@ -47,7 +47,7 @@ class LostDiskTest extends ScriptedGroup {
         world.node(leader).kill();
         world.node(witness).kill();
         world.disks().of(witness).wipe();
-        cluster.invariants().lost(witness);
+        cluster.invariants().onDataLoss(witness);
 
         start(witness);
         start(absent);
@@ -70,7 +70,7 @@ class LostDiskTest extends ScriptedGroup {
 
         world.node(victim).kill();
         world.disks().of(victim).damageEvents();
-        cluster.invariants().lost(victim);
+        cluster.invariants().onDataLoss(victim);
         start(victim);
 
         isFollowerAgain(victim);
@@ -89,7 +89,7 @@ class LostDiskTest extends ScriptedGroup {
 
         world.node(victim).kill();
         world.disks().of(victim).damageSnapshots();
-        cluster.invariants().lost(victim);
+        cluster.invariants().onDataLoss(victim);
         start(victim);
 
         isFollowerAgain(victim);
@@ -111,7 +111,7 @@ class LostDiskTest extends ScriptedGroup {
 
         world.node(victim).kill();
         world.disks().of(victim).putBack(copy);
-        cluster.invariants().lost(victim);
+        cluster.invariants().onDataLoss(victim);
         everNewcomers.clear();
         start(victim);
 
@@ -130,14 +130,14 @@ class LostDiskTest extends ScriptedGroup {
         SimulatedDisk.DiskCopy copy = world.disks().of(victim).copy();
         world.node(victim).kill();
         world.disks().of(victim).wipe();
-        cluster.invariants().lost(victim);
+        cluster.invariants().onDataLoss(victim);
         start(victim);
         isFollowerAgain(victim);
         put(10);
 
         ALL.forEach(node -> world.node(node).kill());
         world.disks().of(victim).putBack(copy);
-        cluster.invariants().lost(victim);
+        cluster.invariants().onDataLoss(victim);
         everNewcomers.clear();
         ALL.forEach(this::start);
 

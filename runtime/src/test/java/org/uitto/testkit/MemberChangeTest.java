@@ -218,7 +218,7 @@ class MemberChangeTest extends ScriptedGroup {
         change(MembershipChange.NONE.removing(node));
         world.node(node).kill();
         world.disks().of(node).wipe();
-        cluster.invariants().lost(node);
+        cluster.invariants().onDataLoss(node);
         put(80);
 
         start(node);

@@ -48,7 +48,7 @@ abstract class MovingGroup extends ScriptedGroup {
         for (NodeId node : nodes) {
             world.node(node).kill();
             world.disks().of(node).wipe();
-            cluster.invariants().lost(node);
+            cluster.invariants().onDataLoss(node);
         }
     }
 }

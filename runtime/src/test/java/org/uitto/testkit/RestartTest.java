@@ -23,7 +23,7 @@ class RestartTest extends ScriptedGroup {
 
         world.node(victim).kill();
         world.disks().of(victim).wipe();
-        cluster.invariants().lost(victim);
+        cluster.invariants().onDataLoss(victim);
         start(victim);
         world.runFor(Duration.ofSeconds(3));
         world.network().healAll();

@@ -38,7 +38,7 @@ class SetBackDiskTest extends ScriptedGroup {
 
         world.node(victim).kill();
         world.disks().of(victim).putBack(copy);
-        cluster.invariants().lost(victim);
+        cluster.invariants().onDataLoss(victim);
         everNewcomers.clear();
         start(victim);
 
@@ -83,7 +83,7 @@ class SetBackDiskTest extends ScriptedGroup {
         assertHas(10);
         world.node(victim).kill();
         world.disks().of(victim).wipe();
-        cluster.invariants().lost(victim);
+        cluster.invariants().onDataLoss(victim);
         start(victim);
         isFollowerAgain(victim);
         await("equal states", this::statesAreEqual);

@@ -1,6 +1,6 @@
 /**
- * Replicated actors, as a user writes them: {@link org.uitto.replicated.ReplicatedBehavior}, its effects, timers and signals, and what can be
- * asked of one.
+ * The API for writing replicated actors: {@link org.uitto.replicated.ReplicatedBehavior} with its effects, timers and
+ * signals, and the consistency levels, status and outcomes of requests to them.
  */
 @NullMarked
 package org.uitto.replicated;

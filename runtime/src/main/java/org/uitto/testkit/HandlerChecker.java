@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.internal.behavior.InterceptedBehavior;
 import org.uitto.replicated.internal.behavior.StateGuard;
-import org.uitto.replicated.internal.behavior.WatchedBehavior;
 import org.uitto.testkit.Finding.Kind;
 import org.uitto.testkit.UserValues.Print;
 
@@ -21,7 +21,7 @@ import org.uitto.testkit.UserValues.Print;
  * Checks every call of a behavior's handlers in one run. Handlers must not mutate the state that they are given, give
  * different results for the same event, or have side effects before their events are committed.
  */
-final class HandlerChecker<Command, Event, State> implements WatchedBehavior.Watch<Command, Event, State> {
+final class HandlerChecker<Command, Event, State> implements InterceptedBehavior.Interceptor<Command, Event, State> {
     private static final int MAX_TRACKED_STATES = 256;
     private static final int MAX_REPLAYED_EVENTS = 100;
 

@@ -118,7 +118,7 @@ public final class ReleasedValues {
             return Optional.of("is read by today's classes as " + ValueFormatter.text(read.value()) + ", and not as "
                     + ValueFormatter.text(meant) + ", which this test means.");
         }
-        return read.leftOut().stream().findFirst().map(ReleasedValues::leftOut);
+        return read.skipped().stream().findFirst().map(ReleasedValues::leftOut);
     }
 
     private static String leftOut(Omission omission) {

@@ -7,7 +7,7 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.internal.behavior.WatchedBehavior;
+import org.uitto.replicated.internal.behavior.InterceptedBehavior;
 
 /**
  * Replicas whose state is made another than the others': each of them forgets one event, as if its memory had gone bad. Nothing in
@@ -37,8 +37,8 @@ final class StateCorruptor {
     }
 
     /** Has the replica of {@code node} forget what it is to forget. */
-    <Command, Event, State> WatchedBehavior.Watch<Command, Event, State> on(NodeId node) {
-        return new WatchedBehavior.Watch<>() {
+    <Command, Event, State> InterceptedBehavior.Interceptor<Command, Event, State> on(NodeId node) {
+        return new InterceptedBehavior.Interceptor<>() {
             @Override
             public Effect<Event, State> command(
                     State state, Command command, CommandHandler<Command, Event, State> handler) {

@@ -20,8 +20,8 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.BehaviorClasses;
 import org.uitto.replicated.internal.behavior.GuardedBehavior;
 import org.uitto.replicated.internal.behavior.HostingBehavior;
+import org.uitto.replicated.internal.behavior.InterceptedBehavior;
 import org.uitto.replicated.internal.behavior.StateGuard;
-import org.uitto.replicated.internal.behavior.WatchedBehavior;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.Finding.Kind;
 import org.uitto.testkit.KitSettings.HandlerChecks;
@@ -219,7 +219,7 @@ final class TestKitRun<Command, Event, State> {
         if (settings.checksHandlers()) {
             guard.reportTo(examiner.listener(settings.checks() == HandlerChecks.MUTABLE_STATE_ALLOWED));
         }
-        cluster.start(node, new WatchedBehavior<>(GuardedBehavior.of(behavior, guard), new NodeWatch(node)));
+        cluster.start(node, new InterceptedBehavior<>(GuardedBehavior.of(behavior, guard), new NodeWatch(node)));
     }
 
     private void startClient(int number) {
@@ -341,7 +341,7 @@ final class TestKitRun<Command, Event, State> {
     }
 
     /** Tells the story of one node's handlers, and has each call examined. */
-    private final class NodeWatch implements WatchedBehavior.Watch<Command, Event, State> {
+    private final class NodeWatch implements InterceptedBehavior.Interceptor<Command, Event, State> {
         private final NodeId node;
 
         NodeWatch(NodeId node) {

@@ -16,7 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.internal.behavior.WatchedBehavior;
+import org.uitto.replicated.internal.behavior.InterceptedBehavior;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
@@ -35,7 +35,7 @@ class DivergentSnapshotTest extends ScriptedGroup {
 
     @Override
     void start(NodeId node) {
-        cluster.start(node, new WatchedBehavior<>(new RegisterStore(), states.on(node)));
+        cluster.start(node, new InterceptedBehavior<>(new RegisterStore(), states.on(node)));
     }
 
     @BeforeEach

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.internal.behavior.WatchedBehavior;
+import org.uitto.replicated.internal.behavior.InterceptedBehavior;
 
 /** A replica whose state has come to differ from the others' is found within seconds, and gets theirs. */
 class SpoiledStateTest extends ScriptedGroup {
@@ -27,7 +27,7 @@ class SpoiledStateTest extends ScriptedGroup {
 
     @Override
     void start(NodeId node) {
-        cluster.start(node, new WatchedBehavior<>(new RegisterStore(), states.on(node)));
+        cluster.start(node, new InterceptedBehavior<>(new RegisterStore(), states.on(node)));
     }
 
     private boolean areAlike() {

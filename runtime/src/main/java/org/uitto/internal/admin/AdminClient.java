@@ -96,7 +96,7 @@ public final class AdminClient {
     public static Contact parseAddress(String contact) {
         return Contact.parse(contact)
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "\"" + contact + "\" is not a valid address. " + AddressParser.advice(contact)));
+                        "\"" + contact + "\" is not a valid address. " + AddressParser.hint(contact)));
     }
 
     /** Lists the groups of the node at {@code contact}, sorted by name. */

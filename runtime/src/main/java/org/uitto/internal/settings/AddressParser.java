@@ -9,31 +9,31 @@ import java.util.Arrays;
 import java.util.List;
 import org.uitto.node.Contact;
 
-/** The addresses of nodes as people write them into settings. */
+/** Reads node addresses from the configuration, and explains common mistakes. */
 public final class AddressParser {
-    private static final String POINTS = "uitto.contact-points";
+    private static final String CONTACT_POINTS = "uitto.contact-points";
     private static final String MEMBERS = "uitto.members";
 
     private AddressParser() {}
 
-    /** The contact points: a list, or one text with commas, such as an environment variable can hold. */
-    static List<String> points(Config config) {
-        if (config.getValue(POINTS).valueType() == ConfigValueType.STRING) {
-            return Arrays.stream(config.getString(POINTS).split("[,\\s]+", -1))
+    /** Returns the contact points: a list, or one comma-separated string, as from an environment variable. */
+    static List<String> contactPoints(Config config) {
+        if (config.getValue(CONTACT_POINTS).valueType() == ConfigValueType.STRING) {
+            return Arrays.stream(config.getString(CONTACT_POINTS).split("[,\\s]+", -1))
                     .filter(text -> !text.isEmpty())
                     .toList();
         }
         try {
-            return config.getStringList(POINTS);
+            return config.getStringList(CONTACT_POINTS);
         } catch (ConfigException.WrongType e) {
             throw SettingException.at(
                     config,
-                    POINTS,
-                    "it is no list of addresses. Write such as [\"10.0.0.1:7351\", \"10.0.0.2:7351\"].");
+                    CONTACT_POINTS,
+                    "not a list of addresses. Write, for example, [\"10.0.0.1:7351\", \"10.0.0.2:7351\"].");
         }
     }
 
-    /** The members, by their ids. */
+    /** Returns the members by id. */
     static ConfigObject members(Config config) {
         try {
             return config.getObject(MEMBERS);
@@ -41,11 +41,11 @@ public final class AddressParser {
             throw SettingException.at(
                     config,
                     MEMBERS,
-                    "each member needs an id. Write such as { a = \"10.0.0.1:7351\", b = \"10.0.0.2:7351\" }.");
+                    "each member needs an id. Write, for example, { a = \"10.0.0.1:7351\", b = \"10.0.0.2:7351\" }.");
         }
     }
 
-    /** The address of the member at {@code path}. */
+    /** Returns the address of the member at {@code path}. */
     static String ofMember(Config config, String path) {
         ConfigValue value = config.getValue(path);
         if (value instanceof ConfigObject block) {
@@ -56,7 +56,7 @@ public final class AddressParser {
             throw SettingException.at(
                     config,
                     path,
-                    "an id with dots in it must be in quotes, or each dot begins a block. Write \""
+                    "an id that contains dots must be quoted, or each dot starts a nested block. Write \""
                             + path.substring(MEMBERS.length() + 1) + rest + "\" = \"host:port\".");
         } else if (value.valueType() == ConfigValueType.LIST) {
             throw SettingException.at(config, path, "a member has one address. Write \"host:port\".");
@@ -64,15 +64,15 @@ public final class AddressParser {
         return config.getString(path);
     }
 
-    /** What to write in place of {@code text}, which is no address. */
-    public static String advice(String text) {
+    /** Returns a hint on how to correct the invalid address {@code text}. */
+    public static String hint(String text) {
         if (text.matches("[A-Za-z0-9._-]*_[A-Za-z0-9._-]*:[0-9]+")) {
-            return "The name of a host has no underscore, and Pekko does not reach one that has. Give the machine another"
-                    + " name, for which an alias will do, or write its IP address.";
+            return "A host name must not contain an underscore; Pekko cannot connect to such a host. Use another"
+                    + " name or an alias for the machine, or its IP address.";
         }
         String joined = text.replaceAll("\\s", "");
         if (!joined.equals(text) && Contact.parse(joined).isPresent()) {
-            return "Leave out the blanks: \"" + joined + "\".";
+            return "Remove the whitespace: \"" + joined + "\".";
         }
         int port = text.lastIndexOf(':');
         String inBrackets = port < 0 ? "" : "[" + text.substring(0, port) + "]" + text.substring(port);

@@ -146,7 +146,7 @@ public record UittoSettings(
     private static Contact contact(Config config, String path, String text) {
         return Contact.parse(text)
                 .orElseThrow(() -> SettingException.at(
-                        config, path, "\"" + text + "\" is not a valid address. " + AddressParser.advice(text)));
+                        config, path, "\"" + text + "\" is not a valid address. " + AddressParser.hint(text)));
     }
 
     private static Optional<NodeId> node(Config config, Map<NodeId, Contact> contacts) {
@@ -174,7 +174,7 @@ public record UittoSettings(
 
     /** Checks a node that is not an initial member: it will be added to its groups, or already has been. */
     private static void checkJoining(Config config, NodeId node) {
-        if (AddressParser.points(config).isEmpty()) {
+        if (AddressParser.contactPoints(config).isEmpty()) {
             throw SettingException.at(
                     config,
                     "uitto.contact-points",
@@ -224,7 +224,7 @@ public record UittoSettings(
 
     private static List<Contact> contactPoints(Config config) {
         List<Contact> points = new ArrayList<>();
-        for (String text : AddressParser.points(config)) {
+        for (String text : AddressParser.contactPoints(config)) {
             points.add(contact(config, "uitto.contact-points", text));
         }
         return points;

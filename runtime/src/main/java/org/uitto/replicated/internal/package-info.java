@@ -1,11 +1,11 @@
 /**
- * What runs replicated actors, for Uitto alone: the actor that runs a behavior on each node ({@code Replica}) and the one that stands for
- * it wherever it is used ({@code Proxy}). It may change with every release.
+ * The runtime of replicated actors: {@code Replica}, the actor that runs a behavior on each node, and {@code Proxy},
+ * which represents it in every actor system that uses it. Internal; may change in any release.
  *
- * <p>The way of a command: the proxy gathers what it is told into batches and sends them to the leader's replica; there the
- * command handler runs on the state as it will be when everything before it is committed; the events are proposed to Raft;
- * once they are committed the effects run, and the replies travel back to the proxy, as many at a time as were committed
- * together.
+ * <p>The path of a command: the proxy batches commands and sends them to the leader's replica. There the command
+ * handler runs on the speculative state, which includes all earlier commands. The events are proposed to Raft. Once
+ * they are committed, the side effects run, and the replies of the commands that were committed together return to the
+ * proxy in one batch.
  */
 @NullMarked
 package org.uitto.replicated.internal;

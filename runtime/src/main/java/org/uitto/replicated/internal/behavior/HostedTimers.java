@@ -70,7 +70,7 @@ public final class HostedTimers<Command, State> {
             Timer<Command> timer = each.getValue();
             Timer<Command> same = earlier.get(each.getKey());
             long hash = keyHash(each.getKey());
-            Long time = same != null && same.isAsOften(timer) ? running.get(hash) : null;
+            Long time = same != null && same.hasSameSchedule(timer) ? running.get(hash) : null;
             next[index++] = hash;
             next[index++] = time == null ? first(timer, nowMillis) : next(timer, time, nowMillis);
         }

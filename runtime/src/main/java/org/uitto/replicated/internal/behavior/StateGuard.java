@@ -19,7 +19,7 @@ import org.uitto.replicated.internal.copy.ChangeDetector;
 import org.uitto.replicated.internal.copy.ChangeDetector.Change;
 import org.uitto.replicated.internal.copy.DeclaredType;
 import org.uitto.replicated.internal.copy.DeepCopy;
-import org.uitto.replicated.internal.copy.Place;
+import org.uitto.replicated.internal.copy.FieldLocation;
 
 /**
  * Gives application code a private copy of each state that is not immutable, so that the versions which a replica holds (committed,
@@ -72,7 +72,7 @@ public final class StateGuard {
     private final @Nullable KryoCodec kryo;
     private final Map<Class<?>, Integer> callCounts = new HashMap<>();
     private final Map<Class<?>, Integer> batchCounts = new HashMap<>();
-    private final Set<Place> sharedPlaces = new HashSet<>();
+    private final Set<FieldLocation> sharedPlaces = new HashSet<>();
     private @Nullable Listener listener;
     private @Nullable Object lastImmutable;
     private boolean isChangedInPlace;
@@ -254,7 +254,7 @@ public final class StateGuard {
 
     /** Returns the names of those places. */
     List<String> sharedPlaces() {
-        return sharedPlaces.stream().map(Place::toString).sorted().toList();
+        return sharedPlaces.stream().map(FieldLocation::toString).sorted().toList();
     }
 
     /** Returns whether a long scan has just proved {@code state} immutable, and the next state would be scanned again. */

@@ -187,7 +187,7 @@ public final class RoundTripCheck {
 
     private Object readBack(Object value) throws CodecException {
         ValueCodec codec = new ValueCodec(system);
-        return codec.readAlone(ByteString.fromArrayUnsafe(codec.write(List.of(value))));
+        return codec.readSingle(ByteString.fromArrayUnsafe(codec.write(List.of(value))));
     }
 
     /** Jackson maps fields, like Kryo. Nothing is known of how any other serializer treats the fields of a class. */

@@ -26,10 +26,10 @@ public final class SchemaHistory {
 
     /** Adds the schemas of a term that has ended. */
     public void add(TermSchemas ended) {
-        if (!ended.isWhole()) {
+        if (!ended.isComplete()) {
             firstTerm = ended.term() + 1;
-        } else if (!ended.shapes().isEmpty()) {
-            byTerm.put(ended.term(), ended.shapes());
+        } else if (!ended.schemas().isEmpty()) {
+            byTerm.put(ended.term(), ended.schemas());
         }
     }
 
@@ -41,7 +41,7 @@ public final class SchemaHistory {
     /** Returns all known schemas by term, including {@code latest}. */
     public Map<Long, ClassShapes> with(TermSchemas latest) {
         Map<Long, ClassShapes> all = new HashMap<>(byTerm);
-        all.put(latest.term(), latest.shapes());
+        all.put(latest.term(), latest.schemas());
         return Map.copyOf(all);
     }
 
@@ -71,7 +71,7 @@ public final class SchemaHistory {
      * @param latest the schemas of the snapshot's last term
      */
     public void restore(Optional<byte[]> bytes, TermSchemas latest, ValueCodec codec) {
-        firstTerm = latest.isWhole() ? latest.term() : latest.term() + 1;
+        firstTerm = latest.isComplete() ? latest.term() : latest.term() + 1;
         if (bytes.isEmpty()) {
             return;
         }
@@ -83,7 +83,7 @@ public final class SchemaHistory {
                 long term = input.readVarLong(true);
                 int lengthBytes = input.readVarInt(true);
                 if (lengthBytes > 0) {
-                    schemas = codec.shapes(input.readBytes(lengthBytes), 0, lengthBytes);
+                    schemas = codec.readSchemas(input.readBytes(lengthBytes), 0, lengthBytes);
                 }
                 byTerm.put(term, schemas);
             }

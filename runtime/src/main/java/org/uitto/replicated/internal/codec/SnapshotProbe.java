@@ -52,8 +52,7 @@ public final class SnapshotProbe {
         executor.execute(() -> {
             AtomicLong lengthBytes = new AtomicLong();
             try {
-                new ValueCodec(system)
-                        .writeInPieces(state, isOfAnySize, chunk -> lengthBytes.addAndGet(chunk.length()));
+                new ValueCodec(system).writeChunked(state, isOfAnySize, chunk -> lengthBytes.addAndGet(chunk.length()));
                 record(Optional.empty());
             } catch (CodecException e) {
                 record(Optional.of(String.valueOf(e.getMessage())));

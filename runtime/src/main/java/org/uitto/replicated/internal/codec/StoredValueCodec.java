@@ -7,24 +7,24 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.kryo.Omission;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
-/** Users' values as a log keeps them: their bytes, and behind them the shapes of their classes. */
+/** Serializes application values as the log does: their bytes, followed by the schemas of their classes. */
 public final class StoredValueCodec {
     private final ValueCodec codec;
 
-    /** Values as they are in the logs of {@code system}. */
+    /** Creates a codec with the serializers of {@code system}. */
     public StoredValueCodec(ActorSystem<?> system) {
         this.codec = new ValueCodec(system);
     }
 
     /**
-     * A value that was read.
+     * A deserialized value.
      *
-     * @param leftOut what its bytes have and its class has no place for
+     * @param skipped the data in its bytes that its class cannot represent
      */
-    public record Read(Object value, List<Omission> leftOut) {
+    public record Read(Object value, List<Omission> skipped) {
         /** Copies the list. */
         public Read {
-            leftOut = List.copyOf(leftOut);
+            skipped = List.copyOf(skipped);
         }
     }
 
@@ -38,9 +38,9 @@ public final class StoredValueCodec {
     }
 
     /**
-     * The bytes of {@code value}.
+     * Serializes {@code value}.
      *
-     * @throws IllegalArgumentException if it has none
+     * @throws IllegalArgumentException if it cannot be serialized
      */
     public byte[] write(Object value) {
         try {
@@ -51,16 +51,16 @@ public final class StoredValueCodec {
     }
 
     /**
-     * The value that {@link #write} has made {@code bytes} of, with these or with other versions of its classes.
+     * Deserializes a result of {@link #write}, which may come from other versions of the classes.
      *
-     * @throws IllegalArgumentException if the present ones can't take it
+     * @throws IllegalArgumentException if the current classes cannot read it
      */
     public Read read(byte[] bytes) {
-        List<Omission> leftOut = new ArrayList<>();
+        List<Omission> skipped = new ArrayList<>();
         Input input = new Input(bytes);
         try {
-            Object value = codec.read(input, codec.shapesBehind(input, 1), leftOut::add);
-            return new Read(value, leftOut);
+            Object value = codec.read(input, codec.schemasAfter(input, 1), skipped::add);
+            return new Read(value, skipped);
         } catch (CodecException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

@@ -5,49 +5,51 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a string that is most often one of the two before it, and then makes no new one, which would have to be hashed anew wherever
- * something is looked up by it. Not thread-safe.
+ * Reads strings, reusing the instance if a string equals one of the previous two, which it usually does. A new instance
+ * would have to be hashed again for each look-up. Not thread-safe.
  */
 final class StringCache {
-    private static final class Known {
+    private static final class CachedString {
         final String text;
         final byte[] written;
 
-        Known(String text, byte[] written) {
+        CachedString(String text, byte[] written) {
             this.text = text;
             this.written = written;
         }
 
-        boolean isNextOf(Input input) {
+        boolean isNextIn(Input input) {
             int start = input.position();
             int end = start + written.length;
             return end <= input.limit() && Arrays.equals(input.getBuffer(), start, end, written, 0, written.length);
         }
     }
 
-    private @Nullable Known last;
-    private @Nullable Known lastButOne;
+    private @Nullable CachedString last;
+    private @Nullable CachedString previous;
 
-    /** The next string of {@code input}; null if it was written as that. */
+    /** Reads the next string of {@code input}, which may be null. */
     @Nullable
     String read(Input input) {
-        Known known = last;
-        if (known == null || !known.isNextOf(input)) {
-            known = lastButOne;
-            lastButOne = last;
-            if (known == null || !known.isNextOf(input)) {
+        CachedString cached = last;
+        if (cached == null || !cached.isNextIn(input)) {
+            cached = previous;
+            previous = last;
+            if (cached == null || !cached.isNextIn(input)) {
                 return readNew(input);
             }
-            last = known;
+            last = cached;
         }
-        input.setPosition(input.position() + known.written.length);
-        return known.text;
+        input.setPosition(input.position() + cached.written.length);
+        return cached.text;
     }
 
     private @Nullable String readNew(Input input) {
         int start = input.position();
         String text = input.readString();
-        last = text == null ? null : new Known(text, Arrays.copyOfRange(input.getBuffer(), start, input.position()));
+        last = text == null
+                ? null
+                : new CachedString(text, Arrays.copyOfRange(input.getBuffer(), start, input.position()));
         return text;
     }
 }

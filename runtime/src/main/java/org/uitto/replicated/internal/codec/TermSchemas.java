@@ -7,37 +7,37 @@ import org.uitto.kryo.ClassShapes;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
 /**
- * By whose classes the events of a term were written. Its leader says so in the log with the first command that needs it: behind its
- * reply, where nobody looks who knows nothing of shapes, or in an entry of kind NO_OP if it has none. What a leader has written that
- * says nothing is taken for written by classes like this node's.
+ * The schemas of the event classes of one term. The leader logs a schema with the first command that needs it: after
+ * the reply, where versions without schemas ignore it, or in a no-op entry if there is no reply. Events of a leader
+ * that logged no schemas are assumed to match this node's classes.
  *
- * <p>Layout: term (varint), the shapes to the end.
+ * <p>Layout: term (varint), then the schemas up to the end.
  *
- * @param isWhole whether all that was said in the term is known. It is not after a snapshot that says nothing of it, as those of
- *     Uitto's first release do; what is said later in that term would be taken for all there is, so it does not count
+ * @param isComplete whether all schemas logged in the term are known. False after a snapshot without schemas, such as
+ *     one from 0.1; later schemas of that term are then ignored, because they would be mistaken for the complete set
  */
-public record TermSchemas(long term, ClassShapes shapes, boolean isWhole) {
+public record TermSchemas(long term, ClassShapes schemas, boolean isComplete) {
     public static final TermSchemas NONE = new TermSchemas(0, ClassShapes.NONE, true);
 
-    /** Nothing is known of what the leader of {@code term} has said. */
+    /** Returns the value for a term whose schemas are unknown. */
     public static TermSchemas unknown(long term) {
         return new TermSchemas(term, ClassShapes.NONE, false);
     }
 
-    /** What is known of the events of {@code atTerm} before anything is said in it. */
+    /** Returns this if it is for {@code atTerm}, and otherwise the empty schemas at the start of that term. */
     public TermSchemas at(long atTerm) {
         return atTerm == term ? this : new TermSchemas(atTerm, ClassShapes.NONE, true);
     }
 
-    /** These and {@code more} of the same term. */
+    /** Returns these schemas plus {@code more} of the same term. */
     public TermSchemas and(ClassShapes more) {
-        return !isWhole || shapes.holds(more) ? this : new TermSchemas(term, shapes.and(more), true);
+        return !isComplete || schemas.holds(more) ? this : new TermSchemas(term, schemas.and(more), true);
     }
 
     public byte[] toBytes() {
         Output output = new Output(64, -1);
         output.writeVarLong(term, true);
-        shapes.write(output);
+        schemas.write(output);
         return output.toBytes();
     }
 
@@ -45,9 +45,10 @@ public record TermSchemas(long term, ClassShapes shapes, boolean isWhole) {
         Input input = new Input(bytes);
         try {
             long term = input.readVarLong(true);
-            return new TermSchemas(term, codec.shapes(bytes, input.position(), bytes.length - input.position()), true);
+            return new TermSchemas(
+                    term, codec.readSchemas(bytes, input.position(), bytes.length - input.position()), true);
         } catch (KryoException e) {
-            throw new CodecException("What a snapshot says of the log's classes is damaged: " + e.getMessage(), e);
+            throw new CodecException("The log schemas in the snapshot are corrupt: " + e.getMessage(), e);
         }
     }
 }

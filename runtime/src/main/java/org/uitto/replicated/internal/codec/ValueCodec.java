@@ -39,14 +39,16 @@ import org.uitto.kryo.SizeLimit;
 import org.uitto.kryo.UnreadableBytesException;
 
 /**
- * Users' values as bytes, by whatever serializer Pekko has for them: serializer id (4 bytes), manifest, length (4 bytes),
- * bytes. Values stand one after the other.
+ * Serializes application values with the serializer that Pekko has for them. Layout: serializer id (4 bytes), manifest,
+ * length (4 bytes), bytes. Several values are concatenated.
  *
- * <p>The shapes of their classes travel apart from them, where a version of Uitto that knows nothing of shapes does not look: behind
- * the last command of a message, behind a reply, in the log before the first event that needs them, behind the state in a snapshot.
+ * <p>The schemas of their classes are stored separately, in places that versions without schemas ignore: after the last
+ * command of a batch, after a reply, in the log before the first event that needs them, and after the state in a
+ * snapshot.
  */
 public final class ValueCodec {
-    private static final SizeLimit LARGEST = new SizeLimit(Integer.MAX_VALUE, "uitto.kryo.limits.max-message-bytes");
+    private static final SizeLimit MAX_MESSAGE_SIZE =
+            new SizeLimit(Integer.MAX_VALUE, "uitto.kryo.limits.max-message-bytes");
 
     private final ActorSystem<?> system;
     private final Serialization serialization;
@@ -54,12 +56,12 @@ public final class ValueCodec {
     private final LargeObjects largeObjects;
     private final StringCache manifests = new StringCache();
     private final Output buffer = new Output(1024, -1);
-    private final Input alone = new Input();
-    private final ShapeReader shapeReader;
+    private final Input singleValueInput = new Input();
+    private final ShapeReader schemaReader;
     private final Logger log;
     private final Address address;
-    private final Set<Omission> told = new HashSet<>();
-    private final Consumer<Omission> tells = this::tell;
+    private final Set<Omission> loggedOmissions = new HashSet<>();
+    private final Consumer<Omission> omissionLogger = this::logOmission;
     private ClassShapes appended = ClassShapes.NONE;
     private @Nullable RoundTripCheck replies;
 
@@ -68,7 +70,7 @@ public final class ValueCodec {
         this.serialization = SerializationExtension.get(system);
         this.kryo = new KryoSerializer((ExtendedActorSystem) Adapter.toClassic(system));
         this.largeObjects = LargeObjects.of(system);
-        this.shapeReader = kryo.shapeReader();
+        this.schemaReader = kryo.shapeReader();
         this.log = system.log();
         this.address = system.address();
     }
@@ -78,7 +80,7 @@ public final class ValueCodec {
         return address;
     }
 
-    /** A value that can't be written or read. */
+    /** Thrown for a value that cannot be serialized or deserialized. */
     public static final class CodecException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -97,12 +99,12 @@ public final class ValueCodec {
             return message.length() <= MAX_MESSAGE_CHARS ? message : message.substring(0, MAX_MESSAGE_CHARS) + "...";
         }
 
-        /** What this node's classes lack, if the value is one of a newer version of the application. */
+        /** Returns what this node's classes lack, if the value comes from a newer version of the application. */
         public Optional<Omission> unknown() {
             return getCause() instanceof UnreadableBytesException unreadable ? unreadable.unknown() : Optional.empty();
         }
 
-        /** Whether a serializer has refused the bytes: with other classes it might take them. */
+        /** Returns whether a serializer has rejected the bytes, which it might accept with other classes. */
         public boolean isRefusal() {
             return getCause() instanceof NotSerializableException
                     || getCause() instanceof ClassNotFoundException
@@ -110,22 +112,22 @@ public final class ValueCodec {
         }
     }
 
-    /** What Pekko needs beside the bytes of a value to read it. */
+    /** The serializer id and manifest that Pekko needs to deserialize a value. */
     public record WrittenBy(int serializerId, String manifest) {}
 
-    /** {@code values}, one after the other, and behind them the shapes of their classes. */
+    /** Serializes {@code values}, followed by the schemas of their classes. */
     public byte[] write(List<?> values) throws CodecException {
-        return write(values, LARGEST);
+        return write(values, MAX_MESSAGE_SIZE);
     }
 
-    /** Does what {@link #write(List)} does, unless one of them is larger than {@code limit}. */
+    /** Like {@link #write(List)}, but fails if a value exceeds {@code limit}. */
     byte[] write(List<?> values, SizeLimit limit) throws CodecException {
         BufferTrimmer.reset(buffer);
         appended = ClassShapes.NONE;
         for (Object value : values) {
             append(value, buffer, limit);
         }
-        takeShapes().write(buffer);
+        takeSchemas().write(buffer);
         byte[] bytes = buffer.toBytes();
         BufferTrimmer.reset(buffer);
         return bytes;
@@ -136,7 +138,7 @@ public final class ValueCodec {
     }
 
     /**
-     * Does what {@link #write(List, SizeLimit)} does, for a reply.
+     * Like {@link #write(List, SizeLimit)}, for a reply.
      *
      * @throws RoundTripCheck.RoundTripException if its recipient would not read it as it is
      */
@@ -150,7 +152,7 @@ public final class ValueCodec {
         return bytes;
     }
 
-    /** Who would write {@code value}. */
+    /** Returns the serializer id and manifest for {@code value}. */
     public WrittenBy writerOf(Object value) throws CodecException {
         try {
             Serializer serializer = serializerFor(value);
@@ -161,19 +163,20 @@ public final class ValueCodec {
     }
 
     /**
-     * Gives {@code pieces} the bare bytes of {@code value}, which may be large. Other serializers than Uitto's make one piece.
+     * Passes the raw bytes of a possibly large value to {@code chunks}. Serializers other than Uitto's produce a single
+     * chunk.
      *
-     * @param isOfAnySize whether it may be larger than a message
-     * @return the shapes of its classes
+     * @param isOfAnySize whether it may exceed the maximum message size
+     * @return the schemas of its classes
      */
-    public ClassShapes writeInPieces(Object value, boolean isOfAnySize, Consumer<ByteString> pieces)
+    public ClassShapes writeChunked(Object value, boolean isOfAnySize, Consumer<ByteString> chunks)
             throws CodecException {
         try {
             Serializer serializer = serializerFor(value);
             if (serializer instanceof KryoSerializer) {
-                return isOfAnySize ? largeObjects.write(value, pieces) : largeObjects.writeAsMessage(value, pieces);
+                return isOfAnySize ? largeObjects.write(value, chunks) : largeObjects.writeAsMessage(value, chunks);
             }
-            pieces.accept(ByteString.fromArrayUnsafe(toBinary(system, serializer, value)));
+            chunks.accept(ByteString.fromArrayUnsafe(toBinary(system, serializer, value)));
             return ClassShapes.NONE;
         } catch (Throwable e) {
             throw unwritable(value, UserFailures.contain(e));
@@ -181,11 +184,11 @@ public final class ValueCodec {
     }
 
     /**
-     * The value that {@link #writeInPieces} has made the next {@code lengthBytes} of {@code source} of.
+     * Reads a value that {@link #writeChunked} has written from the next {@code lengthBytes} of {@code source}.
      *
      * @throws UncheckedIOException if {@code source} fails
      */
-    public Object readInPieces(
+    public Object readChunked(
             WrittenBy writer, InputStream source, long lengthBytes, ClassShapes writtenAs, Consumer<Omission> omissions)
             throws CodecException {
         byte[] whole;
@@ -209,21 +212,21 @@ public final class ValueCodec {
     }
 
     /**
-     * Whom Pekko gives such values to. What an application has given an id goes without a binding too, and so do the values of the JDK
-     * that may be in any other: Pekko has Java serialization for these, which is off.
+     * Returns the serializer that is bound in Pekko. Falls back to Kryo for a class with a Kryo id and no binding,
+     * including the supported JDK types, which Pekko binds to its disabled Java serializer.
      */
     private Serializer serializerFor(Object value) throws NotSerializableException {
         return serializerFor(serialization, kryo, value);
     }
 
-    /** The one that this codec would have for {@code value} in {@code system}. */
+    /** Returns the serializer that this codec would use for {@code value} in {@code system}. */
     static Serializer serializerFor(ActorSystem<?> system, Object value) {
         Serialization serialization = SerializationExtension.get(system);
         KryoSerializer kryo = new KryoSerializer((ExtendedActorSystem) Adapter.toClassic(system));
         try {
             return serializerFor(serialization, kryo, value);
         } catch (NotSerializableException e) {
-            return kryo; // Which says best what is missing.
+            return kryo; // Kryo's error message best explains what is missing.
         }
     }
 
@@ -231,7 +234,7 @@ public final class ValueCodec {
             throws NotSerializableException {
         Object content = contentOf(value);
         if (content != null && kryo.isRegistered(content.getClass()) && !hasSerializer(serialization, content)) {
-            return kryo; // Pekko has one for what is around it, which needs another for the content.
+            return kryo; // Pekko has a serializer for the wrapper, but that needs one for the content.
         }
         Serializer serializer;
         try {
@@ -266,15 +269,16 @@ public final class ValueCodec {
         }
     }
 
-    /** Appends {@code value}, which may be as large as any message. */
+    /** Appends {@code value}, limited only by the maximum message size. */
     public void append(Object value, Output output) throws CodecException {
-        append(value, output, LARGEST);
+        append(value, output, MAX_MESSAGE_SIZE);
     }
 
     /**
-     * Appends {@code value} to {@code output}, or leaves it as it was. The shapes of its classes are for {@link #takeShapes}.
+     * Appends {@code value} to {@code output}, which is unchanged on failure. The schemas of its classes are collected
+     * for {@link #takeSchemas}.
      *
-     * @param limit how large it may be. Other serializers than Uitto's know no limit: the caller looks at what they have written.
+     * @param limit the maximum size. Only Uitto's serializer enforces it, so the caller must check the written size
      */
     public void append(Object value, Output output, SizeLimit limit) throws CodecException {
         int start = output.position();
@@ -299,13 +303,13 @@ public final class ValueCodec {
         return kryo.identifier();
     }
 
-    /** How many bytes {@link #takeShapes} would have. */
-    public int shapesLengthBytes() {
+    /** Returns the size of the schemas that {@link #takeSchemas} would return. */
+    public int schemasLengthBytes() {
         return appended.lengthBytes();
     }
 
-    /** The shapes that whoever reads what was appended since the last call needs. */
-    public ClassShapes takeShapes() {
+    /** Returns and clears the schemas of the values appended since the last call. */
+    public ClassShapes takeSchemas() {
         ClassShapes taken = appended;
         appended = ClassShapes.NONE;
         return taken;
@@ -316,22 +320,22 @@ public final class ValueCodec {
                 "A value of class " + value.getClass().getName() + " can't be serialized: " + reason(e), e);
     }
 
-    /** The message of an error alone says little, if it has one. */
+    /** Includes the class of an {@code Error}, whose message alone is rarely informative. */
     private static String reason(Throwable e) {
         return e instanceof Error ? e.toString() : String.valueOf(e.getMessage());
     }
 
-    /** Many values are appended or read from now on until {@link #endRun}, which then costs less. */
-    public void beginRun() {
+    /** Starts a batch of many values, which are cheaper to write or read until {@link #endBatch}. */
+    public void beginBatch() {
         kryo.beginRun();
     }
 
-    /** Ends what {@link #beginRun} has begun. */
-    public void endRun() {
+    /** Ends the batch that {@link #beginBatch} has started. */
+    public void endBatch() {
         kryo.endRun();
     }
 
-    /** Appends a command for another system, which knows that it comes from {@code home}. */
+    /** Appends a command for another system, with ask paths shortened relative to {@code home}. */
     public void appendCommand(Object command, Output output, AskHome home, SizeLimit limit) throws CodecException {
         home.enter();
         try {
@@ -341,7 +345,10 @@ public final class ValueCodec {
         }
     }
 
-    /** The next {@code count} values, commands that have come from {@code home}; the {@link CodecException} in place of one that can't be read. */
+    /**
+     * Reads the next {@code count} commands, which come from {@code home}. An unreadable command is returned as its
+     * {@link CodecException}.
+     */
     public List<Object> readCommands(Input input, int count, ClassShapes writtenAs, AskHome home) {
         List<Object> commands = new ArrayList<>(count);
         home.enter();
@@ -357,48 +364,48 @@ public final class ValueCodec {
 
     private Object readOrFailure(Input input, ClassShapes writtenAs) {
         try {
-            return read(input, writtenAs, tells);
+            return read(input, writtenAs, omissionLogger);
         } catch (CodecException e) {
             return e;
         }
     }
 
-    /** The only value in {@code bytes}, which {@link #write} has written. */
-    public Object readAlone(ByteString bytes) throws CodecException {
+    /** Reads the single value that {@link #write} has written to {@code bytes}. */
+    public Object readSingle(ByteString bytes) throws CodecException {
         Input input = new Input(bytes.toArrayUnsafe());
-        return read(input, shapesBehind(input, 1), tells);
+        return read(input, schemasAfter(input, 1), omissionLogger);
     }
 
-    /** {@code bytes}, which {@link #write} has made of one value, with {@code more} among the shapes behind it. */
-    public byte[] withShapes(byte[] bytes, ClassShapes more) throws CodecException {
+    /** Returns {@code bytes}, a single value from {@link #write}, with {@code more} added to its schemas. */
+    public byte[] withSchemas(byte[] bytes, ClassShapes more) throws CodecException {
         Input input = new Input(bytes);
-        int behind = behind(input, 1);
+        int end = positionAfter(input, 1);
         Output output = new Output(bytes.length + more.lengthBytes(), -1);
-        output.writeBytes(bytes, 0, behind);
-        shapes(bytes, behind, bytes.length - behind).and(more).write(output);
+        output.writeBytes(bytes, 0, end);
+        readSchemas(bytes, end, bytes.length - end).and(more).write(output);
         return output.toBytes();
     }
 
-    /** The shapes behind the only value in {@code bytes}; none if there is no value. */
-    public ClassShapes shapesBehind(byte[] bytes) throws CodecException {
-        alone.setBuffer(bytes);
-        int behind;
+    /** Returns the schemas after the single value in {@code bytes}; none if there is no value. */
+    public ClassShapes schemasAfter(byte[] bytes) throws CodecException {
+        singleValueInput.setBuffer(bytes);
+        int end;
         try {
-            behind = behind(alone, 1);
+            end = positionAfter(singleValueInput, 1);
         } catch (CodecException e) {
-            return ClassShapes.NONE; // Whoever wants the value will say so.
+            return ClassShapes.NONE; // Reading the value itself reports the error.
         }
-        return shapes(bytes, behind, bytes.length - behind);
+        return readSchemas(bytes, end, bytes.length - end);
     }
 
-    /** The shapes behind the next {@code count} values, at the first of which {@code input} stays. */
-    public ClassShapes shapesBehind(Input input, int count) throws CodecException {
-        int behind = behind(input, count);
-        return shapes(input.getBuffer(), behind, input.limit() - behind);
+    /** Returns the schemas after the next {@code count} values, without advancing {@code input}. */
+    public ClassShapes schemasAfter(Input input, int count) throws CodecException {
+        int end = positionAfter(input, count);
+        return readSchemas(input.getBuffer(), end, input.limit() - end);
     }
 
-    /** The position behind the next {@code count} values, at the first of which {@code input} stays. */
-    public int behind(Input input, int count) throws CodecException {
+    /** Returns the position after the next {@code count} values, without advancing {@code input}. */
+    public int positionAfter(Input input, int count) throws CodecException {
         int start = input.position();
         try {
             for (int i = 0; i < count; i++) {
@@ -409,7 +416,7 @@ public final class ValueCodec {
             }
             return input.position();
         } catch (KryoException | IndexOutOfBoundsException | NegativeArraySizeException e) {
-            throw new CodecException("There are not " + count + " values: " + e.getMessage(), e);
+            throw new CodecException("Cannot find " + count + " values in the input: " + e.getMessage(), e);
         } finally {
             input.setPosition(start);
         }
@@ -429,39 +436,39 @@ public final class ValueCodec {
         input.setPosition(at + 1);
     }
 
-    /** The shapes that {@code length} bytes of {@code array} from {@code offset} hold. */
-    public ClassShapes shapes(byte[] array, int offset, int length) throws CodecException {
+    /** Decodes the schemas in {@code length} bytes of {@code array} from {@code offset}. */
+    public ClassShapes readSchemas(byte[] array, int offset, int length) throws CodecException {
         try {
-            return shapeReader.read(array, offset, length);
+            return schemaReader.read(array, offset, length);
         } catch (IllegalArgumentException e) {
             throw new CodecException(String.valueOf(e.getMessage()), e);
         }
     }
 
-    /** Says, once for each, what there is no place for here. */
-    public void tell(Omission omission) {
-        if (told.add(omission)) {
+    /** Logs skipped data, once for each omission. */
+    public void logOmission(Omission omission) {
+        if (loggedOmissions.add(omission)) {
             log.info(
-                    "What comes from a newer version of the application has {}, for which there is no place here: it is left out",
+                    "Skipping {}, which a newer version of the application has written and this node's classes cannot represent",
                     omission.text());
         }
     }
 
-    /** Whether this node's classes have a place for what was left out before. */
-    public boolean hasPlaceFor(Omission omission) {
+    /** Returns whether this node's classes can now represent data that was skipped earlier. */
+    public boolean canRepresent(Omission omission) {
         return kryo.hasPlaceFor(omission);
     }
 
-    /** The next value, of classes whose shapes are not known. After a value that can't be read the next one can be. */
+    /** Reads the next value, whose schemas are unknown. After a failure, the following value can still be read. */
     public Object read(Input input) throws CodecException {
         return read(input, ClassShapes.NONE, omission -> {});
     }
 
     /**
-     * The next value. After a value that can't be read the next one can be.
+     * Reads the next value. After a failure, the following value can still be read.
      *
-     * @param writtenAs the shapes of its classes; none if they are not known
-     * @param omissions is told what there is no place for here
+     * @param writtenAs the schemas of its classes; none if they are unknown
+     * @param omissions receives the data that this node's classes cannot represent
      */
     public Object read(Input input, ClassShapes writtenAs, Consumer<Omission> omissions) throws CodecException {
         int serializerId = input.readInt();
@@ -486,23 +493,23 @@ public final class ValueCodec {
                 e);
     }
 
-    /** The shapes that this node's classes have, of all values in {@code input} that it can read and that have any. */
-    public ClassShapes ownShapes(Input input) throws CodecException {
+    /** Returns the schemas of this node's classes for all readable Kryo values in {@code input}. */
+    public ClassShapes localSchemas(Input input) throws CodecException {
         ClassShapes found = ClassShapes.NONE;
         while (!input.end()) {
             int start = input.position();
-            boolean hasShapes = input.readInt() == kryo.identifier();
+            boolean hasSchemas = input.readInt() == kryo.identifier();
             input.setPosition(start);
-            if (hasShapes) {
+            if (hasSchemas) {
                 try {
                     buffer.reset();
                     append(read(input), buffer);
                 } catch (CodecException e) {
-                    log.debug("Nothing is known of the classes of a value that can't be read", e);
+                    log.debug("Cannot determine the schema of an unreadable value", e);
                 }
-                found = found.and(takeShapes());
+                found = found.and(takeSchemas());
             } else {
-                input.setPosition(behind(input, 1));
+                input.setPosition(positionAfter(input, 1));
             }
         }
         return found;
@@ -511,7 +518,8 @@ public final class ValueCodec {
     private static int checkedLength(Input input) throws CodecException {
         int length = input.readInt();
         if (length < 0 || length > input.limit() - input.position()) {
-            throw new CodecException("A value claims " + length + " bytes, of " + (input.limit() - input.position()));
+            throw new CodecException("Invalid value length " + length + ": only " + (input.limit() - input.position())
+                    + " bytes remain");
         }
         return length;
     }

@@ -28,7 +28,7 @@ public final class ChangeDetector {
      * @param place holds the changed object
      * @param name the changed field, or the field that holds the changed collection or array
      */
-    public record Change(Place place, String name) {}
+    public record Change(FieldLocation place, String name) {}
 
     private record Pending(
             Object value, DeclaredType declared, @Nullable Field holder, int depth) {}
@@ -126,14 +126,15 @@ public final class ChangeDetector {
     }
 
     /** Returns the first change since construction to an object in one of the given places. */
-    public Optional<Change> firstChangeAt(Predicate<Place> places) {
+    public Optional<Change> firstChangeAt(Predicate<FieldLocation> places) {
         for (Recorded each : recorded) {
             int index = firstChangedPart(each);
             if (index >= 0) {
-                Place place = new Place(each.holder, each.value.getClass());
+                FieldLocation place = new FieldLocation(each.holder, each.value.getClass());
                 Field field = each.layout.fieldAt(index);
                 if (places.test(place)) {
-                    return Optional.of(new Change(place, field == null ? place.toString() : Place.nameOf(field)));
+                    return Optional.of(
+                            new Change(place, field == null ? place.toString() : FieldLocation.nameOf(field)));
                 }
             }
         }

@@ -36,7 +36,7 @@ public final class DeepCopy {
     private boolean isTooDeep;
     private @Nullable IdentityHashMap<Object, Copied> copied;
     private int cacheDepth;
-    private Set<Place> sharedPlaces = Set.of();
+    private Set<FieldLocation> sharedPlaces = Set.of();
 
     /**
      * Copies {@code original}.
@@ -70,7 +70,7 @@ public final class DeepCopy {
     }
 
     /** Returns the places that hold a mutable object which the original holds more than once. */
-    public Set<Place> sharedPlaces() {
+    public Set<FieldLocation> sharedPlaces() {
         return sharedPlaces;
     }
 
@@ -93,8 +93,8 @@ public final class DeepCopy {
                 earlier != null && staysShared ? earlier.copy : copyOnce(original, layout, declared, holder, depth);
         if (earlier != null && !staysShared) {
             sharedPlaces = sharedPlaces.isEmpty() ? new HashSet<>() : sharedPlaces;
-            sharedPlaces.add(new Place(earlier.holder, original.getClass()));
-            sharedPlaces.add(new Place(holder, original.getClass()));
+            sharedPlaces.add(new FieldLocation(earlier.holder, original.getClass()));
+            sharedPlaces.add(new FieldLocation(holder, original.getClass()));
         }
         if (earlier == null || !isInCache) {
             copied.put(original, new Copied(holder, copy, isInCache));

@@ -5,12 +5,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Something to do once an effect is committed. */
+/** A side effect that runs once an effect is committed. */
 public sealed interface Step<State> {
     /** Runs {@code callback}. */
     record Run<State>(Consumer<State> callback) implements Step<State> {}
 
-    /** Tells {@code replyTo} what {@code message} makes of the state. */
+    /** Sends {@code replyTo} the reply that {@code message} computes from the state. */
     record Reply<State>(ActorRef<Object> replyTo, Function<State, Object> message) implements Step<State> {
         /** Returns the reply for {@code state}; Pekko cannot send null. */
         public Object messageFor(State state) {

@@ -7,11 +7,11 @@ import java.util.Optional;
 /**
  * One timer of a behavior.
  *
- * @param at when its command is due; empty if it comes every {@code interval}
+ * @param at the deadline of a single timer; empty for one that repeats every {@code interval}
  */
 public record Timer<Command>(Optional<Instant> at, Duration interval, Command command) {
-    /** Whether one goes on where the other is: then nothing but the command may be another. */
-    public boolean isAsOften(Timer<?> other) {
+    /** Returns whether both have the same schedule, so that one can replace the other without a restart. */
+    public boolean hasSameSchedule(Timer<?> other) {
         return at.equals(other.at) && interval.equals(other.interval);
     }
 }

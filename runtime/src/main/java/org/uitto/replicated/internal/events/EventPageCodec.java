@@ -91,7 +91,7 @@ final class EventPageCodec {
                 int begin = entry.position();
                 int eventBytes = offset + length - begin;
                 if (!hasLoggedSchemas) {
-                    schemas = schemas.and(codec.ownShapes(entry));
+                    schemas = schemas.and(codec.localSchemas(entry));
                 }
                 isFull = eventBytes > 0 && !fits(eventBytes);
                 if (eventBytes > 0 && !isFull) {
@@ -174,7 +174,7 @@ final class EventPageCodec {
         try {
             while (!input.end()) {
                 int schemaBytes = input.readVarInt(true);
-                ClassShapes schemas = codec.shapes(input.getBuffer(), input.position(), schemaBytes);
+                ClassShapes schemas = codec.readSchemas(input.getBuffer(), input.position(), schemaBytes);
                 input.skip(schemaBytes);
                 for (int left = input.readVarInt(true); left > 0; left--) {
                     long index = input.readVarLong(true);

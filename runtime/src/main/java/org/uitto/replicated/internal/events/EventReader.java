@@ -59,7 +59,7 @@ public final class EventReader {
     private List<Object> events(Input input, int end, ClassShapes schemas) throws CodecException {
         List<Object> events = new ArrayList<>(1);
         while (input.position() < end) {
-            events.add(codec.read(input, schemas, codec::tell));
+            events.add(codec.read(input, schemas, codec::logOmission));
         }
         return events;
     }

@@ -61,7 +61,7 @@ final class MembershipCodec {
         limits.writeCount(output, members.size());
         members.forEach((node, member) -> {
             LogLayout.writeNode(output, node);
-            StatusLayout.writeOptional(output, member.contact());
+            StatusCodec.writeOptional(output, member.contact());
             output.writeBoolean(member.storage().isPresent());
             member.storage().ifPresent(storage -> LogLayout.writeStorage(output, storage));
         });
@@ -71,7 +71,7 @@ final class MembershipCodec {
         SortedMap<NodeId, Member> members = new TreeMap<>();
         for (int left = limits.readCount(input, MIN_MEMBER_BYTES); left > 0; left--) {
             NodeId node = LogLayout.readNode(input);
-            Optional<String> contact = StatusLayout.readOptional(input);
+            Optional<String> contact = StatusCodec.readOptional(input);
             Optional<StorageId> storage =
                     input.readBoolean() ? Optional.of(LogLayout.readStorage(input)) : Optional.empty();
             members.put(node, LogLayout.valid(() -> new Member(contact, storage)));
@@ -83,14 +83,14 @@ final class MembershipCodec {
     static void writeOutcome(Output output, MembershipOutcome outcome) {
         output.writeString(outcome.result().name());
         output.writeBoolean(outcome.configuration().isPresent());
-        outcome.configuration().ifPresent(configuration -> StatusLayout.writeConfiguration(output, configuration));
+        outcome.configuration().ifPresent(configuration -> StatusCodec.writeConfiguration(output, configuration));
         output.writeString(outcome.reason());
     }
 
     static MembershipOutcome readOutcome(Input input, KryoLimits limits) {
         Result result = LogLayout.valid(() -> Result.valueOf(LogLayout.text(input)));
         Optional<Configuration> configuration =
-                input.readBoolean() ? Optional.of(StatusLayout.readConfiguration(input, limits)) : Optional.empty();
+                input.readBoolean() ? Optional.of(StatusCodec.readConfiguration(input, limits)) : Optional.empty();
         return new MembershipOutcome(result, configuration, LogLayout.text(input));
     }
 

@@ -167,8 +167,8 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
                 ReplicaStatus.class,
                 REPLICA_STATUS,
                 new FunctionSerializer<>(
-                        (output, status) -> StatusLayout.write(output, limits, status),
-                        input -> StatusLayout.read(input, limits)));
+                        (output, status) -> StatusCodec.write(output, limits, status),
+                        input -> StatusCodec.read(input, limits)));
         registrations.register(
                 CommandResults.class,
                 COMMAND_RESULTS,
@@ -189,7 +189,7 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
                             int flags = (info.acceptsChunks() ? ACCEPTS_CHUNKS : 0)
                                     | (info.lineage().isPresent() ? HAS_LINEAGE : 0);
                             new NotedNumber(info.term(), flags).write(output);
-                            StatusLayout.writeOptional(output, info.contact());
+                            StatusCodec.writeOptional(output, info.contact());
                             MembershipCodec.writeStrings(output, limits, info.members());
                             info.lineage().ifPresent(lineage -> LineageSerializer.write(output, lineage));
                         },
@@ -197,7 +197,7 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
                             NotedNumber term = NotedNumber.read(input);
                             return new LeaderInfo(
                                     term.value(),
-                                    StatusLayout.readOptional(input),
+                                    StatusCodec.readOptional(input),
                                     MembershipCodec.readStrings(input, limits),
                                     (term.note() & ACCEPTS_CHUNKS) != 0,
                                     (term.note() & HAS_LINEAGE) != 0
@@ -254,32 +254,32 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
                         (output, outcome) -> {
                             output.writeString(outcome.result().name());
                             output.writeVarLong(outcome.index(), true);
-                            StatusLayout.writeOptional(output, outcome.trouble());
+                            StatusCodec.writeOptional(output, outcome.trouble());
                         },
                         input -> new SnapshotOutcome(
                                 LogLayout.valid(() -> SnapshotOutcome.Result.valueOf(LogLayout.text(input))),
                                 input.readVarLong(true),
-                                StatusLayout.readOptional(input))));
+                                StatusCodec.readOptional(input))));
         registrations.register(
                 RequestTransfer.class,
                 REQUEST_TRANSFER,
                 new FunctionSerializer<>(
                         (output, request) -> {
-                            StatusLayout.writeOptional(output, request.target().map(NodeId::value));
+                            StatusCodec.writeOptional(output, request.target().map(NodeId::value));
                             refs.writeRef(output, request.replyTo());
                         },
-                        input -> new RequestTransfer(StatusLayout.readNode(input), refs.readRef(input))));
+                        input -> new RequestTransfer(StatusCodec.readNode(input), refs.readRef(input))));
         registrations.register(
                 TransferOutcome.class,
                 TRANSFER_OUTCOME,
                 new FunctionSerializer<>(
                         (output, outcome) -> {
                             output.writeString(outcome.result().name());
-                            StatusLayout.writeOptional(output, outcome.leader().map(NodeId::value));
+                            StatusCodec.writeOptional(output, outcome.leader().map(NodeId::value));
                         },
                         input -> new TransferOutcome(
                                 LogLayout.valid(() -> TransferOutcome.Result.valueOf(LogLayout.text(input))),
-                                StatusLayout.readNode(input))));
+                                StatusCodec.readNode(input))));
     }
 
     /** Returns the serializer of a message that consists of one actor reference. */

@@ -8,10 +8,11 @@ import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.FailedEntities.Failure;
 
 /**
- * The error of a replica and its failed entities, which share one text field of a serialized status. The status has no room for another field that
- * Uitto 0.2 would skip; it shows the whole text as the error. The entities follow the error, one per line, with tabs between the components.
+ * The error of a replica and its failed entities, which share one text field of a serialized status. The status format
+ * cannot take another field that Uitto 0.2 would skip, so 0.2 shows the whole text as the error. The entities follow
+ * the error, one per line, with tabs between the components.
  */
-record StatusText(Optional<String> trouble, FailedEntities failed) {
+record StatusText(Optional<String> error, FailedEntities failed) {
     private static final String HEADING = "\nFailed entities: ";
 
     private static final Pattern FAILED = Pattern.compile(
@@ -19,10 +20,9 @@ record StatusText(Optional<String> trouble, FailedEntities failed) {
 
     Optional<String> encode() {
         if (failed.count() == 0) {
-            return trouble;
+            return error;
         }
-        StringBuilder text =
-                new StringBuilder(trouble.orElse("")).append(HEADING).append(failed.count());
+        StringBuilder text = new StringBuilder(error.orElse("")).append(HEADING).append(failed.count());
         failed.named()
                 .forEach(each ->
                         text.append('\n').append(String.join("\t", each.entityId(), each.event(), each.error())));
@@ -41,7 +41,7 @@ record StatusText(Optional<String> trouble, FailedEntities failed) {
                 .map(parts -> new Failure(parts[0], parts[1], parts[2]))
                 .toList();
         return new StatusText(
-                text.map(all -> all.substring(0, found.start())).filter(trouble -> !trouble.isEmpty()),
+                text.map(all -> all.substring(0, found.start())).filter(error -> !error.isEmpty()),
                 new FailedEntities(Integer.parseInt(found.group(1)), named));
     }
 }

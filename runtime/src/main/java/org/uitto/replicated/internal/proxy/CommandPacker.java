@@ -89,13 +89,13 @@ public final class CommandPacker {
      */
     Optional<Packed> serialized(ArrayDeque<PendingCommand> waiting, SizeLimit maxSize) {
         BufferTrimmer.reset(buffer);
-        codec.takeShapes();
+        codec.takeSchemas();
         home.beginRun();
-        codec.beginRun();
+        codec.beginBatch();
         try {
             return serializedInRun(waiting, maxSize);
         } finally {
-            codec.endRun();
+            codec.endBatch();
         }
     }
 
@@ -112,7 +112,7 @@ public final class CommandPacker {
                 continue;
             }
             byte[] context = waiting.element().replyHandler().context();
-            int trailerBytes = contextsBytes + context.length + codec.shapesLengthBytes();
+            int trailerBytes = contextsBytes + context.length + codec.schemasLengthBytes();
             if (buffer.position() + trailerBytes > settings.maxBatchBytes() && start > 0) {
                 buffer.setPosition(start);
                 break;
@@ -121,7 +121,7 @@ public final class CommandPacker {
             chosen.add(waiting.remove());
         }
         takeContexts().write(buffer);
-        codec.takeShapes().write(buffer);
+        codec.takeSchemas().write(buffer);
         return chosen.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Packed(

@@ -24,8 +24,8 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.UserFailures;
 import org.uitto.replicated.internal.protocol.ProxyInput.StreamedCommands;
-import org.uitto.replicated.internal.protocol.StreamAnswers;
-import org.uitto.replicated.internal.protocol.StreamAnswers.StreamAnswer;
+import org.uitto.replicated.internal.protocol.StreamResults;
+import org.uitto.replicated.internal.protocol.StreamResults.StreamResult;
 import scala.runtime.BoxedUnit;
 
 /**
@@ -182,8 +182,8 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
         }
 
         private void onMessage(Object message) {
-            if (message instanceof StreamAnswers replies) {
-                replies.answers().forEach(this::complete);
+            if (message instanceof StreamResults replies) {
+                replies.results().forEach(this::complete);
                 emitReplies();
             } else {
                 failStage(
@@ -194,13 +194,13 @@ public final class CommandStage<In, Command, Reply> extends GraphStage<FlowShape
             }
         }
 
-        private void complete(StreamAnswer reply) {
+        private void complete(StreamResult reply) {
             Slot slot = reply.ticket() < oldest ? null : slots[index(reply.ticket())];
             if (slot == null || !slot.isPending()) {
                 return; // The reply arrived too late.
-            } else if (reply instanceof StreamAnswers.Reply replied) {
+            } else if (reply instanceof StreamResults.Reply replied) {
                 slot.reply = replied.reply();
-            } else if (reply instanceof StreamAnswers.Failure failed) {
+            } else if (reply instanceof StreamResults.Failure failed) {
                 slot.failure = failed.reason();
             }
         }

@@ -297,7 +297,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     private Behavior<Object> onResults(CommandResults results) {
         List<PendingCommand> retries = new ArrayList<>();
         boolean isAwaited = false; // Otherwise it may come from a history that the proxy has left.
-        codec.beginRun();
+        codec.beginBatch();
         try {
             for (CommandResult result : results.results()) {
                 Optional<PendingCommand> command = commands.takeFor(result);
@@ -307,7 +307,7 @@ public final class Proxy extends AbstractBehavior<Object> {
                 }
             }
         } finally {
-            codec.endRun();
+            codec.endBatch();
         }
         if (isAwaited) {
             tokens.seen(results.appliedIndex(), Lineage.UNKNOWN);
@@ -363,7 +363,7 @@ public final class Proxy extends AbstractBehavior<Object> {
             return;
         }
         try {
-            Object message = codec.readAlone(replied.value());
+            Object message = codec.readSingle(replied.value());
             command.replyHandler().replied(message);
         } catch (CodecException e) {
             getContext().getLog().error("Cannot deserialize a reply from {}", setup.group(), e);

@@ -10,7 +10,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.PromiseActorRef;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
-import org.uitto.replicated.internal.protocol.StreamAnswers;
+import org.uitto.replicated.internal.protocol.StreamResults;
 
 /** Receives the outcome of a command in the sender's process. */
 public interface ReplyHandler {
@@ -60,12 +60,12 @@ public interface ReplyHandler {
 
     /** Batches the results of a stream's commands into one message. Not thread-safe. */
     final class Stream {
-        private final ActorRef<StreamAnswers> stream;
+        private final ActorRef<StreamResults> stream;
         private final Consumer<Stream> onFirstResult;
-        private List<StreamAnswers.StreamAnswer> batch = new ArrayList<>();
+        private List<StreamResults.StreamResult> batch = new ArrayList<>();
 
         /** @param onFirstResult called when the batch becomes non-empty; must arrange a {@link #flush} soon */
-        Stream(ActorRef<StreamAnswers> stream, Consumer<Stream> onFirstResult) {
+        Stream(ActorRef<StreamResults> stream, Consumer<Stream> onFirstResult) {
             this.stream = stream;
             this.onFirstResult = onFirstResult;
         }
@@ -75,17 +75,17 @@ public interface ReplyHandler {
             return new ReplyHandler() {
                 @Override
                 public void replied(Object reply) {
-                    add(new StreamAnswers.Reply(ticket, reply));
+                    add(new StreamResults.Reply(ticket, reply));
                 }
 
                 @Override
                 public void failed(ReplicationException reason) {
-                    add(new StreamAnswers.Failure(ticket, reason));
+                    add(new StreamResults.Failure(ticket, reason));
                 }
             };
         }
 
-        private void add(StreamAnswers.StreamAnswer result) {
+        private void add(StreamResults.StreamResult result) {
             batch.add(result);
             if (batch.size() == 1) {
                 onFirstResult.accept(this);
@@ -94,7 +94,7 @@ public interface ReplyHandler {
 
         /** Sends the batch. */
         void flush() {
-            stream.tell(new StreamAnswers(batch));
+            stream.tell(new StreamResults(batch));
             batch = new ArrayList<>();
         }
     }

@@ -6,35 +6,35 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.tracing.CommandTracer.Call;
 
 /**
- * A command, or a {@link Read}, on its way to its proxy, of which somebody wants to know what becomes.
+ * A traced command or {@link Read} in the mailbox of its proxy.
  *
- * @param call is told
+ * @param call its trace
  */
 record TracedCommand(Object command, Call call) implements NoSerializationVerificationNeeded {
-    /** What was sent, whether or not it is followed. */
+    /** Returns the original message, whether or not it is traced. */
     static Object sent(Object message) {
-        return message instanceof TracedCommand followed ? followed.command() : message;
+        return message instanceof TracedCommand traced ? traced.command() : message;
     }
 
-    /** {@code asker}, and whoever follows its command. */
-    ReplyHandler with(ReplyHandler asker) {
+    /** Wraps {@code replyHandler} so that it also updates the trace. */
+    ReplyHandler with(ReplyHandler replyHandler) {
         return new ReplyHandler() {
             @Override
             public void replied(Object reply) {
-                call.ended(Optional.empty()); // First: whoever has the reply may look at the trace.
-                asker.replied(reply);
+                call.ended(Optional.empty()); // First, because a caller that has the reply may inspect the trace.
+                replyHandler.replied(reply);
             }
 
             @Override
             public void failed(ReplicationException reason) {
                 call.ended(Optional.of(reason));
-                asker.failed(reason);
+                replyHandler.failed(reason);
             }
 
             @Override
             public void done() {
                 call.ended(Optional.empty());
-                asker.done();
+                replyHandler.done();
             }
 
             @Override

@@ -39,11 +39,11 @@ final class CommandBatchHandler<Command, Event, State> {
 
     /** Handles a batch that {@code leadership} has admitted. */
     void handle(Leadership<Command, Event, State> leadership, CommandBatch batch) {
-        codec.beginRun();
+        codec.beginBatch();
         try {
             handleEach(leadership, batch);
         } finally {
-            codec.endRun();
+            codec.endBatch();
         }
     }
 
@@ -67,9 +67,10 @@ final class CommandBatchHandler<Command, Event, State> {
         long end = number + serialized.count();
         try {
             int start = input.position();
-            input.setPosition(codec.behind(input, serialized.count()));
+            input.setPosition(codec.positionAfter(input, serialized.count()));
             CommandContexts contexts = CommandContexts.read(input);
-            ClassShapes shapes = codec.shapes(input.getBuffer(), input.position(), input.limit() - input.position());
+            ClassShapes shapes =
+                    codec.readSchemas(input.getBuffer(), input.position(), input.limit() - input.position());
             input.setPosition(start);
             List<Object> commands = codec.readCommands(input, serialized.count(), shapes, home);
             leadership.prefetch(commands);

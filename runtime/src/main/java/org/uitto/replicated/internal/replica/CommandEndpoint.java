@@ -71,7 +71,7 @@ final class CommandEndpoint<Command, Event, State> {
 
     /** Records that the group now accepts chunked messages, and notifies the proxies. */
     void enableChunking() {
-        limits.takePieces();
+        limits.enableChunking();
         watch.chunkingEnabled(leaderIs());
     }
 
@@ -241,7 +241,7 @@ final class CommandEndpoint<Command, Event, State> {
                 term,
                 leading.flatMap(setup.contactOf()),
                 setup.contacts().get(),
-                limits.arePiecesTaken(),
+                limits.isChunkingEnabled(),
                 Optional.of(lineage));
     }
 }

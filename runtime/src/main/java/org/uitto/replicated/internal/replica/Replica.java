@@ -26,8 +26,8 @@ import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.behavior.CodeChecksum;
 import org.uitto.replicated.internal.behavior.GuardedBehavior;
 import org.uitto.replicated.internal.behavior.HostingBehavior;
+import org.uitto.replicated.internal.behavior.InterceptedBehavior;
 import org.uitto.replicated.internal.behavior.StateGuard;
-import org.uitto.replicated.internal.behavior.WatchedBehavior;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.divergence.StateComparison;
@@ -174,7 +174,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         host.useClock(setup.clock());
         host.useVersion(setup.version());
         applied.attachHost(host, setup.version());
-        if (!(behavior instanceof WatchedBehavior)) { // The testkit reports the failure of an entity instead.
+        if (!(behavior instanceof InterceptedBehavior)) { // The testkit reports the failure of an entity instead.
             host.failures().ifPresent(HostingBehavior.Failures::isolate);
         }
     }

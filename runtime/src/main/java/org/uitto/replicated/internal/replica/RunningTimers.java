@@ -102,7 +102,7 @@ final class RunningTimers<Command, State> {
             });
             requested.forEach((key, timer) -> {
                 Running<Command> known = running.get(key);
-                if (known == null || !known.timer.isAsOften(timer)) {
+                if (known == null || !known.timer.hasSameSchedule(timer)) {
                     Running<Command> started = new Running<>(timer);
                     running.put(key, started);
                     schedule(key, started);
@@ -180,7 +180,7 @@ final class RunningTimers<Command, State> {
         return isDue
                 ? timersOf(speculative)
                         .map(requested -> requested.get(key))
-                        .filter(timer.timer::isAsOften)
+                        .filter(timer.timer::hasSameSchedule)
                         .map(Timer::command)
                 : Optional.empty();
     }

@@ -34,11 +34,12 @@ import org.uitto.replicated.internal.state.ReplicaSettings;
 import org.uitto.replicated.internal.state.ValueLimits;
 
 /**
- * Reads that this replica answers from its committed state, whether or not it leads: each waits until the state has an index.
+ * Serves reads from this replica's committed state, on a leader or a follower. Each read waits until its index is
+ * applied.
  */
 final class WaitingReads<Command, Event, State> {
-    /** Nobody waits for an answer for so long. */
-    private static final long FORGET_AFTER_MILLIS = 60_000;
+    /** Longer than any caller waits for a reply. */
+    private static final long EXPIRY_MILLIS = 60_000;
 
     private record Waiting(ReadBatch batch, long sinceMillis) {}
 
@@ -48,14 +49,14 @@ final class WaitingReads<Command, Event, State> {
     private final ReplicaSettings settings;
     private final ValueLimits limits;
     private final LongSupplier clock;
-    private final ReplyBatcher answers;
+    private final ReplyBatcher replies;
     private final PriorityQueue<Waiting> waiting =
             new PriorityQueue<>(Comparator.comparingLong(read -> read.batch().minIndex()));
     private int waitingCount;
 
     /**
-     * @param clock milliseconds since 1970
-     * @param overloaded is run for each read that is refused for overload
+     * @param clock milliseconds since the epoch
+     * @param overloaded runs for each read that is rejected as overload
      */
     WaitingReads(
             CommittedState<Event, State> applied,
@@ -71,14 +72,11 @@ final class WaitingReads<Command, Event, State> {
         this.settings = settings;
         this.limits = limits;
         this.clock = clock;
-        this.answers = new ReplyBatcher(
-                settings.maxReplyBytes(),
-                gathered -> new ReadResults(gathered, applied.index()),
-                overloaded,
-                this::tell);
+        this.replies = new ReplyBatcher(
+                settings.maxReplyBytes(), results -> new ReadResults(results, applied.index()), overloaded, this::send);
     }
 
-    private void tell(ActorRef<ProxyInput> proxy, ProxyInput message, int lengthBytes) {
+    private void send(ActorRef<ProxyInput> proxy, ProxyInput message, int lengthBytes) {
         if (message instanceof ReadResults read && ProxyAddress.readsLineage(proxy)) {
             limits.tell(proxy, new ReadResults(read.results(), read.appliedIndex(), applied.lineage()), lengthBytes);
         } else {
@@ -87,33 +85,33 @@ final class WaitingReads<Command, Event, State> {
     }
 
     /**
-     * Answers {@code batch} as soon as the state is fresh enough.
+     * Serves {@code batch} as soon as its index is applied.
      *
-     * @param isHeld whether it waits for the next {@link #onApplied} in any case
+     * @param isHeld whether it must wait for the next {@link #onApplied} in any case
      */
     void add(ReadBatch batch, boolean isHeld) {
         if (!isHeld && batch.minIndex() <= applied.index()) {
             run(batch);
-            answers.send();
+            replies.send();
         } else if (waitingCount >= settings.maxUncommittedCommands()) {
             refuse(
                     batch,
                     Failure.OVERLOADED,
-                    "The replica has " + waitingCount + " reads that wait for index "
+                    "The replica is overloaded: " + waitingCount + " reads are waiting for index "
                             + waiting.element().batch().minIndex()
-                            + " and later (uitto.replica.max-uncommitted-commands)");
+                            + " or later (uitto.replica.max-uncommitted-commands)");
         } else {
             waiting.add(new Waiting(batch, clock.getAsLong()));
             waitingCount += batch.payload().count();
         }
     }
 
-    /** Refuses {@code batch}, which is for the leader only: this node does not lead. */
+    /** Refuses {@code batch}, because it needs the leader and this node is not the leader. */
     void refuse(ReadBatch batch) {
-        refuse(batch, Failure.NOT_LEADER, "This node does not lead");
+        refuse(batch, Failure.NOT_LEADER, "This node is not the leader");
     }
 
-    /** Refuses all that wait: others know better what has happened. */
+    /** Refuses all waiting reads, so that their proxies try another replica. */
     void refuseAll() {
         waiting.forEach(read -> refuse(read.batch()));
         waiting.clear();
@@ -122,75 +120,75 @@ final class WaitingReads<Command, Event, State> {
 
     private void refuse(ReadBatch batch, Failure failure, String message) {
         for (int i = 0; i < batch.payload().count(); i++) {
-            answers.add(batch.proxy(), new Failed(batch.firstNumber() + i, batch.attempt(), failure, message));
+            replies.add(batch.proxy(), new Failed(batch.firstNumber() + i, batch.attempt(), failure, message));
         }
-        answers.send();
+        replies.send();
     }
 
-    /** More is applied: answers what has waited for it, and forgets what has waited for too long. */
+    /** Serves the reads whose index is now applied, and drops those that have expired. */
     void onApplied() {
-        while (!waiting.isEmpty() && isOver(waiting.element())) {
+        while (!waiting.isEmpty() && isReadyOrExpired(waiting.element())) {
             ReadBatch batch = waiting.remove().batch();
             waitingCount -= batch.payload().count();
             if (batch.minIndex() <= applied.index()) {
                 run(batch);
             }
         }
-        answers.send();
+        replies.send();
     }
 
-    private boolean isOver(Waiting read) {
-        return read.batch().minIndex() <= applied.index()
-                || clock.getAsLong() - read.sinceMillis() >= FORGET_AFTER_MILLIS;
+    private boolean isReadyOrExpired(Waiting read) {
+        return read.batch().minIndex() <= applied.index() || clock.getAsLong() - read.sinceMillis() >= EXPIRY_MILLIS;
     }
 
     private void run(ReadBatch batch) {
         long number = batch.firstNumber();
         if (batch.payload() instanceof LocalCommands local) {
             for (Object command : local.commands()) {
-                answers.add(batch.proxy(), answer(batch, number++, command));
+                replies.add(batch.proxy(), serve(batch, number++, command));
             }
             return;
         }
         SerializedCommands serialized = (SerializedCommands) batch.payload();
         Input input = new Input(serialized.bytes().toArrayUnsafe());
         AskHome home = AskHome.of(batch.proxy());
-        ClassShapes shapes;
+        ClassShapes schemas;
         try {
-            shapes = codec.shapesBehind(input, serialized.count());
+            schemas = codec.schemasAfter(input, serialized.count());
         } catch (CodecException e) {
             for (int i = 0; i < serialized.count(); i++) {
-                answers.add(batch.proxy(), rejected(batch, number + i, String.valueOf(e.getMessage())));
+                replies.add(batch.proxy(), rejected(batch, number + i, String.valueOf(e.getMessage())));
             }
             return;
         }
-        for (Object command : codec.readCommands(input, serialized.count(), shapes, home)) {
-            answers.add(
+        for (Object command : codec.readCommands(input, serialized.count(), schemas, home)) {
+            replies.add(
                     batch.proxy(),
                     command instanceof CodecException unreadable
                             ? rejected(batch, number, String.valueOf(unreadable.getMessage()))
-                            : answer(batch, number, command));
+                            : serve(batch, number, command));
             number++;
         }
     }
 
     @SuppressWarnings("unchecked")
-    private CommandResult answer(ReadBatch batch, long number, Object command) {
+    private CommandResult serve(ReadBatch batch, long number, Object command) {
         try {
             Effect<Event, State> effect = commandHandler.apply(applied.state(), (Command) command);
             if (!Inside.events(effect).isEmpty()) {
                 return rejected(
                         batch,
                         number,
-                        command.getClass().getName() + " would change the state: ask for it, instead of reading by it");
+                        command.getClass().getName()
+                                + " would change the state, so it cannot be used in a read. Send it with ask");
             }
-            return answer(batch, number, command, Inside.steps(effect));
+            return serve(batch, number, command, Inside.steps(effect));
         } catch (Throwable e) {
             return rejected(batch, number, "The read failed: " + UserFailures.describe(e));
         }
     }
 
-    private CommandResult answer(ReadBatch batch, long number, Object command, List<Step<State>> steps)
+    private CommandResult serve(ReadBatch batch, long number, Object command, List<Step<State>> steps)
             throws CodecException {
         Optional<ActorRef<Object>> replyTo = ReplyTargets.of(command);
         for (Step<State> step : steps) {
@@ -199,7 +197,8 @@ final class WaitingReads<Command, Event, State> {
                 return reply(batch, number, reply.messageFor(applied.state()));
             }
         }
-        return rejected(batch, number, command.getClass().getName() + " gets no reply, so there is nothing to read");
+        return rejected(
+                batch, number, command.getClass().getName() + " produces no reply, so it cannot be used in a read");
     }
 
     private CommandResult reply(ReadBatch batch, long number, Object message) throws CodecException {

@@ -62,7 +62,7 @@ public record CommandEntry(
 
     /** Returns the schemas of the event classes that the leader stored after the reply; see {@code TermSchemas}. */
     public ClassShapes schemasAfterReply(ValueCodec codec) throws CodecException {
-        return reply.isEmpty() ? ClassShapes.NONE : codec.shapesBehind(reply.get());
+        return reply.isEmpty() ? ClassShapes.NONE : codec.schemasAfter(reply.get());
     }
 
     /** Reads the header, leaving {@code input} at the first event. */

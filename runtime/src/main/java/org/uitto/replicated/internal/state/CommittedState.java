@@ -196,13 +196,13 @@ public final class CommittedState<Event, State> {
      *     has handled
      */
     public void apply(EntryBatch batch, @Nullable Leadership<?, Event, State> leadership) throws CodecException {
-        codec.beginRun();
+        codec.beginBatch();
         try {
             applyEach(batch, leadership);
             applyPending();
         } finally {
             pendingEvents.clear();
-            codec.endRun();
+            codec.endBatch();
         }
     }
 
@@ -310,7 +310,7 @@ public final class CommittedState<Event, State> {
                 : metadata(array, offset, length)
                         .get(EntryMetadata.CLASS_SCHEMAS)
                         .orElse(NO_BYTES);
-        return codec.shapes(schemaBytes, 0, schemaBytes.length);
+        return codec.readSchemas(schemaBytes, 0, schemaBytes.length);
     }
 
     private static Lineage lineageAfter(Lineage before, long term, long atIndex, byte[] array, int offset, int length)
@@ -394,7 +394,7 @@ public final class CommittedState<Event, State> {
     private Optional<Event> event(TermSchemas writtenAs, long atIndex) throws CodecException {
         int start = entry.position();
         try {
-            return Optional.of((Event) codec.read(entry, writtenAs.shapes(), partSkipper));
+            return Optional.of((Event) codec.read(entry, writtenAs.schemas(), partSkipper));
         } catch (CodecException e) {
             // A class that a running leader knows indicates a rolling update: then this node should not lead.
             boolean isFromNewerLeader = e.unknown().isPresent() && atIndex > replayEndsAtIndex;
@@ -414,7 +414,7 @@ public final class CommittedState<Event, State> {
         }
         String manifest = String.valueOf(value.readString());
         return value.readInt() == value.limit() - value.position()
-                ? failures.placeholder(manifest, value, writtenAs.shapes())
+                ? failures.placeholder(manifest, value, writtenAs.schemas())
                 : Optional.empty();
     }
 
@@ -491,7 +491,7 @@ public final class CommittedState<Event, State> {
             Extent missing = omission.part().isEmpty()
                     ? Extent.EVENTS
                     : Extent.PARTS; // An unknown class means that whole events are missing.
-            skip(codec.hasPlaceFor(omission) ? Extent.STATE : missing, omission);
+            skip(codec.canRepresent(omission) ? Extent.STATE : missing, omission);
         }
         state = emptyState; // Releases the old state first, because two may not fit into memory.
         try {

@@ -116,7 +116,7 @@ public final class Leadership<Command, Event, State> {
     private final TransitionCheck roundTrips;
     private final Output entry = new Output(1024, -1);
 
-    private final WaitingEffects<Event, State> waiting = new WaitingEffects<>();
+    private final PendingEffects<Event, State> waiting = new PendingEffects<>();
     private State speculative;
     private long timeMillis;
     private long setbackMillis;
@@ -368,10 +368,10 @@ public final class Leadership<Command, Event, State> {
         Optional<Object> reply = effects.replyFor(origin, effect, after);
         Optional<byte[]> replyBytes = reply.isEmpty() ? Optional.empty() : serializeReply(reply.get(), origin, command);
         CommandEntry written = writeEntry(origin, Inside.events(effect), replyBytes);
-        ClassShapes schemas = setup.codec().takeShapes();
+        ClassShapes schemas = setup.codec().takeSchemas();
         boolean hasNewSchemas = !loggedSchemas.holds(schemas);
         if (hasNewSchemas && replyBytes.isPresent()) {
-            replyBytes = Optional.of(setup.codec().withShapes(replyBytes.get(), schemas));
+            replyBytes = Optional.of(setup.codec().withSchemas(replyBytes.get(), schemas));
             written = writeEntry(origin, Inside.events(effect), replyBytes);
         }
         int lengthBytes = entry.position();
@@ -419,7 +419,7 @@ public final class Leadership<Command, Event, State> {
     private CommandEntry writeEntry(CommandOrigin origin, List<Event> events, Optional<byte[]> reply)
             throws CodecException {
         BufferTrimmer.reset(entry);
-        boolean isReplyLarge = setup.limits().arePiecesTaken()
+        boolean isReplyLarge = setup.limits().isChunkingEnabled()
                 && reply.filter(ReplyWindow::isLarge).isPresent();
         CommandEntry command = CommandEntry.of(origin, timeMillis, reply, isReplyLarge);
         command.write(entry);

@@ -51,7 +51,7 @@ public final class SnapshotCodec {
             throws CodecException {
         int headerBytes = header(content, 0).length;
         draft.leaveRoom(headerBytes);
-        ClassShapes schemas = codec.writeInPieces(content.state(), isOfAnySize, draft::add);
+        ClassShapes schemas = codec.writeChunked(content.state(), isOfAnySize, draft::add);
         long stateBytes = draft.lengthBytes() - headerBytes;
         draft.add(ByteString.fromArrayUnsafe(metadata.apply(schemas).toBytes()));
         if (stateBytes > Integer.MAX_VALUE) {
@@ -67,7 +67,7 @@ public final class SnapshotCodec {
      */
     String checksum(Content content) throws CodecException {
         SnapshotChecksum sum = new SnapshotChecksum();
-        codec.writeInPieces(content.state(), true, chunk -> sum.add(chunk.getByteBuffers()));
+        codec.writeChunked(content.state(), true, chunk -> sum.add(chunk.getByteBuffers()));
         return String.format(Locale.ROOT, "%08x", sum.checksumWithPrefix(header(content, sum.lengthBytes())));
     }
 
@@ -136,7 +136,7 @@ public final class SnapshotCodec {
      */
     Object readState(Opened opened, Consumer<Omission> omissions) throws CodecException {
         byte[] schemas = opened.metadata().get(EntryMetadata.CLASS_SCHEMAS).orElse(new byte[0]);
-        ClassShapes writtenAs = codec.shapes(schemas, 0, schemas.length);
-        return codec.readInPieces(opened.writer(), opened.state(), opened.stateBytes(), writtenAs, omissions);
+        ClassShapes writtenAs = codec.readSchemas(schemas, 0, schemas.length);
+        return codec.readChunked(opened.writer(), opened.state(), opened.stateBytes(), writtenAs, omissions);
     }
 }

@@ -261,7 +261,7 @@ public final class Snapshotter {
         if (applied.lineage().isKnown()) {
             metadata = metadata.with(EntryMetadata.LINEAGE, LineageFormat.toBytes(applied.lineage()));
         }
-        if (applied.schemas().isWhole()) {
+        if (applied.schemas().isComplete()) {
             metadata = metadata.with(
                             EntryMetadata.LOG_SCHEMAS, applied.schemas().toBytes())
                     .with(

@@ -12,67 +12,69 @@ import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.ReplyBatcher;
 
 /**
- * How large events and replies may be: what a message can carry, and more once all members take messages in pieces; a reply only if whoever gets it
- * does so too. Not thread-safe.
+ * The size limits of events and replies: one message, or more once all members support chunking. A reply may be larger
+ * only if its proxy supports chunking too. Not thread-safe.
  */
 public final class ValueLimits implements ReplyBatcher.Sender {
     private final SizeLimit eventLimit;
-    private final SizeLimit answerLimit;
+    private final SizeLimit replyLimit;
     private final Optional<LargeMessages> messages;
-    private boolean arePiecesTaken;
+    private boolean isChunkingEnabled;
     private SizeLimit events;
 
-    /** Those of a group that takes no pieces. */
+    /** Creates the limits of a group without chunking. */
     ValueLimits(ReplicaSettings settings) {
         this(settings, Optional.empty());
     }
 
-    /** @param messages the way to other nodes */
+    /** @param messages the transport to other nodes */
     public ValueLimits(ReplicaSettings settings, LargeMessages messages) {
         this(settings, Optional.of(messages));
     }
 
     private ValueLimits(ReplicaSettings settings, Optional<LargeMessages> messages) {
         this.eventLimit = settings.eventLimit();
-        this.answerLimit = settings.replyLimit();
+        this.replyLimit = settings.replyLimit();
         this.messages = messages;
         this.events = eventLimit;
     }
 
-    /** All members take messages in pieces from now on. */
-    public void takePieces() {
-        arePiecesTaken = true;
-        events = inPieces(eventLimit);
+    /** Raises the limits, because all members now support chunking. */
+    public void enableChunking() {
+        isChunkingEnabled = true;
+        events = chunkedLimit(eventLimit);
     }
 
-    public boolean arePiecesTaken() {
-        return arePiecesTaken;
+    public boolean isChunkingEnabled() {
+        return isChunkingEnabled;
     }
 
-    private SizeLimit inPieces(SizeLimit whole) {
-        return arePiecesTaken ? messages.map(way -> way.atLeast(whole)).orElse(whole) : whole;
+    private SizeLimit chunkedLimit(SizeLimit unchunked) {
+        return isChunkingEnabled
+                ? messages.map(transport -> transport.atLeast(unchunked)).orElse(unchunked)
+                : unchunked;
     }
 
-    /** How large the events of one command and its reply may be. */
+    /** Returns the size limit for one command's events and reply. */
     public SizeLimit events() {
         return events;
     }
 
-    /** The same for the command of {@code origin}, to whose proxy {@code reply} has to get. */
+    /** Returns the limit for the command of {@code origin}, whose proxy must be able to receive {@code reply}. */
     public SizeLimit eventsFor(CommandOrigin origin, Optional<byte[]> reply) {
-        boolean isCarried = origin.isLocal()
+        boolean isDeliverable = origin.isLocal()
                 || origin.sending().acceptsChunks()
                 || reply.filter(bytes -> bytes.length > eventLimit.maxBytes()).isEmpty();
-        return isCarried ? events() : eventLimit;
+        return isDeliverable ? events() : eventLimit;
     }
 
     /**
-     * {@code message} as bytes, for a proxy on another node.
+     * Serializes a reply for a proxy on another node.
      *
-     * @param takesPieces whether the proxy does
+     * @param acceptsChunks whether the proxy supports chunking
      */
-    public ByteString reply(Object message, boolean takesPieces, ValueCodec codec) throws CodecException {
-        SizeLimit limit = takesPieces ? inPieces(answerLimit) : answerLimit;
+    public ByteString reply(Object message, boolean acceptsChunks, ValueCodec codec) throws CodecException {
+        SizeLimit limit = acceptsChunks ? chunkedLimit(replyLimit) : replyLimit;
         byte[] value = codec.writeReply(message, limit);
         if (value.length > limit.maxBytes()) {
             throw new CodecException("Its reply has " + value.length + " bytes; " + limit.inWords());
@@ -81,7 +83,7 @@ public final class ValueLimits implements ReplyBatcher.Sender {
     }
 
     @Override
-    public void tell(ActorRef<ProxyInput> proxy, ProxyInput answers, int lengthBytes) {
-        messages.ifPresentOrElse(way -> way.tell(proxy, answers, lengthBytes), () -> proxy.tell(answers));
+    public void tell(ActorRef<ProxyInput> proxy, ProxyInput results, int lengthBytes) {
+        messages.ifPresentOrElse(transport -> transport.tell(proxy, results, lengthBytes), () -> proxy.tell(results));
     }
 }

@@ -26,7 +26,7 @@ class EarlierShapesTest {
 
     private ClassShapes some() throws Exception {
         codec.append(new Incremented(1), new Output(64, -1));
-        return codec.takeShapes();
+        return codec.takeSchemas();
     }
 
     private SchemaHistory restored(SchemaHistory from, TermSchemas latest) throws Exception {

@@ -73,7 +73,7 @@ class EventLayoutTest {
         for (long index = 1; index <= 3000; index++) {
             batches.add(batch(1 + index / 1000, index, new Incremented(index)));
         }
-        ClassShapes shapes = codec.takeShapes();
+        ClassShapes shapes = codec.takeSchemas();
         assertFalse(shapes.isEmpty());
 
         List<Object> events = read(batches, Map.of(1L, shapes, 2L, shapes, 4L, shapes));
@@ -93,7 +93,7 @@ class EventLayoutTest {
         for (long index = 1; index <= 3000; index++) {
             batches.add(batch(1 + index / 1000, index, new Incremented(index)));
         }
-        ClassShapes shapes = codec.takeShapes();
+        ClassShapes shapes = codec.takeSchemas();
         EventPage page = EventPageCodec.page(1, batches, Map.of(1L, shapes, 2L, shapes), codec, 1 << 20);
         assertTrue(page.events().length() > 3 * MAX_BYTES, page::toString);
         EventReader reader = new EventReader(KIT.system());
@@ -117,7 +117,7 @@ class EventLayoutTest {
     @Test
     void eventsOfWhichNobodyHasSaidAnythingGetTheShapesOfThisNodesClasses() throws Exception {
         List<EntryBatch> batches = List.of(batch(1, 1, new Incremented(1)), batch(1, 2, "text"), batch(2, 3, "text"));
-        ClassShapes said = codec.takeShapes();
+        ClassShapes said = codec.takeSchemas();
 
         EventPage page = EventPageCodec.page(1, batches, Map.of(), codec, MAX_BYTES);
 
@@ -143,7 +143,7 @@ class EventLayoutTest {
         for (long index = 1; index <= 9; index++) {
             batches.add(batch(1 + index / 4, index, new Incremented(index)));
         }
-        EventPage page = EventPageCodec.page(1, batches, Map.of(1L, codec.takeShapes()), codec, MAX_BYTES);
+        EventPage page = EventPageCodec.page(1, batches, Map.of(1L, codec.takeSchemas()), codec, MAX_BYTES);
 
         for (long last = 1; last <= 9; last++) {
             EventPage cut = page.upTo(last);

@@ -41,7 +41,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
-import org.uitto.replicated.internal.protocol.StreamAnswers;
+import org.uitto.replicated.internal.protocol.StreamResults;
 import org.uitto.replicated.internal.replica.Words;
 
 /** How a proxy finds the leader, what it sends to whom, and what its users learn. */
@@ -448,7 +448,7 @@ class ProxyTest {
             AskHome home = AskHome.of(batch.proxy());
             received.addAll(bench.codec.readCommands(bytes, payload.count(), ClassShapes.NONE, home));
             assertFalse(
-                    bench.codec.shapesBehind(bytes, 0).isEmpty(), "nothing but the shapes of their classes follows");
+                    bench.codec.schemasAfter(bytes, 0).isEmpty(), "nothing but the shapes of their classes follows");
         }
         assertEquals(
                 List.of("a".repeat(400), "b".repeat(400), "c", "d"),
@@ -461,7 +461,7 @@ class ProxyTest {
 
     @Test
     void aStreamIsToldOfItsCommandsByTheirTickets() throws Exception {
-        TestProbe<StreamAnswers> stream = bench.kit.createTestProbe();
+        TestProbe<StreamResults> stream = bench.kit.createTestProbe();
         TestProbe<String> shared = bench.kit.createTestProbe();
         bench.leads(1, "x");
         List<Object> commands = IntStream.range(0, 12)
@@ -469,18 +469,18 @@ class ProxyTest {
                 .toList();
 
         bench.inbox.tell(new ProxyInput.StreamedCommands(commands, 40, stream.getRef()));
-        StreamAnswers refused = stream.receiveMessage(ProxyBench.PATIENCE);
+        StreamResults refused = stream.receiveMessage(ProxyBench.PATIENCE);
         CommandBatch batch = bench.batchAt("x");
         bench.answer(bench.replied(first(batch) + 1, "one"), bench.replied(first(batch), "zero"));
-        StreamAnswers answered = stream.receiveMessage(ProxyBench.PATIENCE);
+        StreamResults answered = stream.receiveMessage(ProxyBench.PATIENCE);
 
         assertEquals(
                 List.of(50L, 51L),
-                refused.answers().stream()
-                        .map(StreamAnswers.StreamAnswer::ticket)
+                refused.results().stream()
+                        .map(StreamResults.StreamResult::ticket)
                         .toList());
         assertEquals(
-                List.of(new StreamAnswers.Reply(41, "one"), new StreamAnswers.Reply(40, "zero")), answered.answers());
+                List.of(new StreamResults.Reply(41, "one"), new StreamResults.Reply(40, "zero")), answered.results());
         shared.expectNoMessage(Duration.ofMillis(20));
     }
 

@@ -28,20 +28,20 @@ import org.junit.jupiter.api.Test;
 import org.uitto.replicated.ReplicatedFlow;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.ProxyInput.StreamedCommands;
-import org.uitto.replicated.internal.protocol.StreamAnswers;
+import org.uitto.replicated.internal.protocol.StreamResults;
 
 /** A stream of commands. The proxy is a probe here, which answers as it is told. */
 class ReplicatedFlowTest {
     private record Add(int number, ActorRef<Integer> replyTo) {}
 
     /** A command that has come, and whom to tell what becomes of it. */
-    private record Come(Add command, long ticket, ActorRef<StreamAnswers> stream) {
+    private record Come(Add command, long ticket, ActorRef<StreamResults> stream) {
         void reply(int reply) {
-            stream.tell(new StreamAnswers(List.of(new StreamAnswers.Reply(ticket, reply))));
+            stream.tell(new StreamResults(List.of(new StreamResults.Reply(ticket, reply))));
         }
 
         void fail(ReplicationException reason) {
-            stream.tell(new StreamAnswers(List.of(new StreamAnswers.Failure(ticket, reason))));
+            stream.tell(new StreamResults(List.of(new StreamResults.Failure(ticket, reason))));
         }
     }
 
@@ -112,8 +112,8 @@ class ReplicatedFlowTest {
 
         assertEquals(100, first.commands().size());
         first.stream()
-                .tell(new StreamAnswers(IntStream.range(0, 100)
-                        .<StreamAnswers.StreamAnswer>mapToObj(i -> new StreamAnswers.Reply(first.firstTicket() + i, i))
+                .tell(new StreamResults(IntStream.range(0, 100)
+                        .<StreamResults.StreamResult>mapToObj(i -> new StreamResults.Reply(first.firstTicket() + i, i))
                         .toList()));
         assertEquals(100, result(replies).size());
     }

@@ -129,12 +129,12 @@ public class CommandPathBenchmark {
     @Benchmark
     @OperationsPerInvocation(BATCH)
     public Object unpack() {
-        codec.beginRun();
+        codec.beginBatch();
         try {
             return codec.readCommands(
                     new Input(packed), BATCH, ClassShapes.NONE, home); // What follows them says how their classes look.
         } finally {
-            codec.endRun();
+            codec.endBatch();
         }
     }
 
@@ -161,13 +161,13 @@ public class CommandPathBenchmark {
                         () -> TIME_MILLIS,
                         kit.system().log()));
         BatchHeader sending = new BatchHeader(SESSION, 1, 1, 1, 1, false);
-        codec.beginRun();
+        codec.beginBatch();
         try {
             for (int i = 0; i < BATCH; i++) {
                 leadership.handle(new CommandOrigin(proxy, sending, 1 + i, ReplyTargets.of(command), false), command);
             }
         } finally {
-            codec.endRun();
+            codec.endBatch();
         }
         return leadership.takeProposals().orElseThrow();
     }

@@ -157,7 +157,7 @@ public final class ReplicaBench implements AutoCloseable {
         } catch (ValueCodec.CodecException e) {
             throw new AssertionError(e);
         }
-        codec.takeShapes();
+        codec.takeSchemas();
         return new SnapshotBytes.Held(ByteString.fromArray(output.toBytes()));
     }
 

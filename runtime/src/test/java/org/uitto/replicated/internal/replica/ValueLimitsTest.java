@@ -49,7 +49,7 @@ class ValueLimitsTest {
 
     @Test
     void aClientOfTheFirstReleaseGetsWhatItsMessagesCarryAndElseTheOldError() throws CodecException {
-        limits.takePieces();
+        limits.enableChunking();
 
         assertTrue(limits.reply("short", false, codec).length() > 5);
         assertTrue(refusal(false).contains("1000 are allowed (uitto.replica.max-answer-bytes)"));
@@ -59,7 +59,7 @@ class ValueLimitsTest {
 
     @Test
     void aClientThatTakesPiecesGetsLargeRepliesFromTheFirstOn() throws CodecException {
-        limits.takePieces();
+        limits.enableChunking();
 
         assertTrue(limits.reply("x".repeat(1 << 20), true, codec).length() > 1 << 20);
         assertEquals(limits.events(), limits.eventsFor(origin(true), Optional.of(new byte[1 << 20])));
@@ -69,7 +69,7 @@ class ValueLimitsTest {
     void theOldLimitsStayUntilTheGroupHasAgreed() {
         assertTrue(refusal(true).contains("1000 are allowed (uitto.replica.max-answer-bytes)"));
         assertEquals(SETTINGS.eventLimit(), limits.events());
-        limits.takePieces();
+        limits.enableChunking();
         assertEquals("uitto.pieces.max-bytes", limits.events().setting());
     }
 }

@@ -16,24 +16,25 @@ import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
 import org.uitto.role.internal.AgreedVersion;
 
-/** A replicated behavior with someone between it and whoever calls its handlers: for tests that look at each call. */
-public final class WatchedBehavior<Command, Event, State> extends ReplicatedBehavior<Command, Event, State>
+/** Wraps a replicated behavior and intercepts every call of its handlers. For tests. */
+public final class InterceptedBehavior<Command, Event, State> extends ReplicatedBehavior<Command, Event, State>
         implements HostingBehavior, LineageAware {
     private final ReplicatedBehavior<Command, Event, State> behavior;
-    private final Watch<Command, Event, State> watch;
+    private final Interceptor<Command, Event, State> interceptor;
 
-    /** {@code behavior}, each call of its handlers made by {@code watch}. */
-    public WatchedBehavior(ReplicatedBehavior<Command, Event, State> behavior, Watch<Command, Event, State> watch) {
+    /** Wraps {@code behavior}; {@code interceptor} makes each call of its handlers. */
+    public InterceptedBehavior(
+            ReplicatedBehavior<Command, Event, State> behavior, Interceptor<Command, Event, State> interceptor) {
         this.behavior = behavior;
-        this.watch = watch;
+        this.interceptor = interceptor;
     }
 
-    /** Makes the calls, and may look before and after. */
-    public interface Watch<Command, Event, State> {
-        /** Has {@code handler} handle {@code command}. */
+    /** Calls the handlers, and may inspect their arguments and results. */
+    public interface Interceptor<Command, Event, State> {
+        /** Calls {@code handler} with {@code command}. */
         Effect<Event, State> command(State state, Command command, CommandHandler<Command, Event, State> handler);
 
-        /** Has {@code handler} apply {@code event}. */
+        /** Calls {@code handler} with {@code event}. */
         State event(State state, Event event, EventHandler<State, Event> handler);
     }
 
@@ -43,9 +44,9 @@ public final class WatchedBehavior<Command, Event, State> extends ReplicatedBeha
     }
 
     @Override
-    public void useClock(LongSupplier replicasClock) {
+    public void useClock(LongSupplier clock) {
         if (behavior instanceof HostingBehavior host) {
-            host.useClock(replicasClock);
+            host.useClock(clock);
         }
     }
 
@@ -74,9 +75,9 @@ public final class WatchedBehavior<Command, Event, State> extends ReplicatedBeha
     }
 
     @Override
-    public void prefetch(Object state, List<?> coming) {
+    public void prefetch(Object state, List<?> upcoming) {
         if (behavior instanceof HostingBehavior host) {
-            host.prefetch(state, coming);
+            host.prefetch(state, upcoming);
         }
     }
 
@@ -88,13 +89,13 @@ public final class WatchedBehavior<Command, Event, State> extends ReplicatedBeha
     @Override
     protected CommandHandler<Command, Event, State> commandHandler() {
         CommandHandler<Command, Event, State> handler = Inside.commandHandler(behavior);
-        return (state, command) -> watch.command(state, command, handler);
+        return (state, command) -> interceptor.command(state, command, handler);
     }
 
     @Override
     protected EventHandler<State, Event> eventHandler() {
         EventHandler<State, Event> handler = Inside.eventHandler(behavior);
-        return (state, event) -> watch.event(state, event, handler);
+        return (state, event) -> interceptor.event(state, event, handler);
     }
 
     @Override

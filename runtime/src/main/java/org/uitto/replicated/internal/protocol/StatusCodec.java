@@ -21,14 +21,14 @@ import org.uitto.role.LogStatus;
 import org.uitto.role.PeerStatus;
 
 /**
- * How a replica's status stands in bytes: the components in their order, names of constants as text. The versions, of which version 0.1 knows
- * nothing, are noted beside numbers: what the node speaks beside its incarnation, what the group has agreed on beside the configuration's
- * index, each less one.
+ * Serializes a replica's status: the components in order, with enum constants as strings. The protocol versions, which
+ * 0.1 does not know, are stored minus one in varint padding: the node's version in its incarnation, and the group's
+ * agreed version in the configuration index.
  */
-final class StatusLayout {
-    private static final int SMALLEST_PEER_BYTES = 9;
+final class StatusCodec {
+    private static final int MIN_PEER_BYTES = 9;
 
-    private StatusLayout() {}
+    private StatusCodec() {}
 
     static void write(Output output, KryoLimits limits, ReplicaStatus status) {
         writeGroup(output, limits, status.group());
@@ -43,7 +43,7 @@ final class StatusLayout {
         GroupStatus group = readGroup(input, limits);
         StatusText text = StatusText.decode(readOptional(input));
         return new ReplicaStatus(
-                text.trouble().map(group::withTrouble).orElse(group),
+                text.error().map(group::withTrouble).orElse(group),
                 input.readVarLong(true),
                 input.readBoolean(),
                 input.readVarInt(true),
@@ -84,7 +84,7 @@ final class StatusLayout {
         DiskStatus disk = new DiskStatus(input.readVarLong(true), input.readVarLong(true), input.readVarLong(true));
         Configuration configuration = readConfiguration(input, limits);
         NotedNumber configurationIndex = NotedNumber.read(input);
-        int peerCount = limits.readCount(input, SMALLEST_PEER_BYTES);
+        int peerCount = limits.readCount(input, MIN_PEER_BYTES);
         List<PeerStatus> peers = new ArrayList<>(peerCount);
         for (int i = 0; i < peerCount; i++) {
             peers.add(readPeer(input));
@@ -108,14 +108,14 @@ final class StatusLayout {
                 ProtocolVersion.FIRST + incarnation.note());
     }
 
-    /** How many bytes, then they: as those of a group that has agreed on nothing, for clients of version 0.1 read them too. */
+    /** Writes the length and the bytes, in the format of protocol version 1 so that 0.1 clients can read them. */
     static void writeConfiguration(Output output, Configuration configuration) {
         byte[] bytes = configuration.speaking(ProtocolVersion.FIRST).toBytes();
         output.writeVarInt(bytes.length, true);
         output.writeBytes(bytes);
     }
 
-    /** What {@link #writeConfiguration} wrote. */
+    /** Reads what {@link #writeConfiguration} wrote. */
     static Configuration readConfiguration(Input input, KryoLimits limits) {
         byte[] bytes = input.readBytes(limits.readLength(input));
         return LogLayout.valid(() -> Configuration.ofBytes(bytes));
@@ -168,18 +168,18 @@ final class StatusLayout {
                 input.readVarLong(true));
     }
 
-    /** The id as an optional text. */
+    /** Reads a node id that was written as an optional string. */
     static Optional<NodeId> readNode(Input input) {
         return readOptional(input).map(id -> LogLayout.valid(() -> new NodeId(id)));
     }
 
-    /** Whether there is one, then the text. */
+    /** Writes a presence flag, followed by the string if present. */
     static void writeOptional(Output output, Optional<String> text) {
         output.writeBoolean(text.isPresent());
         text.ifPresent(output::writeString);
     }
 
-    /** What {@link #writeOptional} wrote. */
+    /** Reads what {@link #writeOptional} wrote. */
     static Optional<String> readOptional(Input input) {
         return input.readBoolean() ? Optional.of(LogLayout.text(input)) : Optional.empty();
     }

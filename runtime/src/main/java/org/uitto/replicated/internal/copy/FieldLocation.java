@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param holder the nearest field that holds them, directly or in a collection; null if there is none
  * @param type their class
  */
-public record Place(@Nullable Field holder, Class<?> type) {
+public record FieldLocation(@Nullable Field holder, Class<?> type) {
     @Override
     public String toString() {
         return holder == null ? type.getTypeName() : nameOf(holder) + " (" + type.getSimpleName() + ")";

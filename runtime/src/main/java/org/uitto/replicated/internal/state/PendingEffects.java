@@ -7,12 +7,13 @@ import org.uitto.replicated.internal.state.HandledCommand.Proposed;
 import org.uitto.replicated.internal.state.HandledCommand.Unconfirmed;
 
 /**
- * The commands that a leadership has handled and whose effects wait, in their order. Not thread-safe.
+ * The handled commands whose side effects are pending, in order. Not thread-safe.
  *
- * <p>They stand in a ring, and what has become of them is told by places in it: each is stored once and touched again when its effect runs.
+ * <p>A ring buffer in which positions track the commit progress, so each command is stored once and accessed again only
+ * when its effect runs.
  */
-final class WaitingEffects<Event, State> {
-    /** The command of place {@code n} is at {@code n} modulo the length, a power of 2. */
+final class PendingEffects<Event, State> {
+    /** The command at position {@code n} is at index {@code n} modulo the length, which is a power of 2. */
     private @Nullable HandledCommand<Event, State>[] ring = newRing(16);
 
     private long first;
@@ -30,7 +31,7 @@ final class WaitingEffects<Event, State> {
         return (int) (end - first);
     }
 
-    /** How many bytes of the log wait to be committed. */
+    /** Returns the total size of the uncommitted entries. */
     long uncommittedBytes() {
         return uncommittedBytes;
     }
@@ -39,46 +40,46 @@ final class WaitingEffects<Event, State> {
         if (count() == ring.length) {
             grow();
         }
-        ring[at(end++)] = handled;
+        ring[indexOf(end++)] = handled;
         uncommittedBytes += handled instanceof Proposed<Event, State> proposed ? proposed.lengthBytes : 0;
     }
 
-    private int at(long place) {
-        return (int) (place & (ring.length - 1));
+    private int indexOf(long position) {
+        return (int) (position & (ring.length - 1));
     }
 
     private void grow() {
         @Nullable HandledCommand<Event, State>[] larger = newRing(Math.multiplyExact(ring.length, 2));
-        for (long place = first; place < end; place++) {
-            larger[(int) (place & (larger.length - 1))] = ring[at(place)];
+        for (long position = first; position < end; position++) {
+            larger[(int) (position & (larger.length - 1))] = ring[indexOf(position)];
         }
         ring = larger;
     }
 
-    /** The next of those in the log is committed. */
+    /** Marks the oldest uncommitted command as committed, and returns it. */
     Proposed<Event, State> committed() {
         while (firstUncommitted < end) {
-            if (ring[at(firstUncommitted++)] instanceof Proposed<Event, State> proposed) {
+            if (ring[indexOf(firstUncommitted++)] instanceof Proposed<Event, State> proposed) {
                 uncommittedBytes -= proposed.lengthBytes;
                 return proposed;
             }
         }
-        throw new NoSuchElementException("No command waits to be committed");
+        throw new NoSuchElementException("No command is waiting to be committed");
     }
 
-    /** Leadership is confirmed for this ticket, and with it for all before. */
+    /** Records that leadership is confirmed for this ticket and all earlier ones. */
     void confirmed(long ticket) {
         confirmedTicket = Math.max(confirmedTicket, ticket);
     }
 
-    /** Removes the first if it waits for nothing any more; null if it does, or there is none. */
+    /** Removes and returns the first command if it is ready; otherwise returns null. */
     @Nullable
     HandledCommand<Event, State> nextReady() {
-        @Nullable HandledCommand<Event, State> next = first == end ? null : ring[at(first)];
+        @Nullable HandledCommand<Event, State> next = first == end ? null : ring[indexOf(first)];
         if (next == null || !isReady(next)) {
             return null;
         }
-        ring[at(first++)] = null;
+        ring[indexOf(first++)] = null;
         firstUncommitted = Math.max(firstUncommitted, first);
         return next;
     }
@@ -102,8 +103,8 @@ final class WaitingEffects<Event, State> {
     }
 
     private void forEachFrom(long start, Consumer<HandledCommand<Event, State>> action) {
-        for (long place = start; place < end; place++) {
-            @Nullable HandledCommand<Event, State> handled = ring[at(place)];
+        for (long position = start; position < end; position++) {
+            @Nullable HandledCommand<Event, State> handled = ring[indexOf(position)];
             if (handled != null) {
                 action.accept(handled);
             }

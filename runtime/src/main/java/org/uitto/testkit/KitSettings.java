@@ -115,6 +115,6 @@ record KitSettings<Command, Event, State>(
             throw new IllegalStateException("The replicas of " + name + " can't move if it starts on " + nodeCount
                     + " nodes: balancing gives each group three. Use nodes(3) or more, or leave out Kind.MOVE.");
         }
-        return RunPlan.drawn(seed, nodeCount, generator.isPresent() ? clientCount : 0, commandsEach, faults);
+        return RunPlan.generate(seed, nodeCount, generator.isPresent() ? clientCount : 0, commandsEach, faults);
     }
 }

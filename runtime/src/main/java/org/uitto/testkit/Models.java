@@ -27,7 +27,7 @@ public final class Models {
     public static <Command> SequentialSemantics<Command> sequential(Function<? super Command, ?> part) {
         return new SequentialSemantics<>() {
             @Override
-            LinearizabilityVerdict judge(
+            LinearizabilityVerdict check(
                     ReplicatedBehavior<? super Command, ?, ?> behavior,
                     UserValues values,
                     List<Operation<SentCommand<Command>, Reply>> history,
@@ -42,7 +42,7 @@ public final class Models {
     public static <State, Command> SequentialSemantics<Command> of(SequentialModel<State, Command, Object> model) {
         return new SequentialSemantics<>() {
             @Override
-            LinearizabilityVerdict judge(
+            LinearizabilityVerdict check(
                     ReplicatedBehavior<? super Command, ?, ?> behavior,
                     UserValues values,
                     List<Operation<SentCommand<Command>, Reply>> history,
@@ -60,7 +60,7 @@ public final class Models {
     public static <Command> SequentialSemantics<Command> none() {
         return new SequentialSemantics<>() {
             @Override
-            LinearizabilityVerdict judge(
+            LinearizabilityVerdict check(
                     ReplicatedBehavior<? super Command, ?, ?> behavior,
                     UserValues values,
                     List<Operation<SentCommand<Command>, Reply>> history,

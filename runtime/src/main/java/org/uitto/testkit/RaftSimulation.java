@@ -39,7 +39,7 @@ public final class RaftSimulation {
     private final SimulatedCluster cluster;
     private final FaultInjector faults;
     private final FaultGenerator nemesis;
-    private final ReplicaWatch replicas;
+    private final ReplicaMonitor replicas;
     private final Story story;
     private final History<RegisterModel.Input, String> history;
     private final List<SimulatedClient> clients = new ArrayList<>();
@@ -137,7 +137,7 @@ public final class RaftSimulation {
         this.story = new Story(cluster.nodes().stream().map(NodeId::value).toList());
         this.faults = new FaultInjector(cluster, this::start, story, true, coverage);
         this.nemesis = new FaultGenerator(cluster, faults, plan, intensity);
-        this.replicas = new ReplicaWatch(cluster, "Raft", new StateCorruptor());
+        this.replicas = new ReplicaMonitor(cluster, "Raft", new StateCorruptor());
         this.history = new History<>(world::nowNanos);
     }
 
@@ -271,7 +271,7 @@ public final class RaftSimulation {
     private Report execute(int operations) {
         world.trace().keepLast(200);
         cluster.nodes().forEach(this::start);
-        replicas.begin();
+        replicas.start();
         int number = 0;
         for (IntFunction<Workload> workload : swarm.workloads()) {
             startClient(++number, workload);
@@ -334,8 +334,8 @@ public final class RaftSimulation {
         clients.forEach(client -> targets.put(client, client.okCount() + REPLIES_AFTER_FAULTS));
         boolean replied = world.runUntil(
                 () -> clients.stream()
-                        .allMatch(client ->
-                                client.okCount() >= targets.getOrDefault(client, 0) || client.isThrough(healedAtNanos)),
+                        .allMatch(client -> client.okCount() >= targets.getOrDefault(client, 0)
+                                || client.isFinished(healedAtNanos)),
                 RECOVERY_TIMEOUT);
         if (!replied) {
             throw new Finding(

@@ -54,7 +54,7 @@ final class RandomPlan {
     }
 
     World world() {
-        return World.ofSeed(seed, repeated.map(RunPlan::lot).orElse(0));
+        return World.ofSeed(seed, repeated.map(RunPlan::interleaving).orElse(0));
     }
 
     boolean isRough() {

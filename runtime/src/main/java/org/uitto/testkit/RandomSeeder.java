@@ -8,18 +8,18 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets the seed of the calling thread's {@link ThreadLocalRandom}. Pekko draws the uid of every actor from it, and an
- * {@code ActorRef}'s hash code is its uid, so that the order of hash maps of actors would else differ from run to run.
+ * Seeds the calling thread's {@link ThreadLocalRandom}. Pekko takes each actor's uid from it, and an {@code ActorRef}'s
+ * hash code is its uid, so hash maps of actors would otherwise have a different order in each run.
  *
- * <p>{@code ThreadLocalRandom} refuses to be seeded, so the field is written through {@code sun.misc.Unsafe}, as Pekko
- * itself does with its own. Where a JVM doesn't allow it, runs are still determined by their seed except for such orders.
+ * <p>{@code ThreadLocalRandom} cannot be seeded through its API, so the field is written with {@code sun.misc.Unsafe},
+ * which Pekko uses too. On a JVM that forbids this, runs are still deterministic except for such orders.
  */
 final class RandomSeeder {
     private static final @Nullable MethodHandle PUT_SEED = findPutSeed();
 
     private RandomSeeder() {}
 
-    /** True if this JVM lets the seed be set. */
+    /** Returns whether this JVM allows setting the seed. */
     static boolean isSettable() {
         return PUT_SEED != null;
     }
@@ -29,7 +29,8 @@ final class RandomSeeder {
         if (putSeed == null) {
             return;
         }
-        ThreadLocalRandom.current(); // Has the thread's own seeding done first, if it wasn't yet.
+        ThreadLocalRandom
+                .current(); // Triggers the thread's own lazy seeding first, which would overwrite the seed later.
         try {
             putSeed.invokeExact(Thread.currentThread(), seed);
         } catch (Throwable e) {

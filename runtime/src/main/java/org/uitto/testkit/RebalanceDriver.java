@@ -19,19 +19,19 @@ import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.role.GroupStatus;
 
-/** Has the replicas of a run move from node to node while all goes on: the balancer plans it, and carries it out. */
+/** Moves replicas between nodes during a run, using the production balancer to plan and execute the moves. */
 final class RebalanceDriver implements Balancing.Access {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
     private final World world;
     private final SimulatedCluster cluster;
     private final FaultInjector faults;
-    private final ReplicaWatch replicas;
+    private final ReplicaMonitor replicas;
     private final Story story;
     private int doneCount;
 
-    RebalanceDriver(SimulatedCluster cluster, FaultInjector faults, ReplicaWatch replicas, Story story) {
+    RebalanceDriver(SimulatedCluster cluster, FaultInjector faults, ReplicaMonitor replicas, Story story) {
         this.world = cluster.world();
         this.cluster = cluster;
         this.faults = faults;
@@ -39,57 +39,56 @@ final class RebalanceDriver implements Balancing.Access {
         this.story = story;
     }
 
-    /** How many moves have come to their end. */
+    /** Returns the number of completed moves. */
     int doneCount() {
         return doneCount;
     }
 
-    /** Has nodes emptied as {@code wanted} says, if one is known to lead. */
-    void begin(PlannedFault wanted) {
+    /** Starts draining the nodes that {@code fault} selects, if there is a known leader. */
+    void startMove(PlannedFault fault) {
         Balancing balancing = new Balancing(cluster.system().system(), this);
         replicas.leader()
                 .flatMap(replicas::latestOf)
-                .flatMap(leader -> goal(wanted, leader.group()))
-                .ifPresent(goal -> watch(balancing
-                        .plan(goal, PATIENCE)
-                        .thenAccept(plan -> plan.moves().forEach(move -> carryOut(balancing, move)))));
+                .flatMap(leader -> goal(fault, leader.group()))
+                .ifPresent(goal -> failRunOnError(balancing
+                        .plan(goal, TIMEOUT)
+                        .thenAccept(plan -> plan.moves().forEach(move -> execute(balancing, move)))));
     }
 
-    private Optional<BalanceGoal> goal(PlannedFault wanted, GroupStatus leader) {
+    private Optional<BalanceGoal> goal(PlannedFault fault, GroupStatus leader) {
         List<NodeId> leaving = new ArrayList<>(votersIn(leader.configuration()));
-        List<NodeId> coming = new ArrayList<>(cluster.nodes());
-        coming.removeAll(leaving);
-        Collections.rotate(leaving, wanted.node());
-        Collections.rotate(coming, wanted.other());
-        if (wanted.isAtLeader() && leaving.remove(leader.node())) {
+        List<NodeId> spare = new ArrayList<>(cluster.nodes());
+        spare.removeAll(leaving);
+        Collections.rotate(leaving, fault.node());
+        Collections.rotate(spare, fault.other());
+        if (fault.isAtLeader() && leaving.remove(leader.node())) {
             leaving.add(0, leader.node());
         }
         BalanceGoal goal = BalanceGoal.ALL_GROUPS;
-        for (int i = 0; i < Math.min(wanted.extent(), coming.size()); i++) {
-            goal = goal.without(leaving.get(i))
-                    .with(coming.get(i), coming.get(i).value());
+        for (int i = 0; i < Math.min(fault.extent(), spare.size()); i++) {
+            goal = goal.without(leaving.get(i)).with(spare.get(i), spare.get(i).value());
         }
         return Optional.of(goal).filter(any -> !any.coming().isEmpty());
     }
 
-    /** Those that a change which is under way leads to. */
+    /** Returns the voters that the group will have once a membership change in progress completes. */
     private static Set<NodeId> votersIn(Configuration configuration) {
         return configuration.target().isEmpty() ? configuration.voters() : configuration.target();
     }
 
-    private void carryOut(Balancing balancing, BalancePlan.Move move) {
-        String what = move.leaving() + " to " + move.coming().keySet();
-        story.toAll(world.nowNanos(), "replicas are to move from " + what);
-        watch(balancing.carryOut(move, PATIENCE).thenAccept(outcome -> {
+    private void execute(Balancing balancing, BalancePlan.Move move) {
+        String description = move.leaving() + " to " + move.coming().keySet();
+        story.toAll(world.nowNanos(), "replicas start moving from " + description);
+        failRunOnError(balancing.carryOut(move, TIMEOUT).thenAccept(outcome -> {
             if (outcome.result() == MoveOutcome.Result.DONE || outcome.result() == MoveOutcome.Result.LED_ELSEWHERE) {
                 doneCount++;
-                story.toAll(world.nowNanos(), "replicas have moved from " + what);
+                story.toAll(world.nowNanos(), "replicas have moved from " + description);
             }
         }));
     }
 
-    private void watch(CompletionStage<?> course) {
-        course.whenComplete((done, failure) -> {
+    private void failRunOnError(CompletionStage<?> stage) {
+        stage.whenComplete((done, failure) -> {
             if (failure != null) {
                 world.fail(failure);
             }
@@ -106,39 +105,40 @@ final class RebalanceDriver implements Balancing.Access {
         return replicas.latestOf(new NodeId(contact))
                 .map(status -> CompletableFuture.completedFuture(new NodeAnswer(List.of(status.group()), List.of())))
                 .orElseGet(() -> CompletableFuture.failedFuture(
-                        new IllegalStateException("Node " + contact + " does not answer")));
+                        new IllegalStateException("Node " + contact + " does not respond")));
     }
 
     @Override
     public CompletionStage<MembershipOutcome> changeMembers(
             String group, Set<NodeId> voters, MembershipChange change, Duration timeout) {
         CompletableFuture<MembershipOutcome> outcome = new CompletableFuture<>();
-        follow(voters, change, world.nowNanos() + timeout.toNanos(), outcome);
+        retryChange(voters, change, world.nowNanos() + timeout.toNanos(), outcome);
         return outcome;
     }
 
-    /** Asks for {@code change} again and again until it is made. */
-    private void follow(
+    /** Requests {@code change} repeatedly until it is committed. */
+    private void retryChange(
             Set<NodeId> planned,
             MembershipChange change,
-            long untilNanos,
+            long deadlineNanos,
             CompletableFuture<MembershipOutcome> outcome) {
-        Configuration present = cluster.invariants().committedConfiguration();
-        boolean isUnderWay = change.isUnderWayIn(present);
-        if (change.isFulfilledBy(present)) {
+        Configuration current = cluster.invariants().committedConfiguration();
+        boolean isInProgress = change.isUnderWayIn(current);
+        if (change.isFulfilledBy(current)) {
             outcome.complete(MembershipOutcome.of(MembershipOutcome.Result.DONE, ""));
-        } else if (!isUnderWay && !votersIn(present).equals(planned)) {
-            outcome.complete(MembershipOutcome.of(MembershipOutcome.Result.REFUSED, "Others decide by now."));
-        } else if (!faults.isActive() || world.nowNanos() >= untilNanos) {
-            outcome.complete(MembershipOutcome.of(MembershipOutcome.Result.UNDER_WAY, "It is left to the group."));
+        } else if (!isInProgress && !votersIn(current).equals(planned)) {
+            outcome.complete(MembershipOutcome.of(MembershipOutcome.Result.REFUSED, "The voters have changed."));
+        } else if (!faults.isActive() || world.nowNanos() >= deadlineNanos) {
+            outcome.complete(MembershipOutcome.of(
+                    MembershipOutcome.Result.UNDER_WAY, "The group completes the change on its own."));
         } else {
-            // Who would rely on a node whose disk is lost, which no leader can know yet, may wait for it for ever.
-            if (!isUnderWay && !faults.losses().hasUnrepairedLoss()) {
+            // A change that relies on a node whose disk loss no leader has detected yet might never complete.
+            if (!isInProgress && !faults.losses().hasUnrepairedLoss()) {
                 cluster.nodes()
                         .forEach(node -> cluster.changeMembers(
                                 node, change, cluster.system().system().ignoreRef()));
             }
-            world.after(PAUSE, () -> follow(planned, change, untilNanos, outcome));
+            world.after(RETRY_INTERVAL, () -> retryChange(planned, change, deadlineNanos, outcome));
         }
     }
 
@@ -152,7 +152,7 @@ final class RebalanceDriver implements Balancing.Access {
         }
         CompletableFuture<TransferOutcome> outcome = new CompletableFuture<>();
         world.after(
-                PAUSE,
+                RETRY_INTERVAL,
                 () -> outcome.complete(new TransferOutcome(
                         replicas.leader().equals(target)
                                 ? TransferOutcome.Result.TRANSFERRED

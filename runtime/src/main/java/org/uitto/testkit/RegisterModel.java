@@ -2,36 +2,36 @@ package org.uitto.testkit;
 
 import org.apache.pekko.annotation.InternalApi;
 
-/** Registers of text under keys, each empty at first and independent of the others. */
+/** The model of independent string registers, one per key, which start empty. */
 @InternalApi
 public final class RegisterModel implements SequentialModel<String, RegisterModel.Input, String> {
-    /** The answer to a compare-and-set that set. */
+    /** The result of a successful compare-and-set. */
     public static final String SET = "set";
-    /** The answer to a compare-and-set that found another value. */
+    /** The result of a compare-and-set that found another value. */
     public static final String NOT_SET = "not set";
 
     /** The value of a register that was never written, or was deleted. */
     public static final String ABSENT = "";
 
-    /** What can be asked of registers. */
+    /** An operation on a register. */
     public sealed interface Input {
-        /** The register it is about. */
+        /** Returns the register's key. */
         String key();
     }
 
-    /** Answers the value. */
+    /** Returns the value. */
     public record Get(String key) implements Input {}
 
-    /** Makes the value {@code value} and answers it. */
+    /** Sets the value and returns it. */
     public record Put(String key, String value) implements Input {}
 
-    /** Adds {@code suffix} at the end of the value and answers the value after it. */
+    /** Appends {@code suffix} and returns the new value. */
     public record Append(String key, String suffix) implements Input {}
 
-    /** Makes the value {@code value} if it is {@code expected}; answers {@link #SET} or {@link #NOT_SET}. */
+    /** Sets the value if it equals {@code expected}; returns {@link #SET} or {@link #NOT_SET}. */
     public record Cas(String key, String expected, String value) implements Input {}
 
-    /** Makes the register empty and answers that. */
+    /** Clears the register and returns {@link #ABSENT}. */
     public record Delete(String key) implements Input {}
 
     @Override

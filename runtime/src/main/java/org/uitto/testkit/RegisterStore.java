@@ -10,15 +10,15 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Immutable;
 import org.uitto.replicated.ReplicatedBehavior;
 
-/** Registers of text under keys as a replicated actor: what the simulation of Raft keeps busy. Does what {@link RegisterModel} does. */
+/** The replicated actor of the Raft simulation: string registers that behave like {@link RegisterModel}. */
 final class RegisterStore extends ReplicatedBehavior<RegisterStore.Execute, RegisterStore.Stored, RegisterStore.State> {
-    /** Asks for what {@code input} says. */
+    /** Executes {@code input}. */
     record Execute(RegisterModel.Input input, ActorRef<String> replyTo) implements KryoSerializable {}
 
     /** The value of {@code key} became {@code value}. */
     record Stored(String key, String value) implements KryoSerializable {}
 
-    /** All values that are not empty. */
+    /** The non-empty values. */
     @Immutable
     record State(TreeMap<String, String> values) implements KryoSerializable {
         State with(Stored stored) {
@@ -32,7 +32,7 @@ final class RegisterStore extends ReplicatedBehavior<RegisterStore.Execute, Regi
         }
     }
 
-    /** Gives these classes their ids; named in {@code uitto-simulation.conf}. */
+    /** Registers the ids of these classes. Listed in {@code uitto-simulation.conf}. */
     public static final class Registrar implements KryoRegistrar {
         /** Called when the actor system starts. */
         public Registrar() {}

@@ -22,10 +22,9 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.testkit.KitSettings.HandlerChecks;
 
 /**
- * Runs a replicated actor of yours on a simulated cluster, again and again, and finds out whether it keeps its word: real
- * actors, Raft and serialization, on a virtual clock, with simulated networks, disks and clocks that fail as the seed
- * wants. Needs no test framework.
- *
+ * Tests a replicated actor in a deterministic simulation of a cluster. The actors, Raft and serialization are real;
+ * time is virtual, and the network, disks and clocks are simulated and fail as the seed determines. Needs no test
+ * framework.
  * <pre>{@code
  * ReplicatedTestKit.of("counter", Counter::new)
  *         .nodes(3)
@@ -38,14 +37,14 @@ import org.uitto.testkit.KitSettings.HandlerChecks;
  *         .check(Models.sequential());
  * }</pre>
  *
- * <p>Each seed is one run: clients send commands while faults strike; then everything is mended, the replicas must come to
- * agree, every client must get a reply, and the history of all commands must be linearizable. Every call of a handler is
- * examined on the way: whether it changes a state, whether an event comes to the same twice, whether anything is told
- * before its event is committed. A run that fails is made as short as it will get and ends in a {@link TestKitFailure}
- * that says what is wrong, with the story as a sequence diagram.
+ * <p>Each seed is one run. Clients send commands while faults are injected; then all faults are healed, the replicas
+ * must converge, every client must get a reply, and the history of all commands must be linearizable. Every handler
+ * call is checked too: it must not mutate a state, must be deterministic for an event, and must have no side effects
+ * before the commit. A failing run is shrunk, and reported as a {@link TestKitFailure} with the cause and a sequence
+ * diagram.
  *
- * <p>Instances are immutable: each method returns another kit. Serialization is as {@code application.conf} on the class
- * path says, under {@code uitto.kryo} and {@code pekko.actor}; nothing else of it is read.
+ * <p>Instances are immutable; each method returns a new kit. Serialization is configured by {@code uitto.kryo} and
+ * {@code pekko.actor} in {@code application.conf} on the class path; nothing else in that file is read.
  */
 public final class ReplicatedTestKit<Command, Event, State> {
     private static final List<String> SERIALIZATION = List.of(
@@ -54,7 +53,7 @@ public final class ReplicatedTestKit<Command, Event, State> {
             "pekko.actor.serialization-bindings",
             "pekko.actor.serialization-identifiers");
 
-    private static final long MIN_ANSWERED_PERCENT = 10;
+    private static final long MIN_REPLIED_PERCENT = 10;
 
     private final KitSettings<Command, Event, State> settings;
     private final long firstSeed;
@@ -70,10 +69,10 @@ public final class ReplicatedTestKit<Command, Event, State> {
     }
 
     /**
-     * A kit for a replicated actor, on three nodes, without faults, for seeds 1 to 100.
+     * Creates a kit for a replicated actor, with three nodes, no faults, and the seeds 1 to 100.
      *
-     * @param name what it is called in messages
-     * @param factory makes its behavior, anew for each replica
+     * @param name the actor's name in messages
+     * @param factory creates a new behavior for each replica
      */
     public static <Command, Event, State> ReplicatedTestKit<Command, Event, State> of(
             String name, Supplier<? extends ReplicatedBehavior<Command, Event, State>> factory) {
@@ -81,9 +80,9 @@ public final class ReplicatedTestKit<Command, Event, State> {
     }
 
     /**
-     * The same for a behavior that needs the actor system that it runs in, such as that of {@code Entity.together}.
+     * Like {@link #of}, for a behavior that needs its actor system, such as that of {@code Entity.together}.
      *
-     * @param factory makes its behavior, anew for each replica
+     * @param factory creates a new behavior for each replica
      */
     public static <Command, Event, State> ReplicatedTestKit<Command, Event, State> in(
             String name, Function<ActorSystem<?>, ? extends ReplicatedBehavior<Command, Event, State>> factory) {
@@ -102,7 +101,7 @@ public final class ReplicatedTestKit<Command, Event, State> {
         return new ReplicatedTestKit<>(settings, 1, 100, null);
     }
 
-    /** What {@code application.conf} on the class path says of it. */
+    /** Returns the serialization settings of {@code application.conf} on the class path. */
     static Config serialization() {
         Config application = ConfigFactory.parseResources(ReplicatedTestKit.class.getClassLoader(), "application.conf")
                 .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
@@ -119,48 +118,51 @@ public final class ReplicatedTestKit<Command, Event, State> {
         return new ReplicatedTestKit<>(changed, firstSeed, lastSeed, diagrams);
     }
 
-    /** On how many nodes the actor lives, from 1 to 7. */
+    /** Sets the number of nodes, from 1 to 7. */
     public ReplicatedTestKit<Command, Event, State> nodes(int count) {
         requireRange("nodes", count, 1, 7);
         return with(settings.withNodeCount(count));
     }
 
-    /** How many clients send commands, from 1 to 50, each from a machine of its own. */
+    /** Sets the number of clients, from 1 to 50. Each runs on its own machine. */
     public ReplicatedTestKit<Command, Event, State> clients(int count) {
         requireRange("clients", count, 1, 50);
         return with(settings.withClientCount(count));
     }
 
-    /** What clients send, and that each sends 20 of it in a run, one after the other. */
+    /** Sets the generator of the clients' commands. Each client sends 20 per run, one at a time. */
     public ReplicatedTestKit<Command, Event, State> commands(CommandGenerator<Command> generator) {
         return commands(20, generator);
     }
 
-    /** What clients send. The last two of {@code countEach}, at least 3, come after all faults are over. */
+    /**
+     * Sets the generator of the clients' commands, and their number per client, which is at least 3. The last two are
+     * sent after all faults are healed.
+     */
     public ReplicatedTestKit<Command, Event, State> commands(int countEach, CommandGenerator<Command> generator) {
         requireRange("commands", countEach, 3, 10_000);
         return with(settings.withCommands(countEach, generator));
     }
 
-    /** What goes wrong. */
+    /** Sets the faults to inject. */
     public ReplicatedTestKit<Command, Event, State> faults(Faults faults) {
         return with(settings.withFaults(faults));
     }
 
-    /** What happens first in each run, step by step, before the clients' commands of a generator are waited for. */
+    /** Sets a script that runs at the start of each run, before the kit waits for the generated commands. */
     public ReplicatedTestKit<Command, Event, State> script(Consumer<ScriptedRun<Command>> script) {
         return with(settings.withScript(script));
     }
 
     /**
-     * What happens last in each run, step by step, once nothing is broken any more and all commands of a generator are answered: for what must
-     * hold in the end, such as that no timer is left that should have rung.
+     * Sets a script that runs at the end of each run, after all faults are healed and all generated commands have
+     * completed. Use it for final assertions, such as that no timer is overdue.
      */
     public ReplicatedTestKit<Command, Event, State> afterwards(Consumer<ScriptedRun<Command>> script) {
         return with(settings.withEnding(script));
     }
 
-    /** The seeds to run, both inclusive. */
+    /** Sets the range of seeds, inclusive. */
     public ReplicatedTestKit<Command, Event, State> seeds(long first, long last) {
         if (last < first) {
             throw new IllegalArgumentException("There are no seeds from " + first + " to " + last);
@@ -169,14 +171,16 @@ public final class ReplicatedTestKit<Command, Event, State> {
     }
 
     /**
-     * Configuration of the simulated actor systems, before that of {@code application.conf}; in the first place the
-     * serialization of classes that only the test knows.
+     * Adds configuration of the simulated actor systems that overrides {@code application.conf}, typically the
+     * registrations of classes that only the test uses.
      */
     public ReplicatedTestKit<Command, Event, State> config(Config config) {
         return with(settings.withConfig(SimulationConfig.of(config.withFallback(serialization()))));
     }
 
-    /** Leaves the calls of handlers unexamined; only what clients see and what replicas come to counts. */
+    /**
+     * Disables the checks of handler calls. Only the clients' history and the convergence of the replicas are checked.
+     */
     public ReplicatedTestKit<Command, Event, State> withoutExamination() {
         return with(settings.with(HandlerChecks.NONE));
     }
@@ -189,19 +193,20 @@ public final class ReplicatedTestKit<Command, Event, State> {
         return with(settings.with(HandlerChecks.MUTABLE_STATE_ALLOWED));
     }
 
-    /** Has the diagrams of a failure written to {@code folder}, as {@code <name>-<seed>.txt} and {@code .svg}. */
+    /** Writes the sequence diagrams of a failure to {@code folder}, as {@code <name>-<seed>.txt} and {@code .svg}. */
     public ReplicatedTestKit<Command, Event, State> diagramsIn(Path folder) {
         return new ReplicatedTestKit<>(settings, firstSeed, lastSeed, folder);
     }
 
     /**
-     * Runs all seeds, one after the other on the calling thread, and prints a line if nothing is wrong. The simulated nodes log nothing.
+     * Runs all seeds sequentially on the calling thread, and prints a summary line on success. The simulated nodes log
+     * nothing.
      *
-     * @param semantics what the actor has to look like from outside
-     * @throws TestKitFailure at the first seed that shows something wrong, once its story is as short as it gets
+     * @param semantics the model that the clients' history must match
+     * @throws TestKitFailure for the first failing seed, after shrinking its run
      */
     public TestKitReport check(SequentialSemantics<Command> semantics) {
-        long beganAtNanos = System.nanoTime();
+        long startNanos = System.nanoTime();
         Tally tally = new Tally();
         List<HandlerChecker.Applied<Event, State>> earliest = List.of();
         for (long seed = firstSeed; seed <= lastSeed; seed++) {
@@ -216,17 +221,17 @@ public final class ReplicatedTestKit<Command, Event, State> {
         }
         requireReplies(tally);
         if (settings.checksHandlers()) {
-            applyAgain(earliest);
+            replayEvents(earliest);
         }
         TestKitReport report = tally.report();
-        System.out.println(inALine(report, System.nanoTime() - beganAtNanos));
+        System.out.println(summaryLine(report, System.nanoTime() - startNanos));
         return report;
     }
 
     /** A history without replies is trivially linearizable, so it proves nothing. Scripts check their own replies. */
     private void requireReplies(Tally tally) {
         int askedCount = tally.answeredCount + tally.failureCount;
-        if (settings.generator().isPresent() && tally.answeredCount * 100L < askedCount * MIN_ANSWERED_PERCENT) {
+        if (settings.generator().isPresent() && tally.answeredCount * 100L < askedCount * MIN_REPLIED_PERCENT) {
             RunPlan plan = settings.plan(lastSeed);
             Finding finding = new Finding(
                     Finding.Kind.NO_ANSWER,
@@ -237,7 +242,7 @@ public final class ReplicatedTestKit<Command, Event, State> {
         }
     }
 
-    private String inALine(TestKitReport report, long nanos) {
+    private String summaryLine(TestKitReport report, long nanos) {
         return String.format(
                 Locale.ROOT,
                 "%s: nothing is wrong in %d runs, with %d commands and %d faults, in %.1f s",
@@ -249,27 +254,26 @@ public final class ReplicatedTestKit<Command, Event, State> {
     }
 
     /**
-     * Runs one seed, or the short story of a failure, step by step the same as before. All of the cluster runs on the
-     * calling thread, and its clock stands still while that does, so a breakpoint in a handler stops everything and
-     * nothing times out.
+     * Replays one seed or a shrunk run exactly. The whole cluster runs on the calling thread in virtual time, so a
+     * breakpoint in a handler stops everything and nothing times out.
      *
-     * @param token a seed, or what {@link TestKitFailure#token} has named
-     * @throws TestKitFailure if something is wrong in it
-     * @return what happened, if nothing is
+     * @param token a seed, or the result of {@link TestKitFailure#token}
+     * @return the sequence diagram of the run, if it passes
+     * @throws TestKitFailure if it fails
      */
     public Story replay(String token, SequentialSemantics<Command> semantics) {
-        RunPlan drawn = settings.plan(RunPlan.seedOf(token));
-        TestKitRun.Outcome<Event, State> outcome = run(drawn.select(token), semantics);
+        RunPlan original = settings.plan(RunPlan.seedOf(token));
+        TestKitRun.Outcome<Event, State> outcome = run(original.select(token), semantics);
         outcome.finding().ifPresent(finding -> {
-            throw failure(finding, drawn, outcome);
+            throw failure(finding, original, outcome);
         });
         return outcome.story();
     }
 
     /**
-     * Runs one seed for a search.
+     * Runs one seed for a {@link SimulationSearch}.
      *
-     * @throws SimulationFailure if something is wrong
+     * @throws SimulationFailure if it fails
      */
     RaftSimulation.Report report(long seed, SequentialSemantics<Command> semantics) {
         return new TestKitRun<>(settings, settings.plan(seed), semantics).report();
@@ -279,14 +283,14 @@ public final class ReplicatedTestKit<Command, Event, State> {
         return new TestKitRun<>(settings, plan, semantics).run();
     }
 
-    private TestKitFailure failure(Finding finding, RunPlan drawn, TestKitRun.Outcome<Event, State> outcome) {
-        writeDiagrams(drawn.seed(), outcome.story());
-        return failure(finding, drawn, outcome.plan(), outcome.story());
+    private TestKitFailure failure(Finding finding, RunPlan original, TestKitRun.Outcome<Event, State> outcome) {
+        writeDiagrams(original.seed(), outcome.story());
+        return failure(finding, original, outcome.plan(), outcome.story());
     }
 
-    private TestKitFailure failure(Finding finding, RunPlan drawn, RunPlan shrunk, Story story) {
-        String again = "replay(\"" + shrunk.token() + "\", ...)";
-        return new TestKitFailure(settings.name(), finding, drawn, shrunk, story, again);
+    private TestKitFailure failure(Finding finding, RunPlan original, RunPlan shrunk, Story story) {
+        String replayCall = "replay(\"" + shrunk.token() + "\", ...)";
+        return new TestKitFailure(settings.name(), finding, original, shrunk, story, replayCall);
     }
 
     private void writeDiagrams(long seed, Story story) {
@@ -303,8 +307,8 @@ public final class ReplicatedTestKit<Command, Event, State> {
         }
     }
 
-    /** The first seed's events again, now that some time has passed: for handlers that look at a clock of few ticks. */
-    private void applyAgain(List<HandlerChecker.Applied<Event, State>> applied) {
+    /** Replays the first seed's events after some real time has passed, to detect handlers that read a coarse clock. */
+    private void replayEvents(List<HandlerChecker.Applied<Event, State>> applied) {
         World world = World.ofSeed(firstSeed);
         UserValues values = new UserValues(world.boot(settings.config()).system());
         List<Finding> found = new ArrayList<>();
@@ -315,13 +319,14 @@ public final class ReplicatedTestKit<Command, Event, State> {
         }
     }
 
-    private static void requireRange(String what, int count, int least, int most) {
-        if (count < least || count > most) {
-            throw new IllegalArgumentException("There can be " + least + " to " + most + " " + what + ", not " + count);
+    private static void requireRange(String what, int count, int min, int max) {
+        if (count < min || count > max) {
+            throw new IllegalArgumentException(
+                    "The number of " + what + " must be from " + min + " to " + max + ", not " + count);
         }
     }
 
-    /** Adds runs up. */
+    /** Sums up the runs. */
     private static final class Tally {
         private int seedCount;
         private int answeredCount;

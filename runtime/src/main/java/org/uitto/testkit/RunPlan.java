@@ -9,59 +9,64 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * What is to happen in one run: all that the seed draws, or a selection of it. A function of the kit's settings and a few
- * numbers, so {@link #token()} is enough to run it again.
+ * The plan of one run: everything that the seed generates, or a subset of it. It is a function of the kit's settings
+ * and a few numbers, so {@link #token()} is enough to replay it.
  *
- * @param seed what commands and faults are drawn from
- * @param lot another order of events for the same plan
- * @param isRough whether networks and disks are slow and lossy, as drawn; else they are calm
- * @param nodeCount how many nodes the group begins on
- * @param commands what clients send, in the order of their times
- * @param faults what goes wrong, in the order of their times
+ * @param seed the seed of the commands and faults
+ * @param interleaving selects another order of concurrent events for the same plan
+ * @param isRough whether the network and disks have random delays and faults; otherwise they are healthy
+ * @param nodeCount the number of nodes that the group starts on
+ * @param commands the clients' commands, in time order
+ * @param faults the faults, in time order
  */
 record RunPlan(
-        long seed, int lot, boolean isRough, int nodeCount, List<PlannedCommand> commands, List<PlannedFault> faults) {
-    private static final long TROUBLE_MILLIS = 8_000;
+        long seed,
+        int interleaving,
+        boolean isRough,
+        int nodeCount,
+        List<PlannedCommand> commands,
+        List<PlannedFault> faults) {
+    private static final long FAULT_PERIOD_MILLIS = 8_000;
     private static final long MILLISECOND = 1_000_000;
-    private static final int COMMANDS_AFTERWARDS = 2;
+    private static final int COMMANDS_AFTER_FAULTS = 2;
 
     RunPlan {
         commands = List.copyOf(commands);
         faults = List.copyOf(faults);
     }
 
-    /** All that {@code seed} draws. */
-    static RunPlan drawn(long seed, int nodeCount, int clientCount, int commandsEach, Faults faults) {
+    /** Returns the complete plan of {@code seed}. */
+    static RunPlan generate(long seed, int nodeCount, int clientCount, int commandsEach, Faults faults) {
         return new RunPlan(
                 seed,
                 0,
                 !faults.isNone(),
                 nodeCount,
-                drawCommands(seed, clientCount, commandsEach),
-                drawFaults(SeededRandom.named(seed, "faults"), nodeCount + faults.spareNodes(), faults));
+                generateCommands(seed, clientCount, commandsEach),
+                generateFaults(SeededRandom.named(seed, "faults"), nodeCount + faults.spareNodes(), faults));
     }
 
-    private static List<PlannedCommand> drawCommands(long seed, int clientCount, int commandsEach) {
+    private static List<PlannedCommand> generateCommands(long seed, int clientCount, int commandsEach) {
         List<PlannedCommand> commands = new ArrayList<>();
         for (int client = 1; client <= clientCount; client++) {
             SeededRandom random = SeededRandom.named(seed, "times of client " + client);
             long atMillis = random.between(0, 1_000);
-            long longestPause = Math.max(1, 2 * random.between(1, TROUBLE_MILLIS) / commandsEach);
+            long longestPause = Math.max(1, 2 * random.between(1, FAULT_PERIOD_MILLIS) / commandsEach);
             for (int i = 0; i < commandsEach; i++) {
-                boolean isAfterwards = i >= commandsEach - COMMANDS_AFTERWARDS;
+                boolean isAfterFaults = i >= commandsEach - COMMANDS_AFTER_FAULTS;
                 commands.add(
-                        new PlannedCommand(commands.size() + 1, client, i + 1, MILLISECOND * atMillis, isAfterwards));
+                        new PlannedCommand(commands.size() + 1, client, i + 1, MILLISECOND * atMillis, isAfterFaults));
                 atMillis += random.between(0, longestPause);
             }
         }
         return commands;
     }
 
-    private static List<PlannedFault> drawFaults(SeededRandom random, int nodeCount, Faults faults) {
+    private static List<PlannedFault> generateFaults(SeededRandom random, int nodeCount, Faults faults) {
         FaultMix mix = faults.mix(random, nodeCount);
         long longestPause = random.between(50, 2_000);
         List<PlannedFault> planned = new ArrayList<>();
-        for (long at = random.between(200, 1_500); !mix.isEmpty() && at < TROUBLE_MILLIS; ) {
+        for (long at = random.between(200, 1_500); !mix.isEmpty() && at < FAULT_PERIOD_MILLIS; ) {
             PlannedFault fault = mix.nextFault(MILLISECOND * at).numbered(planned.size() + 1);
             planned.add(fault.kind() == Fault.CRASH ? fault.withExtent(random.below(50)) : fault);
             at += random.between(1, longestPause);
@@ -70,22 +75,22 @@ record RunPlan(
     }
 
     RunPlan withCommands(List<PlannedCommand> kept) {
-        return new RunPlan(seed, lot, isRough, nodeCount, kept, faults);
+        return new RunPlan(seed, interleaving, isRough, nodeCount, kept, faults);
     }
 
     RunPlan withFaults(List<PlannedFault> kept) {
-        return new RunPlan(seed, lot, isRough, nodeCount, commands, kept);
+        return new RunPlan(seed, interleaving, isRough, nodeCount, commands, kept);
     }
 
     RunPlan calm() {
-        return new RunPlan(seed, lot, false, nodeCount, commands, faults);
+        return new RunPlan(seed, interleaving, false, nodeCount, commands, faults);
     }
 
-    RunPlan withLot(int other) {
+    RunPlan withInterleaving(int other) {
         return new RunPlan(seed, other, isRough, nodeCount, commands, faults);
     }
 
-    /** When the last of it is to begin. */
+    /** Returns the start time of the last command or fault. */
     long lastNanos() {
         return LongStream.concat(
                         commands.stream().mapToLong(PlannedCommand::atNanos),
@@ -94,15 +99,15 @@ record RunPlan(
                 .orElse(0);
     }
 
-    /** The clients that send something. */
+    /** Returns the clients that send any command. */
     Set<Integer> clients() {
         return commands.stream().map(PlannedCommand::client).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** The plan as a short text without blanks: {@code seed:lot:rough or calm:commands:faults}. */
+    /** Returns the plan as a short string without spaces: {@code seed:interleaving:rough or calm:commands:faults}. */
     String token() {
-        return seed + ":" + lot + ":" + (isRough ? "rough" : "calm") + ":" + numbers(commands, PlannedCommand::number)
-                + ":" + numbers(faults, PlannedFault::number);
+        return seed + ":" + interleaving + ":" + (isRough ? "rough" : "calm") + ":"
+                + numbers(commands, PlannedCommand::number) + ":" + numbers(faults, PlannedFault::number);
     }
 
     private static <T> String numbers(List<T> items, Function<T, Integer> number) {
@@ -111,7 +116,7 @@ record RunPlan(
                 : items.stream().map(number).map(String::valueOf).collect(Collectors.joining("."));
     }
 
-    /** The seed of which {@code token} names a plan: it is that alone, or begins with it. */
+    /** Returns the seed of {@code token}, which is a seed or starts with one. */
     static long seedOf(String token) {
         try {
             return Long.parseLong(token.split(":", 2)[0]);
@@ -122,10 +127,10 @@ record RunPlan(
 
     private static IllegalArgumentException notAToken(String token, RuntimeException cause) {
         return new IllegalArgumentException(
-                "\"" + token + "\" is neither a seed nor what a failure has named, such as 7:0:calm:1.5:2", cause);
+                "\"" + token + "\" is neither a seed nor the token of a failure, such as 7:0:calm:1.5:2", cause);
     }
 
-    /** The selection of this plan, as drawn, that {@code token} names; all of it if that is a seed. */
+    /** Returns the subset of this complete plan that {@code token} names; all of it if the token is a seed. */
     RunPlan select(String token) {
         if (!token.contains(":")) {
             return this;
@@ -166,7 +171,7 @@ record RunPlan(
                 + count(faults.size(), "fault");
     }
 
-    private static String count(int count, String what) {
-        return count + " " + what + (count == 1 ? "" : "s");
+    private static String count(int count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
     }
 }

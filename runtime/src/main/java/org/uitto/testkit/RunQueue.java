@@ -3,7 +3,7 @@ package org.uitto.testkit;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The tasks that could run now, each with the incarnation it runs for; any of them can be taken out in constant time. */
+/** The runnable tasks, each with the incarnation that owns it. Any task can be removed in constant time. */
 final class RunQueue {
     private @Nullable Runnable[] tasks = new @Nullable Runnable[64];
     private @Nullable Incarnation[] owners = new @Nullable Incarnation[64];
@@ -36,7 +36,7 @@ final class RunQueue {
         return owners[index];
     }
 
-    /** Takes the task at {@code index} out and puts the last in its place. */
+    /** Removes the task at {@code index}, and moves the last one to its place. */
     void remove(int index) {
         size--;
         tasks[index] = tasks[size];

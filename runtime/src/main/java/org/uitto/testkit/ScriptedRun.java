@@ -13,60 +13,59 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicationException;
 
 /**
- * A run that a test takes through a story, step by step. When the script gets it, all nodes are up and
- * one leads. Time passes
- * only within the methods that say so; the others take effect at once. When the script ends, everything is mended, the
- * replicas must come to agree, and the history of its clients is judged.
+ * A run that a test controls step by step. When the script starts, all nodes are up and there is a leader. Virtual time
+ * advances only in the methods that say so; the others take effect immediately. After the script, all faults are
+ * healed, the replicas must converge, and the clients' history is checked.
  *
- * @param <Command> what the replicated actor is told
+ * @param <Command> the actor's command type
  */
 public final class ScriptedRun<Command> {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private static final int ATTEMPTS = 10;
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final int MAX_ATTEMPTS = 10;
 
     private final World world;
     private final List<NodeId> nodes;
-    private final SimulatedClients<Command> clientele;
+    private final SimulatedClients<Command> clients;
     private final FaultInjector faults;
-    private final ReplicaWatch replicas;
-    private final StateCorruptor spoiled;
+    private final ReplicaMonitor replicas;
+    private final StateCorruptor corruptor;
 
     ScriptedRun(
             World world,
             List<NodeId> nodes,
-            SimulatedClients<Command> clientele,
+            SimulatedClients<Command> clients,
             FaultInjector faults,
-            ReplicaWatch replicas,
-            StateCorruptor spoiled) {
+            ReplicaMonitor replicas,
+            StateCorruptor corruptor) {
         this.world = world;
         this.nodes = nodes;
-        this.clientele = clientele;
+        this.clients = clients;
         this.faults = faults;
         this.replicas = replicas;
-        this.spoiled = spoiled;
+        this.corruptor = corruptor;
     }
 
-    /** The nodes: {@code n1}, {@code n2} and so on. */
+    /** Returns the nodes: {@code n1}, {@code n2} and so on. */
     public List<NodeId> nodes() {
         return nodes;
     }
 
     /**
-     * The node that leads. Time passes until there is one that is up and can be asked.
+     * Returns the leader. Advances time until there is one that is up and responding.
      *
-     * @throws AssertionError if there is none within a minute of the run's time
+     * @throws AssertionError if there is none within a minute of virtual time
      */
     public NodeId leader() {
-        for (Duration waited = Duration.ZERO; waited.compareTo(PATIENCE) < 0; waited = waited.plusMillis(100)) {
+        for (Duration waited = Duration.ZERO; waited.compareTo(TIMEOUT) < 0; waited = waited.plusMillis(100)) {
             replicas.refresh();
             if (replicas.leader().isPresent()) {
                 return replicas.leader().get();
             }
         }
-        throw new AssertionError("No node leads after " + PATIENCE.toSeconds() + " s");
+        throw new AssertionError("No node leads after " + TIMEOUT.toSeconds() + " s");
     }
 
-    /** A node that does not lead; time passes until one does, see {@link #leader}. */
+    /** Returns a running node other than the leader. Advances time until there is a leader, as {@link #leader} does. */
     public NodeId follower() {
         NodeId leader = leader();
         return nodes.stream()
@@ -76,98 +75,97 @@ public final class ScriptedRun<Command> {
     }
 
     /**
-     * Has a client send a command. The answer comes as time passes; {@link Asked#reply} waits for it.
+     * Sends a command from a client. The reply arrives as time advances; {@link Asked#reply} waits for it.
      *
-     * @param client a name of the test's choice; each has a machine of its own, and names its network end too
-     * @param command makes the command, given whom it is to have answered
+     * @param client any name; each client has its own machine, with this name in the network
+     * @param command creates the command from the reference to reply to
      */
     public <R> Asked<R> ask(String client, Function<ActorRef<R>, Command> command) {
-        if (!clientele.isStarted(client)) {
-            clientele.start(client, () -> {});
-            world.runUntil(() -> clientele.isStarted(client), PATIENCE);
+        if (!clients.isStarted(client)) {
+            clients.start(client, () -> {});
+            world.runUntil(() -> clients.isStarted(client), TIMEOUT);
         }
-        CompletionStage<Object> answer =
-                clientele.ask(client, replyTo -> command.apply(replyTo.narrow()), outcome -> {});
-        return new Asked<>(world, answer.toCompletableFuture());
+        CompletionStage<Object> result = clients.ask(client, replyTo -> command.apply(replyTo.narrow()), outcome -> {});
+        return new Asked<>(world, result.toCompletableFuture());
     }
 
     /**
-     * Has a client send a command and waits for the reply. A command that had no effect, for want of a leader, is sent
-     * again.
+     * Sends a command from a client, and waits for the reply. Retries a command that had no effect because there was no
+     * leader.
      *
-     * @throws AssertionError if no reply comes
+     * @throws AssertionError if no reply arrives
      */
     public <R> R done(String client, Function<ActorRef<R>, Command> command) {
         Asked<R> asked = ask(client, command);
-        for (int attempt = 1; attempt < ATTEMPTS && asked.hadNoLeader(); attempt++) {
+        for (int attempt = 1; attempt < MAX_ATTEMPTS && asked.hadNoLeader(); attempt++) {
             asked = ask(client, command);
         }
         return asked.reply();
     }
 
-    /** Lets time pass. */
+    /** Advances virtual time. */
     public void runFor(Duration time) {
         world.runFor(time);
     }
 
     /**
-     * Lets time pass until {@code condition} holds.
+     * Advances time until {@code condition} holds.
      *
-     * @throws AssertionError if it does not within a minute of the run's time
+     * @throws AssertionError if it does not within a minute of virtual time
      */
     public void await(String what, BooleanSupplier condition) {
-        if (!world.runUntil(condition, PATIENCE)) {
-            throw new AssertionError("Waited in vain for " + what);
+        if (!world.runUntil(condition, TIMEOUT)) {
+            throw new AssertionError("Timed out waiting for " + what);
         }
     }
 
-    /** The node dies now. */
+    /** Crashes the node. */
     public void crash(NodeId node) {
         faults.crash(node);
     }
 
-    /** The node, which is down, starts again with what is on its disk. */
+    /** Restarts a crashed node with the data on its disk. */
     public void restart(NodeId node) {
         faults.start(node);
     }
 
-    /** The node stands still. */
+    /** Pauses the node, as a long garbage collection would. */
     public void pause(NodeId node) {
         faults.pause(node);
     }
 
-    /** The node goes on. */
+    /** Resumes a paused node. */
     public void resume(NodeId node) {
         faults.resume(node);
     }
 
-    /** Splits the nodes: {@code side} hears no other node and is heard by none. Clients reach both sides. */
+    /** Partitions the network between {@code side} and the other nodes. Clients reach both sides. */
     public void partition(NodeId... side) {
         List<NodeId> one = Arrays.asList(side);
         faults.partition(one, nodes.stream().filter(node -> !one.contains(node)).toList());
     }
 
-    /** Cuts a node off from the others and from all clients. */
+    /** Isolates a node from the other nodes and from all clients. */
     public void isolate(NodeId node) {
         faults.isolate(node);
     }
 
-    /** Cuts one way: {@code to} does not hear {@code from} any more. */
+    /** Drops all messages from {@code from} to {@code to}, but not those in the opposite direction. */
     public void cut(NodeId from, NodeId to) {
         faults.cut(from, to);
     }
 
-    /** Makes what {@code from} tells {@code to} come later. */
+    /** Delays the messages from {@code from} to {@code to} by {@code extra}. */
     public void slow(NodeId from, NodeId to, Duration extra) {
         faults.slowLink(from, to, extra);
     }
 
-    /** Makes the network whole and fast. */
+    /** Removes all partitions and delays from the network. */
     public void heal() {
         faults.heal();
     }
 
-    /** Makes the node's disk {@code factor} times as slow as it is. */
+    /** Makes the node's disk {@code factor} times slower than it is now. */
     public void slowDisk(NodeId node, int factor) {
         faults.slowDisk(node, factor);
     }
@@ -182,62 +180,62 @@ public final class ScriptedRun<Command> {
         faults.releaseDisk(node);
     }
 
-    /** The node dies and loses everything on its disk. A group bears this of less than half of its nodes. */
+    /** Crashes the node and wipes its disk. A group tolerates this on a minority of its nodes. */
     public void loseDisk(NodeId node) {
         faults.loseDisk(node);
     }
 
     /**
-     * The node's replica forgets the next event that changes its state, as if its memory had gone bad: from then on it has another
-     * state than the others, until they find out and it gets theirs. That must be before the run ends. A node that leads
-     * answers by its wrong state until then.
+     * Corrupts the replica's state: it skips the next event that would change the state, as after a memory error. It
+     * then diverges from the others until they detect that and replace its state, which must happen before the run
+     * ends. Until then, a corrupted leader replies from its wrong state.
      */
     public void spoilState(NodeId node) {
-        spoiled.spoil(node);
+        corruptor.spoil(node);
     }
 
-    /** The node's clock goes ahead at once. */
+    /** Makes the node's clock jump ahead. */
     public void jumpClock(NodeId node, Duration ahead) {
         faults.jump(node, ahead);
     }
 
-    /** Asks the leader to hand leadership over. */
+    /** Asks the leader to transfer leadership. */
     public void handOver() {
         faults.handOver();
     }
 
-    /** Whether the node is up, paused or not. */
+    /** Returns whether the node is up, even if it is paused. */
     public boolean isUp(NodeId node) {
         return world.node(node).isUp();
     }
 
-    /** What a client has asked for. */
+    /** A command that a client has sent, and its pending reply. */
     public static final class Asked<R> {
         private final World world;
-        private final CompletableFuture<Object> answer;
+        private final CompletableFuture<Object> result;
 
-        private Asked(World world, CompletableFuture<Object> answer) {
+        private Asked(World world, CompletableFuture<Object> result) {
             this.world = world;
-            this.answer = answer;
+            this.result = result;
         }
 
-        /** Whether the reply, or word that there will be none, has come. */
+        /** Returns whether the command has completed, with a reply or a failure. */
         public boolean isDone() {
-            return answer.isDone();
+            return result.isDone();
         }
 
-        /** Whether it is known by now that no reply will come. */
+        /** Returns whether the command has failed, so that no reply will arrive. */
         public boolean hasFailed() {
-            return answer.isCompletedExceptionally();
+            return result.isCompletedExceptionally();
         }
 
         private boolean hadNoLeader() {
-            world.runUntil(answer::isDone, PATIENCE);
-            if (!answer.isCompletedExceptionally()) {
+            world.runUntil(result::isDone, TIMEOUT);
+            if (!result.isCompletedExceptionally()) {
                 return false;
             }
             try {
-                answer.join();
+                result.join();
                 return false;
             } catch (CompletionException e) {
                 return e.getCause() instanceof ReplicationException.NotLeader;
@@ -245,17 +243,17 @@ public final class ScriptedRun<Command> {
         }
 
         /**
-         * The reply. Time passes until it has come.
+         * Returns the reply. Advances time until it arrives.
          *
-         * @throws AssertionError if none comes
+         * @throws AssertionError if none arrives
          */
-        @SuppressWarnings("unchecked") // The command was made for a ref of this class.
+        @SuppressWarnings("unchecked") // The command was created with a reference of this type.
         public R reply() {
-            if (!world.runUntil(answer::isDone, PATIENCE)) {
-                throw new AssertionError("No reply came within " + PATIENCE.toSeconds() + " s");
+            if (!world.runUntil(result::isDone, TIMEOUT)) {
+                throw new AssertionError("No reply came within " + TIMEOUT.toSeconds() + " s");
             }
             try {
-                return (R) answer.join();
+                return (R) result.join();
             } catch (CompletionException e) {
                 throw new AssertionError("No reply came: " + e.getCause(), e);
             }

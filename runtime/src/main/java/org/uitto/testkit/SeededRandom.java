@@ -3,8 +3,8 @@ package org.uitto.testkit;
 import java.util.random.RandomGenerator;
 
 /**
- * A stream of random numbers (SplitMix64) that is a function of a seed and a name: drawing once more from one stream
- * shifts no other. The numbers are the same on every JVM, now and in later releases of Java.
+ * A stream of random numbers (SplitMix64) that is determined by a seed and a name, so that using one stream does not
+ * affect any other. The numbers are the same on every JVM and Java release.
  */
 public final class SeededRandom implements RandomGenerator {
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
@@ -15,7 +15,7 @@ public final class SeededRandom implements RandomGenerator {
         this.state = seed;
     }
 
-    /** The stream that {@code name} gets in a world of {@code seed}. */
+    /** Returns the stream {@code name} of {@code seed}. */
     static SeededRandom named(long seed, String name) {
         long hash = mix(seed + GOLDEN_GAMMA);
         for (int i = 0; i < name.length(); i++) {
@@ -24,7 +24,7 @@ public final class SeededRandom implements RandomGenerator {
         return new SeededRandom(hash);
     }
 
-    /** Scatters the bits of {@code value}; the finalizer of SplitMix64 (Stafford's variant 13). */
+    /** Mixes the bits of {@code value}: the finalizer of SplitMix64 (Stafford's variant 13). */
     static long mix(long value) {
         long z = (value ^ (value >>> 30)) * 0xBF58476D1CE4E5B9L;
         z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;
@@ -37,24 +37,27 @@ public final class SeededRandom implements RandomGenerator {
         return mix(state);
     }
 
-    /** A number from 0 inclusive to {@code bound} exclusive; {@code bound} is positive. */
+    /** Returns a number from 0, inclusive, to the positive {@code bound}, exclusive. */
     public int below(int bound) {
         if (bound <= 0) {
-            throw new IllegalArgumentException("Nothing lies between 0 and " + bound);
+            throw new IllegalArgumentException("The bound must be positive, not " + bound);
         }
         return (int) (((nextLong() >>> 32) * bound) >>> 32);
     }
 
-    /** A number from {@code first} to {@code last}, both inclusive. */
+    /** Returns a number from {@code first} to {@code last}, both inclusive. */
     public long between(long first, long last) {
         if (last < first) {
-            throw new IllegalArgumentException("Nothing lies between " + first + " and " + last);
+            throw new IllegalArgumentException("The range from " + first + " to " + last + " is empty");
         }
         long span = last - first + 1;
         return span <= 0 ? nextLong() : first + Long.remainderUnsigned(nextLong(), span);
     }
 
-    /** True with {@code probability}: never at 0, always at 1. Draws once, whatever the probability. */
+    /**
+     * Returns true with the given probability: never at 0, always at 1. Consumes one random number, whatever the
+     * probability.
+     */
     public boolean chance(double probability) {
         return (nextLong() >>> 11) * 0x1.0p-53 < probability;
     }

@@ -2,7 +2,7 @@ package org.uitto.testkit;
 
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** A command that a client has sent, and the ref that hears its reply. */
+/** A command that a client has sent, and the reference that receives its reply. */
 record SentCommand<Command>(Command command, ActorRef<Object> replyTo) {
     @Override
     public String toString() {

@@ -1,33 +1,36 @@
 package org.uitto.testkit;
 
 /**
- * What something does when one operation follows another: the yardstick of a {@link LinearizabilityChecker}. A pure
- * function; states and inputs are immutable and have {@code equals} and {@code hashCode}.
+ * The sequential specification that a {@link LinearizabilityChecker} checks a history against. It must be a pure
+ * function; states and inputs must be immutable and implement {@code equals} and {@code hashCode}.
  *
- * @param <S> a state
- * @param <I> what is asked for
- * @param <R> what is answered
+ * @param <S> the state
+ * @param <I> the input of an operation
+ * @param <R> the result of an operation
  */
 public interface SequentialModel<S, I, R> {
-    /** The state before the first operation. */
+    /** Returns the state before the first operation. */
     S initial();
 
-    /** What {@code input} does in {@code state}. */
+    /** Returns the effect of {@code input} in {@code state}. */
     Step<S, R> apply(S state, I input);
 
-    /** The part that {@code input} is about, such as a key; operations on different parts don't affect each other. */
+    /**
+     * Returns the part of the state that {@code input} affects, such as a key. Operations on different parts must be
+     * independent.
+     */
     default Object part(I input) {
         return "";
     }
 
-    /** True if {@code input} never changes a state. */
+    /** Returns whether {@code input} never changes the state. */
     boolean isRead(I input);
 
     /**
      * The effect of an operation.
      *
      * @param state the state after it
-     * @param result its answer
+     * @param result its result
      */
     record Step<S, R>(S state, R result) {}
 }

@@ -4,25 +4,25 @@ import java.util.List;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /**
- * What a replicated actor does when its commands come one after the other: what a group of its replicas has to look like,
- * whatever goes wrong. Made by {@link Models}.
+ * The behavior of a replicated actor when its commands run one at a time. A group of its replicas must be
+ * indistinguishable from that, whatever faults occur. Created by {@link Models}.
  *
- * @param <Command> what the actor is told
+ * @param <Command> the actor's command type
  */
 public abstract class SequentialSemantics<Command> {
     SequentialSemantics() {}
 
-    /** Decides about a history of commands to a group of {@code behavior}, whose values {@code values} compares. */
-    abstract LinearizabilityVerdict judge(
+    /** Checks a history of commands to a group of {@code behavior}, comparing replies with {@code values}. */
+    abstract LinearizabilityVerdict check(
             ReplicatedBehavior<? super Command, ?, ?> behavior,
             UserValues values,
             List<Operation<SentCommand<Command>, Reply>> history,
             long stepLimit);
 
-    /** A reply, equal to those that can't be told from it. */
+    /** A reply, with equality defined by {@link UserValues}. */
     static final class Reply {
-        /** What a command gets that is never answered. */
-        private static final Object NOTHING = "no reply";
+        /** The placeholder for a command that gets no reply. */
+        private static final Object NO_REPLY = "no reply";
 
         private final Object message;
         private final UserValues values;
@@ -33,7 +33,7 @@ public abstract class SequentialSemantics<Command> {
         }
 
         static Reply none(UserValues values) {
-            return new Reply(NOTHING, values);
+            return new Reply(NO_REPLY, values);
         }
 
         @Override
@@ -43,7 +43,7 @@ public abstract class SequentialSemantics<Command> {
 
         @Override
         public int hashCode() {
-            return 0; // Replies are compared, never looked up: values without equality have no better hash.
+            return 0; // Replies are compared, never looked up, and values without equals have no usable hash code.
         }
 
         @Override

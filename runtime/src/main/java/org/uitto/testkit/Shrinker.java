@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Makes a failing plan smaller for as long as it fails in the same way: calm conditions, fewer clients, fewer faults, fewer
- * commands. Bounded by a number of runs; the smallest plan so far is the result.
+ * Shrinks a failing plan for as long as it fails in the same way: healthy conditions, fewer clients, fewer faults,
+ * fewer commands. The number of runs is bounded; the result is the smallest plan found.
  */
 final class Shrinker<R> {
-    private static final int MOST_RUNS = 250;
-    private static final int ORDERS = 3;
+    private static final int MAX_RUNS = 250;
+    private static final int INTERLEAVINGS = 3;
 
-    /** A plan that was run, and what came of it: something is wrong, or nothing. */
+    /** An executed plan, with its finding if it failed. */
     interface Run {
         RunPlan plan();
 
@@ -25,41 +25,43 @@ final class Shrinker<R> {
     private final Function<RunPlan, Optional<R>> fails;
     private RunPlan smallest;
     private R result;
-    private final int lotCount;
+    private final int interleavingCount;
     private int runsLeft;
 
     /**
-     * @param lotCount in how many orders of events each plan is tried
-     * @param fails runs a plan; what came out, if it fails in the way that matters
+     * Creates a shrinker.
+     *
+     * @param interleavingCount the number of interleavings in which each plan is tried
+     * @param fails runs a plan, and returns its result if it fails in the same way
      */
-    Shrinker(RunPlan plan, R result, int lotCount, int maxRuns, Function<RunPlan, Optional<R>> fails) {
-        this.lotCount = lotCount;
+    Shrinker(RunPlan plan, R result, int interleavingCount, int maxRuns, Function<RunPlan, Optional<R>> fails) {
+        this.interleavingCount = interleavingCount;
         this.smallest = plan;
         this.result = result;
         this.runsLeft = maxRuns;
         this.fails = fails;
     }
 
-    /** The run of the smallest plan found in which the same is wrong as in {@code failed}. */
+    /** Returns the run of the smallest plan found that shows the same bug as {@code failed}. */
     static <R extends Run> R shortest(R failed, Function<RunPlan, R> runs) {
         Finding finding = failed.finding().orElseThrow();
         Shrinker<R> shrinker = new Shrinker<>(
                 failed.plan(),
                 failed,
-                finding.kind().dependsOnOrder() ? ORDERS : 1,
-                MOST_RUNS,
+                finding.kind().dependsOnOrder() ? INTERLEAVINGS : 1,
+                MAX_RUNS,
                 plan -> Optional.of(runs.apply(plan))
                         .filter(run -> run.finding().filter(finding::isSameBug).isPresent()));
         shrinker.shrink();
         return shrinker.result();
     }
 
-    /** What came out of the smallest plan. */
+    /** Returns the result of the smallest plan. */
     R result() {
         return result;
     }
 
-    /** The smallest plan that was found. */
+    /** Shrinks the plan, and returns the smallest one found. */
     RunPlan shrink() {
         attempt(smallest.withFaults(List.of()).calm());
         attempt(smallest.calm());
@@ -81,7 +83,9 @@ final class Shrinker<R> {
         return smallest.faults().size() + smallest.commands().size();
     }
 
-    /** Leaves parts out, half of it first, then smaller ones (Zeller and Hildebrandt 2002, "ddmin"). */
+    /**
+     * Removes chunks of the list, starting with halves and then smaller ones (Zeller and Hildebrandt 2002, "ddmin").
+     */
     private <T> void reduce(Function<RunPlan, List<T>> of, Function<List<T>, RunPlan> with) {
         List<T> kept = of.apply(smallest);
         for (int length = Math.max(1, kept.size() / 2); length >= 1; length /= 2) {
@@ -99,9 +103,9 @@ final class Shrinker<R> {
     }
 
     private boolean attempt(RunPlan candidate) {
-        for (int lot = 0; lot < lotCount && runsLeft > 0; lot++) {
+        for (int offset = 0; offset < interleavingCount && runsLeft > 0; offset++) {
             runsLeft--;
-            RunPlan plan = candidate.withLot((smallest.lot() + lot) % lotCount);
+            RunPlan plan = candidate.withInterleaving((smallest.interleaving() + offset) % interleavingCount);
             Optional<R> failed = fails.apply(plan);
             if (failed.isPresent()) {
                 smallest = plan;

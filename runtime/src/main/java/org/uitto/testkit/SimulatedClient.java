@@ -18,11 +18,11 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.proxy.Read;
 
-/** Asks a register store one thing after the other, by way of a proxy, and records what it saw. */
+/** A client of the register store. It sends one operation at a time through a proxy, and records the results. */
 final class SimulatedClient {
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /** Reads draw a level by number: from this one on it is a read by lease. */
+    /** A read chooses its consistency level by a random number; from this number on, it is a lease read. */
     private static final int BY_LEASE = 10;
 
     private final World world;
@@ -30,13 +30,13 @@ final class SimulatedClient {
     private final String name;
     private final ActorRef<Object> proxy;
     private final History<RegisterModel.Input, String> history;
-    private final BooleanSupplier goesOn;
+    private final BooleanSupplier isRunning;
     private final SeededRandom random;
     private final SeededRandom levels;
     private final IntFunction<Workload> workloads;
     private Workload workload;
     private final Map<String, String> lastSeen = new HashMap<>();
-    /** Key and value, and when this client got to know that it is so no more. */
+    /** The time at which this client learned that a key no longer has a value, by key and value. */
     private final Map<String, Long> overwritten = new HashMap<>();
 
     private RandomPlan plan = RandomPlan.of(0);
@@ -44,14 +44,19 @@ final class SimulatedClient {
     private int number;
     private int generation;
     private int turnCount;
-    private String asked = "";
+    private String requestText = "";
     private int okCount;
-    private long askedAtNanos;
-    private boolean waits;
-    private boolean hasAnswer;
+    private long sentAtNanos;
+    private boolean isWaiting;
+    private boolean hasReply;
     private boolean onlyByLease;
 
-    /** @param workloads what it asks for from each time on that it went on under a new name, counted from 0 */
+    /**
+     * Creates a client.
+     *
+     * @param workloads gives the workload of each generation, from 0; a new generation starts after each unknown
+     *     outcome
+     */
     SimulatedClient(
             World world,
             ActorSystem<?> system,
@@ -59,26 +64,29 @@ final class SimulatedClient {
             ActorRef<Object> proxy,
             History<RegisterModel.Input, String> history,
             IntFunction<Workload> workloads,
-            BooleanSupplier goesOn) {
+            BooleanSupplier isRunning) {
         this.world = world;
         this.system = system;
         this.name = name;
         this.proxy = proxy;
         this.history = history;
-        this.goesOn = goesOn;
+        this.isRunning = isRunning;
         this.random = world.random("client " + name);
         this.levels = world.random("levels of reads of " + name);
         this.workloads = workloads;
         this.workload = workloads.apply(0);
     }
 
-    /** From now on it reads by lease only, and so gets to know of a new leader as late as can be. */
+    /** Makes the client use only lease reads, so that it learns of a new leader as late as possible. */
     SimulatedClient readingByLease() {
         onlyByLease = true;
         return this;
     }
 
-    /** Has it ask when {@code newPlan} says, where it is client {@code newNumber}, and tell {@code newStory} of it. */
+    /**
+     * Makes the client follow {@code newPlan} as client {@code newNumber}, and record its operations in
+     * {@code newStory}.
+     */
     SimulatedClient following(RandomPlan newPlan, int newNumber, Story newStory) {
         plan = newPlan;
         number = newNumber;
@@ -86,37 +94,40 @@ final class SimulatedClient {
         return this;
     }
 
-    /** How many operations came back with a result. */
+    /** Returns the number of operations that returned a result. */
     int okCount() {
         return okCount;
     }
 
-    /** Whether it asks for nothing more, and has its last answer if it asked after {@code mendedAtNanos}. */
-    boolean isThrough(long mendedAtNanos) {
-        return plan.isFinished(number, turnCount) && !waits && (hasAnswer || askedAtNanos < mendedAtNanos);
+    /**
+     * Returns whether the client has no more operations, and got a reply to its last one if that was sent after
+     * {@code healedAtNanos}.
+     */
+    boolean isFinished(long healedAtNanos) {
+        return plan.isFinished(number, turnCount) && !isWaiting && (hasReply || sentAtNanos < healedAtNanos);
     }
 
-    /** Asks something; once that has come back, and a moment has passed, the next, for as long as it is to go on. */
+    /** Sends the next operation. Further ones follow, each after a pause, for as long as the client is running. */
     void next() {
-        if (!goesOn.getAsBoolean() || plan.isFinished(number, turnCount)) {
+        if (!isRunning.getAsBoolean() || plan.isFinished(number, turnCount)) {
             return;
         }
-        Runnable question = drawn();
+        Runnable operation = nextOperation();
         long waitNanos = plan.waitNanos(number, turnCount, world.nowNanos());
         if (waitNanos == 0) {
-            question.run();
+            operation.run();
         } else if (waitNanos == RandomPlan.NEVER) {
-            goOn();
+            scheduleNext();
         } else {
-            waits = true;
-            world.after(waitNanos, question);
+            isWaiting = true;
+            world.after(waitNanos, operation);
         }
     }
 
-    private Runnable drawn() {
+    private Runnable nextOperation() {
         RegisterModel.Input input =
                 workload.drawn(random, name, ++turnCount, key -> lastSeen.getOrDefault(key, RegisterModel.ABSENT));
-        asked = ValueFormatter.text(input);
+        requestText = ValueFormatter.text(input);
         int level = input instanceof RegisterModel.Get ? (onlyByLease ? BY_LEASE : levels.below(13)) : 0;
         if (level < 5) {
             return () -> ask(input, replyTo -> new RegisterStore.Execute(input, replyTo));
@@ -131,12 +142,12 @@ final class SimulatedClient {
         return () -> readStale((RegisterModel.Get) input, atMost);
     }
 
-    /** Asks for something that is linearizable. */
+    /** Sends a linearizable operation, and records it in the history. */
     private void ask(RegisterModel.Input input, Function<ActorRef<String>, Object> message) {
         History<RegisterModel.Input, String>.Call call = history.call(name + "-" + generation, input);
-        this.<String>asked(message, (result, failure) -> {
-            ended(call, input, result, failure);
-            goOn();
+        this.<String>send(message, (result, failure) -> {
+            recordOutcome(call, input, result, failure);
+            scheduleNext();
         });
     }
 
@@ -144,34 +155,35 @@ final class SimulatedClient {
         return new Read(consistency, new RegisterStore.Execute(input, replyTo));
     }
 
-    private <T> void asked(Function<ActorRef<T>, Object> message, BiConsumer<@Nullable T, @Nullable Throwable> ended) {
-        waits = true;
-        askedAtNanos = world.nowNanos();
-        story.note(askedAtNanos, Story.Kind.NOTE, name, "asks for " + asked);
-        AskPattern.<Object, T>ask(proxy, message::apply, PATIENCE, system.scheduler())
-                .whenCompleteAsync( // Plain whenComplete would run on a thread of the JVM's.
+    private <T> void send(
+            Function<ActorRef<T>, Object> message, BiConsumer<@Nullable T, @Nullable Throwable> onComplete) {
+        isWaiting = true;
+        sentAtNanos = world.nowNanos();
+        story.note(sentAtNanos, Story.Kind.NOTE, name, "sends " + requestText);
+        AskPattern.<Object, T>ask(proxy, message::apply, TIMEOUT, system.scheduler())
+                .whenCompleteAsync( // Plain whenComplete would run on the JVM's common pool.
                         (result, failure) -> {
-                            waits = false;
-                            hasAnswer = result != null;
-                            story.note(world.nowNanos(), Story.Kind.NOTE, name, told(result));
-                            ended.accept(result, failure);
+                            isWaiting = false;
+                            hasReply = result != null;
+                            story.note(world.nowNanos(), Story.Kind.NOTE, name, describe(result));
+                            onComplete.accept(result, failure);
                         },
                         system.executionContext());
     }
 
-    private static String told(@Nullable Object result) {
-        return result == null ? "gets no answer" : "is told \"" + result + "\"";
+    private static String describe(@Nullable Object result) {
+        return result == null ? "gets no reply" : "receives \"" + result + "\"";
     }
 
-    private void goOn() {
+    private void scheduleNext() {
         world.after(Duration.ofMillis(random.between(0, workload.maxPauseMillis())), this::next);
     }
 
-    /** What this client knows to be overwritten before it got the token must not be read behind it. */
+    /** A read after a token must not return a value that this client knew to be overwritten before it got the token. */
     private void readAfterToken(RegisterModel.Get get) {
-        this.<ReadToken>asked(ProxyInput.GetToken::new, (token, failure) -> {
+        this.<ReadToken>send(ProxyInput.GetToken::new, (token, failure) -> {
             if (token == null) {
-                goOn();
+                scheduleNext();
             } else {
                 long knownAtNanos = world.nowNanos();
                 readNoOlder(get, Consistency.after(token), knownAtNanos);
@@ -179,23 +191,26 @@ final class SimulatedClient {
         });
     }
 
-    /** What this client knew to be overwritten by then must not be read; its clock may be slow, so not to the letter. */
+    /**
+     * A stale read must not return a value that this client knew to be overwritten before the bound, with a margin for
+     * slow clocks.
+     */
     private void readStale(RegisterModel.Get get, Duration atMost) {
         readNoOlder(get, Consistency.boundedStale(atMost), world.nowNanos() - 3 * atMost.toNanos());
     }
 
     private void readNoOlder(RegisterModel.Get get, Consistency consistency, long knownAtNanos) {
-        this.<String>asked(replyTo -> read(consistency, get, replyTo), (result, failure) -> {
+        this.<String>send(replyTo -> read(consistency, get, replyTo), (result, failure) -> {
             Long overwrittenAtNanos = result == null ? null : overwritten.get(get.key() + " " + result);
             if (overwrittenAtNanos != null && overwrittenAtNanos < knownAtNanos) {
                 world.fail(new AssertionError(name + " read " + result + " of " + get.key() + " by " + consistency
                         + ", which it knew at " + overwrittenAtNanos + " ns to be overwritten"));
             }
-            goOn();
+            scheduleNext();
         });
     }
 
-    private void ended(
+    private void recordOutcome(
             History<RegisterModel.Input, String>.Call call,
             RegisterModel.Input input,
             @Nullable String result,
@@ -208,7 +223,8 @@ final class SimulatedClient {
             call.fail();
         } else {
             call.unknown();
-            generation++; // One that does not know what became of its last operation can't have another under way.
+            generation++; // A client has one operation in flight at most, so after an unknown outcome it continues
+            // under a new name.
             workload = workloads.apply(generation);
         }
     }
@@ -221,7 +237,7 @@ final class SimulatedClient {
         }
     }
 
-    /** No value comes back once it is overwritten, but that there is none may. */
+    /** An overwritten value never returns, but a key may become absent again. */
     private void remember(String key, String value) {
         String before = lastSeen.put(key, value);
         if (before != null && !before.equals(value) && !before.equals(RegisterModel.ABSENT)) {

@@ -21,9 +21,12 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.SequentialSemantics.Reply;
 
-/** The clients of one run: each on a machine of its own, with a proxy of the replicated actor; and what they saw. */
+/**
+ * The clients of one test kit run, and their history. Each runs on its own machine, with a proxy of the replicated
+ * actor.
+ */
 final class SimulatedClients<Command> {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** Matches the reasons of {@code ValueCodec} and {@code RoundTripCheck}, which reach a client only as text. */
     private static final Pattern SERIALIZATION_FAILURE = Pattern.compile("A value of class \\S+ can't be serialized"
@@ -37,10 +40,10 @@ final class SimulatedClients<Command> {
     private final Story story;
     private final History<SentCommand<Command>, Reply> history;
     private final Map<String, ActorRef<Object>> proxies = new HashMap<>();
-    private final Map<ActorRef<?>, Asking> pending = new LinkedHashMap<>();
+    private final Map<ActorRef<?>, PendingCommand> pending = new LinkedHashMap<>();
     private final List<String> failures = new ArrayList<>();
-    private int askedCount;
-    private int answeredCount;
+    private int sentCount;
+    private int repliedCount;
     private int unknownCount;
 
     SimulatedClients(SimulatedCluster cluster, UserValues values, Story story) {
@@ -66,66 +69,70 @@ final class SimulatedClients<Command> {
     }
 
     /**
-     * Has a client ask for something.
+     * Sends a command from a client.
      *
-     * @param command makes the command, given whom it is to have answered
-     * @param ended gets how it ended, once it has
+     * @param command creates the command from the reference to reply to
+     * @param onComplete receives the outcome
      */
     CompletionStage<Object> ask(
-            String client, Function<ActorRef<Object>, Command> command, Consumer<Operation.Outcome> ended) {
+            String client, Function<ActorRef<Object>, Command> command, Consumer<Operation.Outcome> onComplete) {
         ActorRef<Object> proxy = proxies.get(client);
         if (proxy == null) {
             throw new IllegalStateException("Client " + client + " has not started");
         }
-        Asking asking = new Asking(client);
-        CompletionStage<Object> answer = Stages.direct(AskPattern.<Object, Object>ask(
-                proxy, asker -> asking.about(command.apply(asker), asker), PATIENCE, system.scheduler()));
-        asking.answer = answer.toCompletableFuture();
-        answer.whenCompleteAsync(
-                (reply, failure) -> ended.accept(asking.ended(reply, failure)), system.executionContext());
-        return answer;
+        PendingCommand pendingCommand = new PendingCommand(client);
+        CompletionStage<Object> result = Stages.direct(AskPattern.<Object, Object>ask(
+                proxy,
+                replyRef -> pendingCommand.register(command.apply(replyRef), replyRef),
+                TIMEOUT,
+                system.scheduler()));
+        pendingCommand.result = result.toCompletableFuture();
+        result.whenCompleteAsync(
+                (reply, failure) -> onComplete.accept(pendingCommand.complete(reply, failure)),
+                system.executionContext());
+        return result;
     }
 
-    /** One command on its way. */
-    private final class Asking {
+    /** A command in flight. */
+    private final class PendingCommand {
         final String client;
         String text = "";
         String id = "";
-        CompletableFuture<Object> answer = new CompletableFuture<>();
+        CompletableFuture<Object> result = new CompletableFuture<>();
         Optional<NodeId> handledBy = Optional.empty();
         private @Nullable ActorRef<Object> replyTo;
         private History<SentCommand<Command>, Reply>.@Nullable Call call;
 
-        Asking(String client) {
+        PendingCommand(String client) {
             this.client = client;
         }
 
-        Command about(Command command, ActorRef<Object> asker) {
+        Command register(Command command, ActorRef<Object> replyRef) {
             text = ValueFormatter.text(command);
-            id = text + " of " + client + ", number " + ++askedCount;
-            replyTo = asker;
-            pending.put(asker, this);
-            call = history.call(client, new SentCommand<>(command, asker));
+            id = text + " of " + client + ", number " + ++sentCount;
+            replyTo = replyRef;
+            pending.put(replyRef, this);
+            call = history.call(client, new SentCommand<>(command, replyRef));
             return command;
         }
 
-        Operation.Outcome ended(@Nullable Object reply, @Nullable Throwable failure) {
+        Operation.Outcome complete(@Nullable Object reply, @Nullable Throwable failure) {
             pending.remove(replyTo);
             var known = java.util.Objects.requireNonNull(call);
             if (reply != null) {
-                answeredCount++;
+                repliedCount++;
                 known.ok(new Reply(reply, values));
                 String handler = handledBy.map(NodeId::value).orElse(client);
                 story.message(world.nowNanos(), handler, client, ValueFormatter.text(reply));
                 return Operation.Outcome.OK;
             }
-            String why = failure instanceof ReplicationException
+            String cause = failure instanceof ReplicationException
                     ? failure.getClass().getSimpleName() + ": " + failure.getMessage()
-                    : "no answer within " + PATIENCE.toSeconds() + " s";
-            failures.add(why);
-            story.note(world.nowNanos(), Story.Kind.FAULT, client, "gets no reply to " + text + " (" + why + ")");
+                    : "no reply within " + TIMEOUT.toSeconds() + " s";
+            failures.add(cause);
+            story.note(world.nowNanos(), Story.Kind.FAULT, client, "gets no reply to " + text + " (" + cause + ")");
             if (failure instanceof ReplicationException
-                    && SERIALIZATION_FAILURE.matcher(why).find()) {
+                    && SERIALIZATION_FAILURE.matcher(cause).find()) {
                 world.fail(new Finding(
                         Finding.Kind.NOT_SERIALIZABLE, "The command " + text + " fails: " + failure.getMessage()));
             }
@@ -139,9 +146,9 @@ final class SimulatedClients<Command> {
         }
     }
 
-    /** {@code node} handles {@code command} now. */
-    void handles(NodeId node, Object command) {
-        Optional<Asking> asked = ValueFormatter.refIn(command).map(pending::get);
+    /** Records that {@code node} is handling {@code command}. */
+    void onHandle(NodeId node, Object command) {
+        Optional<PendingCommand> asked = ValueFormatter.refIn(command).map(pending::get);
         if (asked.isPresent()) {
             asked.get().handledBy = Optional.of(node);
             story.message(world.nowNanos(), asked.get().client, node.value(), asked.get().text);
@@ -150,21 +157,21 @@ final class SimulatedClients<Command> {
         }
     }
 
-    /** The commands under way whose replies are there by now. */
-    List<String> answered() {
+    /** Returns the pending commands whose replies have already arrived. */
+    List<String> replied() {
         return pending.values().stream()
-                .filter(each -> each.answer.isDone())
+                .filter(each -> each.result.isDone())
                 .map(each -> each.id)
                 .toList();
     }
 
-    /** What was asked and answered so far. */
+    /** Returns the history so far. */
     List<Operation<SentCommand<Command>, Reply>> operations() {
         return history.operations();
     }
 
-    int answeredCount() {
-        return answeredCount;
+    int repliedCount() {
+        return repliedCount;
     }
 
     /** Returns the reason of each command that got no reply. */

@@ -42,7 +42,7 @@ final class TestKitRun<Command, Event, State> {
     private final UserValues values;
     private final SimulatedClients<Command> clientele;
     private final FaultInjector faults;
-    private final ReplicaWatch replicas;
+    private final ReplicaMonitor replicas;
     private final RebalanceDriver moves;
     private final HandlerChecker<Command, Event, State> examiner;
     private final StateCorruptor spoiled = new StateCorruptor();
@@ -76,7 +76,7 @@ final class TestKitRun<Command, Event, State> {
         this.settings = settings;
         this.plan = plan;
         this.semantics = semantics;
-        this.world = World.ofSeed(plan.seed(), plan.lot());
+        this.world = World.ofSeed(plan.seed(), plan.interleaving());
         this.nodes = IntStream.rangeClosed(
                         1, plan.nodeCount() + settings.faults().spareNodes())
                 .mapToObj(number -> new NodeId("n" + number))
@@ -96,11 +96,11 @@ final class TestKitRun<Command, Event, State> {
                 this::watching);
         this.clientele = new SimulatedClients<>(cluster, values, story);
         this.faults = new FaultInjector(cluster, this::start, story, false, coverage);
-        this.replicas = new ReplicaWatch(cluster, settings.name(), spoiled);
+        this.replicas = new ReplicaMonitor(cluster, settings.name(), spoiled);
         this.moves = new RebalanceDriver(cluster, faults, replicas, story);
         settings.script().ifPresent(script -> cluster.compareStates());
         this.examiner = new HandlerChecker<>(
-                nameOf(newBehavior()), values, world::fail, clientele::answered, world::runnableCount);
+                nameOf(newBehavior()), values, world::fail, clientele::replied, world::runnableCount);
     }
 
     /** Returns the name of the application's class, also if the behavior hosts entities. */
@@ -130,7 +130,7 @@ final class TestKitRun<Command, Event, State> {
                 plan,
                 finding,
                 story,
-                clientele.answeredCount(),
+                clientele.repliedCount(),
                 clientele.unknownCount(),
                 clientele.failures(),
                 isUndecided,
@@ -173,8 +173,8 @@ final class TestKitRun<Command, Event, State> {
         requireSerializableState();
         faults.activate(plan.isRough(), UnaryOperator.identity());
         nodes.forEach(this::start);
-        replicas.begin();
-        replicas.keepAsking();
+        replicas.start();
+        replicas.startPolling();
         for (PlannedFault fault : plan.faults()) {
             openFaults++;
             world.after(fault.atNanos(), () -> strike(fault));
@@ -184,15 +184,15 @@ final class TestKitRun<Command, Event, State> {
         settings.script().ifPresent(this::play);
         recover();
         settings.ending().ifPresent(this::playLast);
-        replicas.end();
+        replicas.stopPolling();
         applyAgain();
         return Finding.isUndecided(
-                settings.name(), semantics.judge(newBehavior(), values, clientele.operations(), CHECK_STEPS));
+                settings.name(), semantics.check(newBehavior(), values, clientele.operations(), CHECK_STEPS));
     }
 
     private void strike(PlannedFault fault) {
         if (fault.kind() == Fault.MOVE) {
-            moves.begin(fault);
+            moves.startMove(fault);
         } else {
             faults.inject(fault);
         }
@@ -270,7 +270,7 @@ final class TestKitRun<Command, Event, State> {
             throw new IllegalStateException(
                     "States are spoiled in script(...): only then do the replicas of a run compare theirs");
         }
-        replicas.awaitMended(RECOVERY);
+        replicas.awaitRepair(RECOVERY);
     }
 
     /** Waits until faults and clients are through, mends everything, and demands agreement and answers. */
@@ -299,7 +299,7 @@ final class TestKitRun<Command, Event, State> {
             }
         });
         replicas.awaitAgreement(RECOVERY);
-        replicas.awaitMended(RECOVERY);
+        replicas.awaitRepair(RECOVERY);
     }
 
     /** What handlers do wrong shows in many ways, and says more than they do. */
@@ -351,7 +351,7 @@ final class TestKitRun<Command, Event, State> {
         @Override
         public Effect<Event, State> command(
                 State state, Command command, CommandHandler<Command, Event, State> handler) {
-            clientele.handles(node, command);
+            clientele.onHandle(node, command);
             return reportingAssertions(() -> settings.checksHandlers()
                     ? examiner.command(state, command, handler)
                     : handler.apply(state, command));

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class ShrinkerTest {
-    private static final RunPlan DRAWN = RunPlan.drawn(3, 3, 4, 20, Faults.of(Faults.Kind.CRASH));
+    private static final RunPlan DRAWN = RunPlan.generate(3, 3, 4, 20, Faults.of(Faults.Kind.CRASH));
 
     private static Shrinker<RunPlan> shrinker(int maxRuns, Predicate<RunPlan> fails) {
         return new Shrinker<>(
@@ -65,7 +65,7 @@ class ShrinkerTest {
         RunPlan some = DRAWN.withCommands(DRAWN.commands().subList(3, 9))
                 .withFaults(DRAWN.faults().subList(0, 2))
                 .calm()
-                .withLot(2);
+                .withInterleaving(2);
 
         assertEquals(some, DRAWN.select(some.token()));
         assertEquals(DRAWN, DRAWN.select(DRAWN.token()));

@@ -17,46 +17,50 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.testkit.Finding.Kind;
 
-/** Asks the replicas of a run how they stand: those that have applied the same must have the same state. */
-final class ReplicaWatch {
-    private static final Duration GLANCE = Duration.ofMillis(100);
+/** Polls the status of a run's replicas, and checks that replicas at the same applied index have the same state. */
+final class ReplicaMonitor {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final World world;
     private final SimulatedCluster cluster;
     private final String name;
-    private final StateCorruptor spoiled;
+    private final StateCorruptor corruptor;
     private final Map<NodeId, ReplicaStatus> latest = new TreeMap<>();
     private final Map<Long, ReplicaStatus> firstAt = new HashMap<>();
     private @Nullable ActorRef<ReplicaStatus> inbox;
-    private boolean isWatching;
+    private boolean isPolling;
 
-    /** @param spoiled the replicas that may differ for a while */
-    ReplicaWatch(SimulatedCluster cluster, String name, StateCorruptor spoiled) {
+    /**
+     * Creates a monitor.
+     *
+     * @param corruptor knows the replicas whose state may diverge temporarily
+     */
+    ReplicaMonitor(SimulatedCluster cluster, String name, StateCorruptor corruptor) {
         this.world = cluster.world();
         this.cluster = cluster;
         this.name = name;
-        this.spoiled = spoiled;
+        this.corruptor = corruptor;
     }
 
-    /** From now on replicas can be asked. */
-    void begin() {
-        cluster.system().spawn("statuses", Behaviors.<ReplicaStatus>receiveMessage(this::note), ref -> inbox = ref);
+    /** Spawns the actor that receives the status replies. */
+    void start() {
+        cluster.system().spawn("statuses", Behaviors.<ReplicaStatus>receiveMessage(this::onStatus), ref -> inbox = ref);
     }
 
-    /** Asks again and again until {@link #end}. */
-    void keepAsking() {
-        isWatching = true;
-        askAgain();
+    /** Polls until {@link #stopPolling}. */
+    void startPolling() {
+        isPolling = true;
+        poll();
     }
 
-    void end() {
-        isWatching = false;
+    void stopPolling() {
+        isPolling = false;
     }
 
-    private void askAgain() {
-        if (isWatching) {
+    private void poll() {
+        if (isPolling) {
             askAll();
-            world.after(GLANCE, this::askAgain);
+            world.after(POLL_INTERVAL, this::poll);
         }
     }
 
@@ -67,27 +71,26 @@ final class ReplicaWatch {
         }
     }
 
-    private Behavior<ReplicaStatus> note(ReplicaStatus status) {
+    private Behavior<ReplicaStatus> onStatus(ReplicaStatus status) {
         latest.put(status.group().node(), status);
         ReplicaStatus first = firstAt.putIfAbsent(status.appliedIndex(), status);
         if (first != null
-                && spoiled.spoiled().isEmpty()
+                && corruptor.spoiled().isEmpty()
                 && !first.stateDigest().isEmpty()
                 && !status.stateDigest().isEmpty()
                 && !first.stateDigest().equals(status.stateDigest())) {
-            world.fail(new Finding(
-                    Kind.REPLICAS_DIFFER,
-                    "The replicas of " + name + " differ after index " + status.appliedIndex() + ": the state of "
-                            + first.group().node() + " has digest " + first.stateDigest() + ", that of "
-                            + status.group().node() + " has " + status.stateDigest()
-                            + ". Either the event handler is not deterministic: it must look at nothing but the state"
-                            + " and the event. Or equal states have different bytes, as with hash maps and sets: use"
-                            + " collections that keep an order."));
+            world.fail(
+                    new Finding(
+                            Kind.REPLICAS_DIFFER,
+                            "The replicas of " + name + " differ after index " + status.appliedIndex()
+                                    + ": the state of " + first.group().node() + " has digest " + first.stateDigest()
+                                    + ", that of " + status.group().node() + " has " + status.stateDigest()
+                                    + ". Either the event handler is not deterministic: it must depend only on the state and the event. Or equal states serialize to different bytes, as with hash maps and sets: use ordered collections."));
         }
         return Behaviors.same();
     }
 
-    /** The node that leads, as far as the replicas know. */
+    /** Returns the leader, according to the latest status replies. */
     Optional<NodeId> leader() {
         return latest.entrySet().stream()
                 .filter(each -> world.node(each.getKey()).isUp()
@@ -97,48 +100,48 @@ final class ReplicaWatch {
                 .map(Map.Entry::getKey);
     }
 
-    /** What the replica of {@code node}, which is up and goes on, has said last. */
+    /** Returns the latest status of {@code node}; empty if it is down or paused. */
     Optional<ReplicaStatus> latestOf(NodeId node) {
-        boolean isThere = world.node(node).isUp() && !world.node(node).isPaused();
-        return Optional.ofNullable(latest.get(node)).filter(status -> isThere);
+        boolean isRunning = world.node(node).isUp() && !world.node(node).isPaused();
+        return Optional.ofNullable(latest.get(node)).filter(status -> isRunning);
     }
 
-    /** Forgets what it knows, and asks how things are now. */
+    /** Discards the known statuses, and polls once. */
     Map<NodeId, ReplicaStatus> refresh() {
         latest.clear();
         askAll();
-        world.runFor(GLANCE);
+        world.runFor(POLL_INTERVAL);
         return latest;
     }
 
-    /** Waits until all members are equal below one leader, and rest if they may. */
+    /** Waits until all members have converged under one leader, and are quiescent if that is enabled. */
     void awaitAgreement(Duration limit) {
-        await(limit, Kind.NO_AGREEMENT, "The replicas of " + name + " did not come to agree", false);
+        await(limit, Kind.NO_AGREEMENT, "The replicas of " + name + " did not converge", false);
     }
 
-    /** Waits until the replicas whose state was spoiled, if any was, have that of the others. */
-    void awaitMended(Duration limit) {
-        if (!spoiled.spoiled().isEmpty()) {
-            String what =
-                    "The state of " + spoiled.spoiled() + ", which was spoiled, was not replaced by that of the others";
-            await(limit, Kind.REPLICAS_DIFFER, what, true);
+    /** Waits until any replicas with a corrupted state have been repaired. */
+    void awaitRepair(Duration limit) {
+        if (!corruptor.spoiled().isEmpty()) {
+            String problem =
+                    "The corrupted state of " + corruptor.spoiled() + " was not replaced by that of the others";
+            await(limit, Kind.REPLICAS_DIFFER, problem, true);
         }
     }
 
-    private void await(Duration limit, Kind kind, String what, boolean isAboutStates) {
-        for (Duration waited = Duration.ZERO; waited.compareTo(limit) <= 0; waited = waited.plus(GLANCE)) {
+    private void await(Duration limit, Kind kind, String problem, boolean comparesStates) {
+        for (Duration waited = Duration.ZERO; waited.compareTo(limit) <= 0; waited = waited.plus(POLL_INTERVAL)) {
             refresh();
-            if (agree(isAboutStates)) {
+            if (agree(comparesStates)) {
                 return;
             }
         }
         throw new Finding(
                 kind,
-                what + " within " + limit.toSeconds() + " s after the last fault, among "
+                problem + " within " + limit.toSeconds() + " s after the last fault, among "
                         + cluster.invariants().committedConfiguration() + ": " + latest.values());
     }
 
-    private boolean agree(boolean isAboutStates) {
+    private boolean agree(boolean comparesStates) {
         Configuration last = cluster.invariants().committedConfiguration();
         Set<NodeId> members = last.members().keySet();
         latest.keySet().retainAll(members);
@@ -152,7 +155,7 @@ final class ReplicaWatch {
                         status.group().lastLog(),
                         status.group().commitIndex(),
                         status.appliedIndex(),
-                        isAboutStates || spoiled.spoiled().isEmpty() ? status.stateDigest() : ""))
+                        comparesStates || corruptor.spoiled().isEmpty() ? status.stateDigest() : ""))
                 .distinct()
                 .count();
         return isSettled

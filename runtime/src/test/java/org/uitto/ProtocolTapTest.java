@@ -21,8 +21,8 @@ import org.uitto.core.Transition.ElectionTimer;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
+import org.uitto.log.TermAndVote;
 import org.uitto.log.internal.LogWindow;
-import org.uitto.log.internal.TermAndVote;
 import org.uitto.role.internal.RoleObserver;
 
 /** What a tap makes of what it observes. */

@@ -19,7 +19,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import org.uitto.log.internal.ProtocolVersion;
 
 /**
  * The membership of a group (paper §6): its members with their addresses and storage ids, and its protocol version. It

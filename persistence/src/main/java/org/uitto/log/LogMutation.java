@@ -2,10 +2,6 @@ package org.uitto.log;
 
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
-import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.StorageRecord;
-import org.uitto.log.internal.StoredSnapshot;
-import org.uitto.log.internal.TermAndVote;
 
 /**
  * A change to a replica's persistent state, stored as a journal event. A Pekko journal can only append, replay and

@@ -7,7 +7,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.uitto.log.internal.ProtocolVersion;
 
 /**
  * A requested change to a group's membership, of any number of nodes at once (paper §6), or to its protocol version.

@@ -14,10 +14,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogMutation.Started;
-import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.EntryKind;
-import org.uitto.log.internal.Payloads;
-import org.uitto.log.internal.TermAndVote;
 
 /** Terms, votes, positions, names and mutations: what they refuse, and how they compare. */
 class LogValuesTest {

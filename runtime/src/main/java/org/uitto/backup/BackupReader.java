@@ -15,10 +15,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.uitto.backup.internal.BackupLayout;
 import org.uitto.history.EventPage;
+import org.uitto.log.EntryBatch;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
-import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.SnapshotInfo;
+import org.uitto.log.SnapshotInfo;
 
 /** Reads a file in {@link BackupFormat} sequentially, and verifies each record's checksum before using it. */
 final class BackupReader {

@@ -12,10 +12,10 @@ import java.util.TreeSet;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.Configuration;
+import org.uitto.log.EntryBatch;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
-import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.SnapshotInfo;
+import org.uitto.log.SnapshotInfo;
 
 /**
  * A summary of the contents of a backup file.

@@ -23,11 +23,11 @@ import org.uitto.backup.KeeperMessage.Piece;
 import org.uitto.backup.internal.BackupLayout;
 import org.uitto.history.EventPage;
 import org.uitto.log.Configuration;
+import org.uitto.log.EntryBatch;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.SnapshotInfo;
+import org.uitto.log.SnapshotInfo;
 import org.uitto.tls.internal.operator.OperatorRefusedException;
 
 /**

@@ -16,16 +16,16 @@ import org.uitto.core.RoleState.OwnDisk;
 import org.uitto.core.RoleState.ReadRounds;
 import org.uitto.core.RoleState.Transfers;
 import org.uitto.log.Configuration;
+import org.uitto.log.EntryBatch;
+import org.uitto.log.EntryKind;
+import org.uitto.log.GroupIdentity;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
+import org.uitto.log.Payloads;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.EntryKind;
-import org.uitto.log.internal.GroupIdentity;
-import org.uitto.log.internal.Payloads;
-import org.uitto.log.internal.StorageRecord;
-import org.uitto.log.internal.TermAndVote;
+import org.uitto.log.StorageRecord;
+import org.uitto.log.TermAndVote;
 
 /** The rules of a candidate (paper §5.2). */
 @InternalApi

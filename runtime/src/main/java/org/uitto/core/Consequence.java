@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.SnapshotInfo;
+import org.uitto.log.SnapshotInfo;
 
 /**
  * An event that a transition produces in addition to writes, messages and the election timer. It is handled by the

@@ -16,11 +16,11 @@ import org.uitto.core.PeerMessage.TimeoutNow;
 import org.uitto.core.RoleState.Follower;
 import org.uitto.core.RoleState.LeaderContact;
 import org.uitto.core.Transition.ElectionTimer;
+import org.uitto.log.EntryBatch;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.StoredSnapshot;
+import org.uitto.log.StoredSnapshot;
 
 /** The rules of a follower (paper §5.2, §5.3). */
 @InternalApi

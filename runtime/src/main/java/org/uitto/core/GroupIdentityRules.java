@@ -3,9 +3,9 @@ package org.uitto.core;
 import java.util.Collection;
 import java.util.Optional;
 import org.uitto.core.RoleState.Leader;
+import org.uitto.log.GroupIdentity;
 import org.uitto.log.LogMutation.StorageSaved;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.GroupIdentity;
 
 /**
  * Assigns a group its {@link GroupIdentity} and lets every node learn it. The first leader of a group generates it at

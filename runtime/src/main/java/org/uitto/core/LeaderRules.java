@@ -24,15 +24,15 @@ import org.uitto.core.PeerMessage.Stored;
 import org.uitto.core.RoleState.Leader;
 import org.uitto.core.Transition.ElectionTimer;
 import org.uitto.core.Transition.Outbound;
+import org.uitto.log.EntryBatch;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.Payloads;
-import org.uitto.log.internal.SnapshotInfo;
-import org.uitto.log.internal.StoredSnapshot;
-import org.uitto.log.internal.TermAndVote;
+import org.uitto.log.Payloads;
+import org.uitto.log.SnapshotInfo;
+import org.uitto.log.StoredSnapshot;
+import org.uitto.log.TermAndVote;
 
 /**
  * The rules of a leader, in the order of the paper's Figure 2, "Leaders": it sends heartbeats, appends proposals, sends

@@ -6,10 +6,10 @@ import java.util.Optional;
 import org.uitto.core.RoleState.Leader;
 import org.uitto.core.Transition.Refusal;
 import org.uitto.log.Configuration;
+import org.uitto.log.EntryKind;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.EntryKind;
-import org.uitto.log.internal.Payloads;
+import org.uitto.log.Payloads;
 
 /**
  * The leader's rules for membership changes (paper §6): a sequence of configurations, each of them a log entry.

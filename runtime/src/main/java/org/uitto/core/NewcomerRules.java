@@ -13,9 +13,9 @@ import org.uitto.core.PeerMessage.Stored;
 import org.uitto.core.RoleState.Newcomer;
 import org.uitto.core.Transition.ElectionTimer;
 import org.uitto.core.Transition.Outbound;
-import org.uitto.log.internal.StorageRecord.Admission;
-import org.uitto.log.internal.StoredSnapshot;
-import org.uitto.log.internal.TermAndVote;
+import org.uitto.log.StorageRecord.Admission;
+import org.uitto.log.StoredSnapshot;
+import org.uitto.log.TermAndVote;
 
 /**
  * The rules of a rejoining node. It may have voted and acknowledged entries on a storage that it has since lost, so it

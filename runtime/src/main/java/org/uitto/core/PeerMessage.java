@@ -2,12 +2,12 @@ package org.uitto.core;
 
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
+import org.uitto.log.EntryBatch;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
+import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.NodeIncarnation;
-import org.uitto.log.internal.SnapshotInfo;
 
 /**
  * A Raft message between the nodes of a group (paper Figure 2; thesis §9.6 for the pre-vote). Messages may be lost,

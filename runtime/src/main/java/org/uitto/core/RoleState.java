@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.TermAndVote;
+import org.uitto.log.TermAndVote;
 
 /**
  * The state of a node in its current role, apart from the log. Immutable; a role change carries over only what is

@@ -25,9 +25,9 @@ import org.uitto.core.Transition.Outbound;
 import org.uitto.log.LogMutation.TermAndVoteSaved;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
+import org.uitto.log.StoredSnapshot;
+import org.uitto.log.TermAndVote;
 import org.uitto.log.internal.NodeIncarnation;
-import org.uitto.log.internal.StoredSnapshot;
-import org.uitto.log.internal.TermAndVote;
 
 /**
  * The rules that all roles share (paper Figure 2, "All Servers" and "RequestVote RPC"), and the defaults for messages

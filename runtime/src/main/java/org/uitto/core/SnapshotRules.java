@@ -9,7 +9,7 @@ import org.uitto.core.RoleState.LeaderContact;
 import org.uitto.log.LogMutation.PrefixCompacted;
 import org.uitto.log.LogMutation.SnapshotInstalled;
 import org.uitto.log.LogPosition;
-import org.uitto.log.internal.StoredSnapshot;
+import org.uitto.log.StoredSnapshot;
 
 /**
  * Handles snapshots that are completely stored on this node's disk (paper §7 and Figure 13).

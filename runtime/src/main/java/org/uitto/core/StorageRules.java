@@ -15,9 +15,9 @@ import org.uitto.log.LogMutation;
 import org.uitto.log.LogMutation.StorageSaved;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
+import org.uitto.log.StorageRecord;
+import org.uitto.log.StorageRecord.Admission;
 import org.uitto.log.internal.NodeIncarnation;
-import org.uitto.log.internal.StorageRecord;
-import org.uitto.log.internal.StorageRecord.Admission;
 
 /**
  * Detects lost, replaced and rolled-back disks. Not in the paper, which assumes stable storage. A node whose disk comes

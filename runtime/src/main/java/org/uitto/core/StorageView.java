@@ -2,11 +2,11 @@ package org.uitto.core;
 
 import java.util.Optional;
 import org.apache.pekko.annotation.InternalApi;
+import org.uitto.log.GroupIdentity;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.GroupIdentity;
+import org.uitto.log.StorageRecord;
 import org.uitto.log.internal.NodeIncarnation;
-import org.uitto.log.internal.StorageRecord;
 
 /** A node's knowledge of its own storage and of the storages and incarnations of its peers. */
 @InternalApi
@@ -33,7 +33,7 @@ public interface StorageView {
     boolean tellsItsGroup(NodeId peer);
 
     /**
-     * Returns the {@link org.uitto.log.internal.ProtocolVersion} in the latest message from {@code peer}; 0 if it has
+     * Returns the {@link org.uitto.log.ProtocolVersion} in the latest message from {@code peer}; 0 if it has
      * not reported one.
      */
     int versionOf(NodeId peer);

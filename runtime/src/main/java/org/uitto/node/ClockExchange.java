@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.uitto.log.internal.ProtocolVersion;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.node.NodeHub.ClockMessage;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 

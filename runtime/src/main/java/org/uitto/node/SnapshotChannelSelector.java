@@ -3,7 +3,7 @@ package org.uitto.node;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.SnapshotInfo;
+import org.uitto.log.SnapshotInfo;
 import org.uitto.log.store.SnapshotTransfer;
 import org.uitto.log.store.SnapshotTransfer.Chunk;
 import org.uitto.log.store.SnapshotTransfer.FetchChunk;

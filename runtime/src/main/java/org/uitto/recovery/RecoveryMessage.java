@@ -8,9 +8,9 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.GroupId;
+import org.uitto.log.GroupIdentity;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.GroupIdentity;
 import org.uitto.recovery.internal.RecoveryAgent;
 
 /** The recovery protocol, between the operator's client and the {@link RecoveryAgent} of a surviving node. */

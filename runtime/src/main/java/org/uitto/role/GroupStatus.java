@@ -9,7 +9,7 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.ProtocolVersion;
+import org.uitto.log.ProtocolVersion;
 
 /**
  * The status of one node's replica of a group.

@@ -9,7 +9,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.ProtocolVersion;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.role.internal.RaftInput.ChangeReply;
 

@@ -10,13 +10,13 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import org.uitto.core.RoleState;
 import org.uitto.log.Configuration;
+import org.uitto.log.EntryBatch;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.EntryBatch;
+import org.uitto.log.StoredSnapshot;
 import org.uitto.log.internal.LogView;
-import org.uitto.log.internal.StoredSnapshot;
 import org.uitto.testkit.ChangeInvariants.InvariantSink;
 
 /**

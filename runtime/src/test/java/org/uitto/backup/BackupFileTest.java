@@ -23,13 +23,13 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.backup.internal.BackupLayout;
 import org.uitto.log.Configuration;
+import org.uitto.log.EntryBatch;
+import org.uitto.log.EntryKind;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.EntryKind;
-import org.uitto.log.internal.Payloads;
-import org.uitto.log.internal.SnapshotInfo;
+import org.uitto.log.Payloads;
+import org.uitto.log.SnapshotInfo;
 
 /** Files with backups: what is in them, for ever, and what is refused. */
 class BackupFileTest {

@@ -21,7 +21,7 @@ import org.uitto.core.Transition.Refusal;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.TermAndVote;
+import org.uitto.log.TermAndVote;
 
 /** When a leader has its group agree on a later version. Node a leads b and c in term 2. */
 class AgreementRulesTest {

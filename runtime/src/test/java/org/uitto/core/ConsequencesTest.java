@@ -28,7 +28,7 @@ import org.uitto.core.PeerMessage.HeartbeatReply;
 import org.uitto.core.PeerMessage.Matched;
 import org.uitto.core.PeerMessage.RequestVoteReply;
 import org.uitto.log.LogMutation.TermAndVoteSaved;
-import org.uitto.log.internal.TermAndVote;
+import org.uitto.log.TermAndVote;
 
 /** A decision says all that follows from it, so whoever carries it out compares no states. */
 class ConsequencesTest {

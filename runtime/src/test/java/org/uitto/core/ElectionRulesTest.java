@@ -39,13 +39,13 @@ import org.uitto.core.RoleState.Follower;
 import org.uitto.core.RoleState.Leader;
 import org.uitto.core.Transition.ElectionTimer;
 import org.uitto.core.Transition.Outbound;
+import org.uitto.log.EntryKind;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogMutation.TermAndVoteSaved;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.EntryKind;
+import org.uitto.log.TermAndVote;
 import org.uitto.log.internal.LogWindow;
-import org.uitto.log.internal.TermAndVote;
 
 /** Terms and votes (paper Figure 2, §5.2, §5.4.1); scenarios A. */
 class ElectionRulesTest {

@@ -24,8 +24,8 @@ import org.uitto.core.PeerMessage.RequestVoteReply;
 import org.uitto.core.RoleState.Follower;
 import org.uitto.core.Transition.Outbound;
 import org.uitto.log.NodeId;
+import org.uitto.log.TermAndVote;
 import org.uitto.log.internal.LogWindow;
-import org.uitto.log.internal.TermAndVote;
 
 /** Paper Figure 8: an entry of an earlier term on a majority is not safe. S1 is a, S5 is e. */
 class Figure8Test {

@@ -32,9 +32,9 @@ import org.uitto.core.PeerMessage.Matched;
 import org.uitto.core.RoleState.Follower;
 import org.uitto.core.Transition.ElectionTimer;
 import org.uitto.core.Transition.Outbound;
+import org.uitto.log.EntryBatch;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
-import org.uitto.log.internal.EntryBatch;
 
 /** The receiver of AppendEntries (paper Figure 2), line by line; scenarios C. */
 class FollowerRulesTest {

@@ -3,11 +3,11 @@ package org.uitto.core;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.uitto.log.GroupIdentity;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.GroupIdentity;
+import org.uitto.log.StorageRecord;
 import org.uitto.log.internal.NodeIncarnation;
-import org.uitto.log.internal.StorageRecord;
 
 /** On which storages the nodes of a test are: its own, which counts, and what peers have shown. */
 final class KnownStorages implements StorageView {

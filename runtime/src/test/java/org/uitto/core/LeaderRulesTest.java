@@ -31,7 +31,7 @@ import org.uitto.core.Progress.Mode;
 import org.uitto.core.RoleState.Leader;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.TermAndVote;
+import org.uitto.log.TermAndVote;
 
 /** What a leader counts and commits (paper §5.3, §5.4); scenarios C. */
 class LeaderRulesTest {

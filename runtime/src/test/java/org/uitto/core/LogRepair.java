@@ -8,8 +8,8 @@ import org.uitto.core.PeerMessage.Conflict;
 import org.uitto.core.RoleState.Follower;
 import org.uitto.core.RoleState.Leader;
 import org.uitto.core.RoleState.ReadRounds;
+import org.uitto.log.TermAndVote;
 import org.uitto.log.internal.LogWindow;
-import org.uitto.log.internal.TermAndVote;
 
 /** A leader and one follower that talk to each other by their rules until the follower has the leader's log. */
 final class LogRepair {

@@ -5,14 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.uitto.log.Configuration;
+import org.uitto.log.EntryBatch;
+import org.uitto.log.EntryKind;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.EntryKind;
+import org.uitto.log.Payloads;
 import org.uitto.log.internal.LogView;
 import org.uitto.log.internal.LogWindow;
-import org.uitto.log.internal.Payloads;
 
 /** Logs as the paper draws them: the terms of their entries. An entry's body names its position. */
 final class Logs {

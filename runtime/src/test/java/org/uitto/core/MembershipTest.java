@@ -33,17 +33,17 @@ import org.uitto.core.RoleState.Leader;
 import org.uitto.core.RoleState.PreCandidate;
 import org.uitto.core.Transition.Refusal;
 import org.uitto.log.Configuration;
+import org.uitto.log.EntryBatch;
+import org.uitto.log.EntryKind;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.log.Payloads;
+import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.EntryKind;
-import org.uitto.log.internal.Payloads;
-import org.uitto.log.internal.SnapshotInfo;
-import org.uitto.log.internal.TermAndVote;
+import org.uitto.log.TermAndVote;
 
 /** A leader's rules for who takes part (paper §6). Node a leads b and c in term 2; its log begins with a configuration. */
 class MembershipTest {

@@ -42,10 +42,10 @@ import org.uitto.log.Configuration;
 import org.uitto.log.LogMutation.StorageSaved;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
+import org.uitto.log.StorageRecord;
+import org.uitto.log.TermAndVote;
 import org.uitto.log.internal.LogWindow;
 import org.uitto.log.internal.NodeIncarnation;
-import org.uitto.log.internal.StorageRecord;
-import org.uitto.log.internal.TermAndVote;
 
 /** A node that may have forgotten what it promised has no say, and gets it back only when that can do no harm; scenario A15. */
 class NewcomerRulesTest {

@@ -39,7 +39,7 @@ import org.uitto.core.Transition.Outbound;
 import org.uitto.log.LogMutation.TermAndVoteSaved;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.TermAndVote;
+import org.uitto.log.TermAndVote;
 
 /** Pre-vote, loyalty to a leader and check-quorum (thesis §4.2.3, §6.2, §9.6); scenarios B. */
 class PreVoteTest {

@@ -23,13 +23,13 @@ import org.uitto.core.PeerMessage.RequestVoteReply;
 import org.uitto.core.PeerMessage.Stored;
 import org.uitto.core.RoleState.Candidate;
 import org.uitto.log.Configuration;
+import org.uitto.log.EntryKind;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.log.Payloads;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.EntryKind;
-import org.uitto.log.internal.Payloads;
-import org.uitto.log.internal.TermAndVote;
+import org.uitto.log.TermAndVote;
 
 /** When a learner becomes a voter, and a good voter is let go for it. Node a leads b and c in term 2, and d is to take c's place. */
 class PromotionRulesTest {

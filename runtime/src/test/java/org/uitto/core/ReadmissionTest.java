@@ -36,10 +36,10 @@ import org.uitto.log.Configuration;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
+import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StorageId;
+import org.uitto.log.StoredSnapshot;
 import org.uitto.log.internal.NodeIncarnation;
-import org.uitto.log.internal.SnapshotInfo;
-import org.uitto.log.internal.StoredSnapshot;
 
 /** How a leader and candidates treat a peer that is not where it was, and how a leader takes it in again; scenario A15. */
 class ReadmissionTest {

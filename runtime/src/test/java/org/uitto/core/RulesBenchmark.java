@@ -17,8 +17,8 @@ import org.openjdk.jmh.annotations.Warmup;
 import org.uitto.core.PeerMessage.AppendEntries;
 import org.uitto.core.PeerMessage.AppendEntriesReply;
 import org.uitto.core.PeerMessage.Matched;
+import org.uitto.log.EntryBatch;
 import org.uitto.log.LogPosition;
-import org.uitto.log.internal.EntryBatch;
 
 /** What Raft's rules take for one batch, whatever is in it: nanoseconds a batch. */
 @State(Scope.Thread)

@@ -22,17 +22,17 @@ import org.uitto.core.PeerMessage.Matched;
 import org.uitto.core.RoleState.Follower;
 import org.uitto.core.RoleState.Leader;
 import org.uitto.log.Configuration;
+import org.uitto.log.EntryBatch;
+import org.uitto.log.EntryKind;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogMutation.PrefixCompacted;
 import org.uitto.log.LogMutation.SnapshotInstalled;
 import org.uitto.log.LogPosition;
-import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.EntryKind;
+import org.uitto.log.Payloads;
+import org.uitto.log.SnapshotInfo;
+import org.uitto.log.StoredSnapshot;
+import org.uitto.log.TermAndVote;
 import org.uitto.log.internal.LogWindow;
-import org.uitto.log.internal.Payloads;
-import org.uitto.log.internal.SnapshotInfo;
-import org.uitto.log.internal.StoredSnapshot;
-import org.uitto.log.internal.TermAndVote;
 
 /** When a log is compacted, and how a follower comes to have what its leader has compacted (paper §7, Figure 13). */
 class SnapshotRulesTest {

@@ -22,11 +22,11 @@ import org.uitto.log.LogMutation.StorageSaved;
 import org.uitto.log.LogPosition;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.log.Payloads;
 import org.uitto.log.StorageId;
+import org.uitto.log.StoredSnapshot;
+import org.uitto.log.TermAndVote;
 import org.uitto.log.internal.LogWindow;
-import org.uitto.log.internal.Payloads;
-import org.uitto.log.internal.StoredSnapshot;
-import org.uitto.log.internal.TermAndVote;
 
 /** One node of a group by itself: its log and its role under the rules alone, and a clock that only the test moves. */
 final class SoloNode {

@@ -18,11 +18,11 @@ import org.uitto.core.PeerMessage.AppendEntriesReply;
 import org.uitto.core.PeerMessage.Conflict;
 import org.uitto.core.PeerMessage.Matched;
 import org.uitto.core.Progress.Mode;
+import org.uitto.log.EntryBatch;
+import org.uitto.log.EntryKind;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.EntryKind;
-import org.uitto.log.internal.Payloads;
+import org.uitto.log.Payloads;
 
 /** How much a leader sends ahead, and when it sends again. */
 class WindowRulesTest {

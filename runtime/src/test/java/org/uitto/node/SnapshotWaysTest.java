@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.uitto.log.Configuration;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.SnapshotInfo;
+import org.uitto.log.SnapshotInfo;
 import org.uitto.log.store.SnapshotTransfer.Chunk;
 import org.uitto.log.store.SnapshotTransfer.FetchChunk;
 

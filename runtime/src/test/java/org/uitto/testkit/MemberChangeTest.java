@@ -20,12 +20,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.uitto.core.RoleState.Leader;
 import org.uitto.core.Transition;
 import org.uitto.log.Configuration;
+import org.uitto.log.EntryKind;
 import org.uitto.log.LogMutation;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.EntryKind;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.internal.RaftInput.ChangeReply;
 

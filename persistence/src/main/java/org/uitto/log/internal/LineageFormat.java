@@ -5,6 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.uitto.log.EntryMetadata;
+import org.uitto.log.GroupIdentity;
 import org.uitto.log.Lineage;
 import org.uitto.log.Lineage.History;
 import org.uitto.log.LogPosition;

@@ -7,6 +7,8 @@ import java.util.Deque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
+import org.uitto.log.EntryBatch;
+import org.uitto.log.Payloads;
 
 /**
  * Stores the older entries of a log contiguously in pooled arrays until they are compacted, so that a log that keeps

@@ -8,11 +8,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.uitto.log.Configuration;
+import org.uitto.log.EntryBatch;
+import org.uitto.log.EntryKind;
+import org.uitto.log.EntryMetadata;
+import org.uitto.log.GroupIdentity;
 import org.uitto.log.Lineage.History;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
+import org.uitto.log.Payloads;
 import org.uitto.log.StorageId;
 
 /**

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.uitto.log.Configuration;
+import org.uitto.log.EntryBatch;
+import org.uitto.log.GroupIdentity;
 import org.uitto.log.LogPosition;
+import org.uitto.log.StoredSnapshot;
 
 /**
  * A read-only view of a log. Indexes are 1-based and bounds inclusive; terms never decrease along the log. A compacted
@@ -33,7 +36,7 @@ public interface LogView {
 
     /**
      * Returns the group identity of the newest entry at or before {@code index} that has one. Empty if there is none or
-     * it was compacted, in which case {@link StorageRecord#group()} has it.
+     * it was compacted, in which case {@code StorageRecord.group()} has it.
      */
     Optional<GroupIdentity> identityAt(long index);
 

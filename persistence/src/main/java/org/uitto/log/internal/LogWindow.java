@@ -9,11 +9,15 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.Configuration;
+import org.uitto.log.EntryBatch;
+import org.uitto.log.EntryKind;
+import org.uitto.log.GroupIdentity;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogMutation.LogDiscarded;
 import org.uitto.log.LogMutation.PrefixCompacted;
 import org.uitto.log.LogMutation.SnapshotInstalled;
 import org.uitto.log.LogPosition;
+import org.uitto.log.StoredSnapshot;
 
 /**
  * The in-memory log of one replica: all entries that are not compacted, durable or not. Owned by one actor; not

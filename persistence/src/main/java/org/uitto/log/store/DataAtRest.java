@@ -23,7 +23,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.LogMutation;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.StoredSnapshot;
+import org.uitto.log.StoredSnapshot;
 import org.uitto.log.store.LogNotice.LogFailed;
 import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.log.store.LogNotice.Recovered;

@@ -9,7 +9,7 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.util.ByteString;
-import org.uitto.log.internal.SnapshotInfo;
+import org.uitto.log.SnapshotInfo;
 import org.uitto.log.store.SnapshotStorage.Piece;
 import org.uitto.log.store.SnapshotStorage.ReadPiece;
 import scala.concurrent.Await;

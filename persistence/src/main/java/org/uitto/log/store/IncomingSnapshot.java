@@ -3,8 +3,8 @@ package org.uitto.log.store;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
-import org.uitto.log.internal.SnapshotChecksum;
-import org.uitto.log.internal.SnapshotInfo;
+import org.uitto.log.SnapshotChecksum;
+import org.uitto.log.SnapshotInfo;
 
 /**
  * A snapshot that is being loaded from disk or received from another node. Verifies all bytes, and keeps them in memory

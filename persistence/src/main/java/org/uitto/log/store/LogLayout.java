@@ -9,14 +9,14 @@ import java.util.function.Supplier;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.log.Configuration;
+import org.uitto.log.EntryBatch;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
+import org.uitto.log.Payloads;
+import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.EntryBatch;
 import org.uitto.log.internal.NodeIncarnation;
-import org.uitto.log.internal.Payloads;
-import org.uitto.log.internal.SnapshotInfo;
 
 /**
  * The storage and wire format of the parts of a log. Numbers are varints of 1 to 9 bytes, least significant seven bits

@@ -10,8 +10,8 @@ import org.uitto.log.LogMutation.Started;
 import org.uitto.log.LogMutation.StorageSaved;
 import org.uitto.log.LogMutation.TermAndVoteSaved;
 import org.uitto.log.LogPosition;
-import org.uitto.log.internal.StorageRecord;
-import org.uitto.log.internal.TermAndVote;
+import org.uitto.log.StorageRecord;
+import org.uitto.log.TermAndVote;
 
 /** The state of a log other than its entries, as the mutations so far have left it. Not thread-safe. */
 final class LogMetadata implements LogMutation.Handler {

@@ -3,10 +3,10 @@ package org.uitto.log.store;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.LogPosition;
+import org.uitto.log.StorageRecord;
+import org.uitto.log.TermAndVote;
 import org.uitto.log.internal.LogWindow;
 import org.uitto.log.internal.NodeIncarnation;
-import org.uitto.log.internal.StorageRecord;
-import org.uitto.log.internal.TermAndVote;
 
 /** A notice from a {@link LogStore} to the actor that owns the log. */
 @InternalApi

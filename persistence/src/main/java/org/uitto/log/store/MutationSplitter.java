@@ -3,10 +3,10 @@ package org.uitto.log.store;
 import java.util.ArrayList;
 import java.util.List;
 import org.uitto.kryo.KryoLimits;
+import org.uitto.log.EntryBatch;
 import org.uitto.log.LogMutation;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
-import org.uitto.log.internal.EntryBatch;
 
 /** Splits pending mutations into journal events that stay within {@code uitto.kryo.limits}. */
 final class MutationSplitter {

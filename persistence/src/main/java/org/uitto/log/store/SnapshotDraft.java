@@ -9,8 +9,8 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.Configuration;
 import org.uitto.log.LogPosition;
-import org.uitto.log.internal.SnapshotChecksum;
-import org.uitto.log.internal.SnapshotInfo;
+import org.uitto.log.SnapshotChecksum;
+import org.uitto.log.SnapshotInfo;
 import org.uitto.log.store.SnapshotTask.NumberedPart;
 
 /**

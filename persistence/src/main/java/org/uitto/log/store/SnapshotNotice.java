@@ -3,7 +3,7 @@ package org.uitto.log.store;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.LogPosition;
-import org.uitto.log.internal.StoredSnapshot;
+import org.uitto.log.StoredSnapshot;
 
 /** A notice from a {@link SnapshotStorage} to the actor that owns the log. */
 @InternalApi

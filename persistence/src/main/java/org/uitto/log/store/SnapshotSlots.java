@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.uitto.log.internal.SnapshotInfo;
-import org.uitto.log.internal.StoredSnapshot;
+import org.uitto.log.SnapshotInfo;
+import org.uitto.log.StoredSnapshot;
 
 /**
  * The two snapshot slots of one replica: their contents, and whether the spare slot may be overwritten. Used by one

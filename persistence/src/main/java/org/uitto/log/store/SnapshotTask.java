@@ -3,7 +3,7 @@ package org.uitto.log.store;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.StoredSnapshot;
+import org.uitto.log.StoredSnapshot;
 import org.uitto.log.store.SnapshotStorage.Save;
 import org.uitto.log.store.SnapshotTransfer.Chunk;
 

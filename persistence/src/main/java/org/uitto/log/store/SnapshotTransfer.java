@@ -5,7 +5,7 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.util.ByteString;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.SnapshotInfo;
+import org.uitto.log.SnapshotInfo;
 
 /**
  * The protocol between the snapshot storages of two nodes. The receiver pulls a snapshot chunk by chunk, so the

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.uitto.log.EntryBatch;
+import org.uitto.log.EntryMetadata;
+import org.uitto.log.GroupIdentity;
 import org.uitto.log.Lineage;
 import org.uitto.log.LogPosition;
 

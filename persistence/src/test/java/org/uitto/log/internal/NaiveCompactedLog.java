@@ -7,12 +7,16 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.uitto.log.Configuration;
+import org.uitto.log.EntryBatch;
 import org.uitto.log.LogMutation;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogMutation.PrefixCompacted;
 import org.uitto.log.LogMutation.SnapshotInstalled;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
+import org.uitto.log.Payloads;
+import org.uitto.log.SnapshotInfo;
+import org.uitto.log.StoredSnapshot;
 import org.uitto.log.internal.NaiveLog.Entry;
 
 /** A log that is compacted, as a plain map of its entries: what {@link LogWindow} must look like to its readers. */

@@ -3,14 +3,17 @@ package org.uitto.log.internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.uitto.log.EntryBatch;
+import org.uitto.log.EntryKind;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
+import org.uitto.log.Payloads;
 
 /** A log as a plain list of entries: what {@link LogWindow} must look like to its readers. */
-final class NaiveLog {
+public final class NaiveLog {
     /** One entry, its body as text. */
-    record Entry(long term, EntryKind kind, String body) {
-        int lengthBytes() {
+    public record Entry(long term, EntryKind kind, String body) {
+        public int lengthBytes() {
             return Integer.BYTES + 1 + body.length();
         }
     }
@@ -56,7 +59,7 @@ final class NaiveLog {
     }
 
     /** The entries of {@code batches}, taken apart. */
-    static List<Entry> entriesOf(List<EntryBatch> batches) {
+    public static List<Entry> entriesOf(List<EntryBatch> batches) {
         List<Entry> entries = new ArrayList<>();
         for (EntryBatch batch : batches) {
             batch.payloads()
@@ -85,7 +88,7 @@ final class NaiveLog {
         return new EntriesAppended(prev, batches);
     }
 
-    static Payloads anyPayloads(SplittableRandom random, int count) {
+    public static Payloads anyPayloads(SplittableRandom random, int count) {
         Payloads.Builder builder = new Payloads.Builder();
         for (int i = 0; i < count; i++) {
             byte[] body = new byte[random.nextInt(20)];

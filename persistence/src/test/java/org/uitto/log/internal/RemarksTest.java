@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.log.EntryMetadata;
 
 /** Remarks: their bytes, which are part of the durable format, and what is passed over. */
 class RemarksTest {

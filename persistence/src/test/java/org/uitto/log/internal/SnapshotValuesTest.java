@@ -18,6 +18,9 @@ import org.uitto.log.Configuration;
 import org.uitto.log.LogMutation.PrefixCompacted;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
+import org.uitto.log.SnapshotChecksum;
+import org.uitto.log.SnapshotInfo;
+import org.uitto.log.StoredSnapshot;
 
 /** Names of snapshots and where they are stored: what they refuse, and what they tell apart. */
 class SnapshotValuesTest {

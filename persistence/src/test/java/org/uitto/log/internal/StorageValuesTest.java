@@ -18,6 +18,7 @@ import org.uitto.log.Configuration;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
+import org.uitto.log.StorageRecord;
 
 /** Storages, starts and configurations: how they compare, and how a configuration stands in a log entry. */
 class StorageValuesTest {

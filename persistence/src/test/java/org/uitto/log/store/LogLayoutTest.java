@@ -18,19 +18,19 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.KryoSerializationException;
+import org.uitto.log.EntryBatch;
+import org.uitto.log.EntryKind;
+import org.uitto.log.GroupIdentity;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogMutation.Started;
 import org.uitto.log.LogMutation.StorageSaved;
 import org.uitto.log.LogMutation.TermAndVoteSaved;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
+import org.uitto.log.Payloads;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.EntryKind;
-import org.uitto.log.internal.GroupIdentity;
-import org.uitto.log.internal.Payloads;
-import org.uitto.log.internal.StorageRecord;
-import org.uitto.log.internal.TermAndVote;
+import org.uitto.log.StorageRecord;
+import org.uitto.log.TermAndVote;
 
 /** The journal's events as bytes. What stands here is on disks: a layout that changes needs another id. */
 class LogLayoutTest {

@@ -31,8 +31,8 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.SnapshotInfo;
-import org.uitto.log.internal.StoredSnapshot;
+import org.uitto.log.SnapshotInfo;
+import org.uitto.log.StoredSnapshot;
 import org.uitto.log.store.SnapshotNotice.Saved;
 import org.uitto.log.store.SnapshotStorage.StorageSetup;
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.uitto.log.internal.StoredSnapshot;
+import org.uitto.log.StoredSnapshot;
 import org.uitto.log.store.ScriptedSnapshotStore.Kind;
 import org.uitto.log.store.ScriptedSnapshotStore.Script;
 import org.uitto.log.store.SnapshotNotice.Loaded;

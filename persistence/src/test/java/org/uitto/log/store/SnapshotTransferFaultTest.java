@@ -11,7 +11,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.uitto.log.internal.StoredSnapshot;
+import org.uitto.log.StoredSnapshot;
 import org.uitto.log.store.ScriptedSnapshotStore.Kind;
 import org.uitto.log.store.SnapshotNodes.Deed;
 import org.uitto.log.store.SnapshotNodes.Sent;

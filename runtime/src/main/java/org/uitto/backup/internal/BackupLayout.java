@@ -11,10 +11,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.uitto.log.Configuration;
+import org.uitto.log.EntryBatch;
 import org.uitto.log.LogPosition;
-import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.Payloads;
-import org.uitto.log.internal.SnapshotInfo;
+import org.uitto.log.Payloads;
+import org.uitto.log.SnapshotInfo;
 
 /**
  * The binary encoding of log entries and snapshot descriptors, in backup files and in the backup protocol. All numbers

@@ -41,7 +41,7 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.ProtocolVersion;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.node.ArteryTransport;
 import org.uitto.node.ClusterClock;
 import org.uitto.node.Contact;

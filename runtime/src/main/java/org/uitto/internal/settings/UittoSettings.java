@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.ProtocolVersion;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.node.Contact;
 import org.uitto.node.Members;
 import org.uitto.pieces.LargeMessages;

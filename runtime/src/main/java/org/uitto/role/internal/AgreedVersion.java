@@ -5,8 +5,8 @@ import java.util.List;
 import org.uitto.core.RoleState;
 import org.uitto.core.Transition;
 import org.uitto.log.Configuration;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.log.internal.LogView;
-import org.uitto.log.internal.ProtocolVersion;
 
 /**
  * Tracks the {@link ProtocolVersion} that one group has agreed on, as far as this node knows. It never decreases, and any thread may read it.

@@ -4,9 +4,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.uitto.core.PeerMessage;
+import org.uitto.log.GroupIdentity;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.GroupIdentity;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
 /**

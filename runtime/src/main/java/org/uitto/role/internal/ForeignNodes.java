@@ -7,11 +7,11 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.uitto.core.PeerMessage;
 import org.uitto.core.PeerMessage.HelloReply;
+import org.uitto.log.GroupIdentity;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.GroupIdentity;
 import org.uitto.log.internal.NodeIncarnation;
-import org.uitto.log.internal.ProtocolVersion;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
 /**

@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.uitto.core.StorageView;
+import org.uitto.log.GroupIdentity;
 import org.uitto.log.LogMutation.StorageSaved;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.GroupIdentity;
+import org.uitto.log.StorageRecord;
 import org.uitto.log.internal.NodeIncarnation;
-import org.uitto.log.internal.StorageRecord;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 
 /** Tracks the storage ids and incarnations of a node and its peers. Owned by one actor; not thread-safe. */

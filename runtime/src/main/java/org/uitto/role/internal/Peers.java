@@ -4,12 +4,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.uitto.core.Transition.Outbound;
+import org.uitto.log.GroupIdentity;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
-import org.uitto.log.internal.GroupIdentity;
+import org.uitto.log.StorageRecord;
 import org.uitto.log.internal.LogView;
 import org.uitto.log.internal.NodeIncarnation;
-import org.uitto.log.internal.StorageRecord;
 import org.uitto.role.internal.PeerIncarnations.SenderIncarnation;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 

@@ -3,10 +3,10 @@ package org.uitto.role.internal;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.uitto.log.EntryBatch;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.SnapshotInfo;
+import org.uitto.log.SnapshotInfo;
 import org.uitto.log.store.SnapshotBytes;
 
 /** A notice from a replica's Raft actor to its state machine. */

@@ -2,7 +2,7 @@ package org.uitto.role.internal;
 
 import java.time.Duration;
 import org.uitto.core.ProtocolLimits;
-import org.uitto.log.internal.ProtocolVersion;
+import org.uitto.log.ProtocolVersion;
 
 /**
  * The Raft settings of a node.

@@ -1,8 +1,8 @@
 package org.uitto.role.internal;
 
 import java.util.Optional;
-import org.uitto.log.internal.GroupIdentity;
-import org.uitto.log.internal.ProtocolVersion;
+import org.uitto.log.GroupIdentity;
+import org.uitto.log.ProtocolVersion;
 
 /**
  * The group identity and protocol version that a message declares for its sender.

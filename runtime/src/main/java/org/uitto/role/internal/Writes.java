@@ -9,8 +9,8 @@ import org.uitto.log.LogMutation.SnapshotInstalled;
 import org.uitto.log.LogMutation.Started;
 import org.uitto.log.LogMutation.StorageSaved;
 import org.uitto.log.LogMutation.TermAndVoteSaved;
+import org.uitto.log.StoredSnapshot;
 import org.uitto.log.internal.LogWindow;
-import org.uitto.log.internal.StoredSnapshot;
 import org.uitto.log.store.LogNotice.Persisted;
 
 /**

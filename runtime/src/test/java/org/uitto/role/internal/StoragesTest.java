@@ -9,8 +9,8 @@ import org.uitto.core.PeerMessage.Heartbeat;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
+import org.uitto.log.StorageRecord;
 import org.uitto.log.internal.NodeIncarnation;
-import org.uitto.log.internal.StorageRecord;
 import org.uitto.role.internal.PeerIncarnations.SenderIncarnation;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 

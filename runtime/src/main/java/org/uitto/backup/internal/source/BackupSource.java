@@ -30,7 +30,7 @@ import org.uitto.concurrent.internal.Stages;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.MessageRoom;
 import org.uitto.log.GroupId;
-import org.uitto.log.internal.SnapshotInfo;
+import org.uitto.log.SnapshotInfo;
 import org.uitto.log.store.SnapshotStorage;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.role.GroupStatus;

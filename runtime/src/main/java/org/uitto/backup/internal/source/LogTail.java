@@ -9,8 +9,8 @@ import org.uitto.backup.BackupCluster;
 import org.uitto.backup.KeeperMessage.Entries;
 import org.uitto.backup.KeeperMessage.GetEntries;
 import org.uitto.backup.internal.BackupLayout;
+import org.uitto.log.EntryBatch;
 import org.uitto.log.GroupId;
-import org.uitto.log.internal.EntryBatch;
 
 /** Searches backwards from the end of a node's log for information that most entries carry. */
 public final class LogTail {

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.uitto.kryo.ClassShapes;
-import org.uitto.log.internal.ProtocolVersion;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.role.internal.AgreedVersion;
 

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
-import org.uitto.log.internal.SnapshotInfo;
+import org.uitto.log.SnapshotInfo;
 import org.uitto.replicated.internal.protocol.ComparisonMessage;
 import org.uitto.replicated.internal.protocol.ComparisonMessage.ComparisonResult;
 import org.uitto.replicated.internal.protocol.ComparisonMessage.Participant;

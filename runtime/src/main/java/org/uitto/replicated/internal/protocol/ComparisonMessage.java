@@ -3,7 +3,7 @@ package org.uitto.replicated.internal.protocol;
 import java.util.List;
 import java.util.Optional;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.SnapshotInfo;
+import org.uitto.log.SnapshotInfo;
 
 /**
  * The messages that replicas send each other, and themselves, to compare their states. Any of them may be lost; the

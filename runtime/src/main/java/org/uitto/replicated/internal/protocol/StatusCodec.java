@@ -10,7 +10,7 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.ProtocolVersion;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.log.store.LogLayout;
 import org.uitto.log.store.NotedNumber;
 import org.uitto.replicated.ReplicaStatus;

@@ -9,7 +9,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.Lineage;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.Payloads;
+import org.uitto.log.Payloads;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;

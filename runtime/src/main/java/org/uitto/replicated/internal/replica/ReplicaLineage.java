@@ -2,7 +2,7 @@ package org.uitto.replicated.internal.replica;
 
 import java.util.function.Consumer;
 import org.uitto.log.Lineage;
-import org.uitto.log.internal.ProtocolVersion;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.protocol.PageOrigin;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.role.internal.AgreedVersion;

@@ -4,8 +4,8 @@ import com.esotericsoftware.kryo.io.Input;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.uitto.log.internal.EntryBatch;
-import org.uitto.log.internal.EntryKind;
+import org.uitto.log.EntryBatch;
+import org.uitto.log.EntryKind;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
 /** Reads the timestamps of commands from log entries. */

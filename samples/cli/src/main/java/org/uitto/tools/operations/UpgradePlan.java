@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.ProtocolVersion;
+import org.uitto.log.ProtocolVersion;
 
 /**
  * The plan for moving a cluster's groups to the newest protocol version that any of its nodes supports.

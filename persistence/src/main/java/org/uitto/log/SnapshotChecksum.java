@@ -1,4 +1,4 @@
-package org.uitto.log.internal;
+package org.uitto.log;
 
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;

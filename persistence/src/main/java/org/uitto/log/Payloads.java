@@ -1,4 +1,4 @@
-package org.uitto.log.internal;
+package org.uitto.log;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -81,13 +81,13 @@ public final class Payloads {
     }
 
     /** Copies the entries to {@code array} at {@code at}, and returns a view of the copy. */
-    Payloads copyTo(byte[] array, int at) {
+    public Payloads copyTo(byte[] array, int at) {
         System.arraycopy(bytes, offset, array, at, lengthBytes);
         return new Payloads(count, array, at, lengthBytes);
     }
 
     /** Returns a copy with its own array. */
-    Payloads copy() {
+    public Payloads copy() {
         return copyTo(new byte[lengthBytes], 0);
     }
 

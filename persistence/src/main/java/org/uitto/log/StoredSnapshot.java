@@ -1,6 +1,4 @@
-package org.uitto.log.internal;
-
-import org.uitto.log.LogPosition;
+package org.uitto.log;
 
 /**
  * A snapshot as one node stores it. A node has two slots and alternates between them, so the current snapshot is never

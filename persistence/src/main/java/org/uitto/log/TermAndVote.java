@@ -1,7 +1,6 @@
-package org.uitto.log.internal;
+package org.uitto.log;
 
 import java.util.Optional;
-import org.uitto.log.NodeId;
 
 /**
  * The two scalars that must survive a crash: currentTerm and votedFor (paper Figure 2).

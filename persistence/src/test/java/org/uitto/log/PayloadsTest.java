@@ -1,4 +1,4 @@
-package org.uitto.log.internal;
+package org.uitto.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.uitto.log.LogPosition;
+import org.uitto.log.internal.NaiveLog;
 import org.uitto.log.internal.NaiveLog.Entry;
 
 /** Entries as one run of bytes, and the batches made of them. */

@@ -1,6 +1,4 @@
-package org.uitto.log.internal;
-
-import org.uitto.log.Configuration;
+package org.uitto.log;
 
 /**
  * The versions of the storage and wire formats. A group upgrades on an operator's request, see

@@ -1,11 +1,9 @@
-package org.uitto.log.internal;
+package org.uitto.log;
 
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.zip.CRC32C;
-import org.uitto.log.GroupId;
-import org.uitto.log.StorageId;
 
 /**
  * A random id that distinguishes a group from every other, even from one with the same name and nodes. All logs of the
@@ -78,7 +76,7 @@ public record GroupIdentity(long value) {
     /**
      * Parses the body of a {@link EntryKind#NO_OP} entry; empty if it contains no identity that this version can read.
      */
-    static Optional<GroupIdentity> ofEntry(byte[] body) {
+    public static Optional<GroupIdentity> ofEntry(byte[] body) {
         try {
             return EntryMetadata.ofBytes(body, 0, body.length)
                     .get(EntryMetadata.GROUP_IDENTITY)
@@ -89,7 +87,7 @@ public record GroupIdentity(long value) {
     }
 
     /** Decodes the content of a metadata item; empty if it has the wrong length. */
-    static Optional<GroupIdentity> ofBytes(byte[] content) {
+    public static Optional<GroupIdentity> ofBytes(byte[] content) {
         return content.length == Long.BYTES
                 ? Optional.of(new GroupIdentity(ByteBuffer.wrap(content).getLong()))
                 : Optional.empty();

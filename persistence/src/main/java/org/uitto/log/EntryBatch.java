@@ -1,7 +1,6 @@
-package org.uitto.log.internal;
+package org.uitto.log;
 
 import java.util.List;
-import org.uitto.log.LogPosition;
 
 /**
  * Consecutive entries of one term.

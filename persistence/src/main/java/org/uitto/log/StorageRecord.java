@@ -1,4 +1,4 @@
-package org.uitto.log.internal;
+package org.uitto.log;
 
 import java.util.Collection;
 import java.util.Collections;
@@ -6,8 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.uitto.log.NodeId;
-import org.uitto.log.StorageId;
 
 /**
  * A node's persistent record of its own and its peers' storage ids, with which lost disks are detected.

@@ -1,9 +1,7 @@
-package org.uitto.log.internal;
+package org.uitto.log;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import org.uitto.log.Configuration;
-import org.uitto.log.LogPosition;
 
 /**
  * Describes a snapshot of a replicated state (paper §7). Two snapshots of the same group at the same position hold the

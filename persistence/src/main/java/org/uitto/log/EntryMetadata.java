@@ -1,4 +1,4 @@
-package org.uitto.log.internal;
+package org.uitto.log;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -40,7 +40,7 @@ public final class EntryMetadata {
     /** In the log, from protocol version 3: the time to which the group's time is set back, in milliseconds since 1970 (8 bytes). */
     public static final int TIME_SET_BACK = 9;
 
-    /** In the log: a restore or a recovery began a history with this entry, see {@link LineageFormat}. */
+    /** In the log: a restore or a recovery began a history with this entry, see {@code LineageFormat}. */
     public static final int HISTORY_START = 16;
 
     /** In the log: the {@link #GROUP_IDENTITY} of the history from which the entry was inherited. */

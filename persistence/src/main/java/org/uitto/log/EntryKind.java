@@ -1,6 +1,4 @@
-package org.uitto.log.internal;
-
-import org.uitto.log.Configuration;
+package org.uitto.log;
 
 /** The type of a log entry. Its code is part of the storage format and never changes. */
 public enum EntryKind {

@@ -22,7 +22,7 @@ import org.uitto.laboratory.cluster.Placement;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.tools.server.LoopbackPorts;
 
-/** Nodes are reached by addresses of all kinds. Those that change: {@link org.uitto.samples.deployment.PodsTest}. */
+/** Nodes on IPv6 and behind NAT. For addresses that change, see {@link org.uitto.samples.deployment.PodsTest}. */
 @Tag("long")
 @Timeout(600)
 class AddressesTest {
@@ -41,8 +41,8 @@ class AddressesTest {
         assertEquals(sum + "\n", run.out());
     }
 
-    /** Each node is reached by the others: whoever is lost, the other two go on. */
-    private static void losesOneAfterTheOther(LocalCluster cluster) {
+    /** Checks that the nodes reach each other: the cluster stays available when a, and later b, is killed. */
+    private static void assertSurvivesKillsInTurn(LocalCluster cluster) {
         cluster.startAll();
         LocalCluster.NODES.forEach(node -> ReadyPage.await(cluster, node));
         add(cluster, 5);
@@ -63,7 +63,7 @@ class AddressesTest {
     }
 
     @Test
-    void membersHaveAddressesOfIpv6(@TempDir Path folder) throws IOException {
+    void membersWorkWithIpv6Addresses(@TempDir Path folder) throws IOException {
         assumeTrue(hasIpv6(), "loopback has no IPv6 address here");
         Placement placement = new Placement() {
             @Override
@@ -82,28 +82,28 @@ class AddressesTest {
             }
         };
         try (LocalCluster cluster = LocalCluster.create(SampleActor.COUNTER, LocalCluster.Options.NONE.at(placement))) {
-            losesOneAfterTheOther(cluster);
+            assertSurvivesKillsInTurn(cluster);
 
-            // The same address in another spelling is none of a node's own, and the client is told so.
+            // A node does not accept another spelling of its address, and the client's error explains that.
             String other = cluster.contact("c").replace(IPV6, "[0:0:0:0:0:0:0:1]");
             Path config = Files.writeString(
                     folder.resolve("other.conf"),
                     "include required(file(\"" + cluster.clientConfig() + "\"))\nuitto.contact-points = [\"" + other
                             + "\"]\n");
-            String words = "the actor system there is pekko://uitto@" + cluster.contact("c");
-            String said = "";
+            String expected = "the actor system there is pekko://uitto@" + cluster.contact("c");
+            String error = "";
             for (int seconds = 10;
-                    seconds <= 40 && !said.contains(words);
-                    seconds *= 2) { // A busy machine finds out later.
-                said = counter(config, "get", "--timeout", String.valueOf(seconds))
+                    seconds <= 40 && !error.contains(expected);
+                    seconds *= 2) { // Diagnosis takes longer on a busy machine.
+                error = counter(config, "get", "--timeout", String.valueOf(seconds))
                         .err();
             }
-            assertTrue(said.contains(words), said);
+            assertTrue(error.contains(expected), error);
         }
     }
 
     @Test
-    void membersAreReachedByOtherAddressesThanTheirOwn() throws IOException {
+    void membersWorkBehindNat() throws IOException {
         Map<String, Integer> own = new TreeMap<>();
         LocalCluster.NODES.forEach(node -> own.put(node, LoopbackPorts.one()));
         Placement placement = new Placement() {
@@ -120,16 +120,16 @@ class AddressesTest {
         LocalCluster.Options behindNat = new LocalCluster.Options(
                         "pekko.remote.artery.bind { hostname = \"127.0.0.1\", port = ${OWN_PORT} }", List.of())
                 .at(placement);
-        List<Gateway> gateways = new ArrayList<>();
+        List<NatGateway> gateways = new ArrayList<>();
         try (LocalCluster cluster = LocalCluster.create(SampleActor.COUNTER, behindNat)) {
             for (String node : LocalCluster.NODES) {
                 String contact = cluster.contact(node);
                 int outside = Integer.parseInt(contact.substring(contact.lastIndexOf(':') + 1));
-                gateways.add(Gateway.open(outside, own.getOrDefault(node, 0)));
+                gateways.add(NatGateway.open(outside, own.getOrDefault(node, 0)));
             }
-            losesOneAfterTheOther(cluster);
+            assertSurvivesKillsInTurn(cluster);
         } finally {
-            for (Gateway gateway : gateways) {
+            for (NatGateway gateway : gateways) {
                 gateway.close();
             }
         }

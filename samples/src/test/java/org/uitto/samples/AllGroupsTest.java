@@ -37,7 +37,7 @@ class AllGroupsTest {
     }
 
     @Test
-    void everyCommandTakesIt() throws IOException {
+    void everyCommandAcceptsAllAsTheGroup() throws IOException {
         try (NodeInThisProcess a = NodeInThisProcess.start(folder)) {
             SampleActor.KV.start(a.system());
             succeeds(a, "kv put key value");

@@ -29,15 +29,15 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.tools.commandline.ActorSystems;
 
 /**
- * A cluster of three processes is backed up under load, and goes on as one of five. With {@code -Duitto.backup-mib=256} its state is of that size;
- * the figures are printed.
+ * A cluster of three processes is backed up under load and restored as a cluster of five.
+ * {@code -Duitto.backup-mib=256} sets the size of the state. The timings are printed.
  */
 @Tag("long")
 @Timeout(600)
 class BackupProcessesTest {
     private static final int MIB = Integer.getInteger("uitto.backup-mib", 8);
-    private static final int SHELF_BYTES = 64 * 1024;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final int BLOB_BYTES = 64 * 1024;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final List<String> NEXT_NODES = List.of("n1", "n2", "n3", "n4", "n5");
 
     private static final LocalCluster.Options OPTIONS = new LocalCluster.Options(
@@ -47,25 +47,25 @@ class BackupProcessesTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private static CompletableFuture<LargeStore.Held> keep(ActorSystem<?> client, int shelf, byte[] bytes) {
-        ActorRef<LargeStore.Command> hoard = Raft.get(client).ref(LargeStore.Command.class, LargeStore.NAME);
+    private static CompletableFuture<LargeStore.Held> keep(ActorSystem<?> client, int blob, byte[] bytes) {
+        ActorRef<LargeStore.Command> store = Raft.get(client).ref(LargeStore.Command.class, LargeStore.NAME);
         return AskPattern.<LargeStore.Command, LargeStore.Held>ask(
-                        hoard, replyTo -> new LargeStore.Keep(shelf, bytes, replyTo), PATIENCE, client.scheduler())
+                        store, replyTo -> new LargeStore.Keep(blob, bytes, replyTo), TIMEOUT, client.scheduler())
                 .toCompletableFuture();
     }
 
     private static void fill(ActorSystem<?> client) {
-        int shelves = MIB * 1024 * 1024 / SHELF_BYTES;
-        List<CompletableFuture<?>> underWay = new ArrayList<>();
-        for (int shelf = 0; shelf < shelves; shelf++) {
-            byte[] bytes = new byte[SHELF_BYTES];
+        int blobs = MIB * 1024 * 1024 / BLOB_BYTES;
+        List<CompletableFuture<?>> inFlight = new ArrayList<>();
+        for (int blob = 0; blob < blobs; blob++) {
+            byte[] bytes = new byte[BLOB_BYTES];
             ThreadLocalRandom.current().nextBytes(bytes);
-            underWay.add(keep(client, shelf, bytes));
-            if (underWay.size() == 8) {
-                underWay.remove(0).join();
+            inFlight.add(keep(client, blob, bytes));
+            if (inFlight.size() == 8) {
+                inFlight.remove(0).join();
             }
         }
-        underWay.forEach(CompletableFuture::join);
+        inFlight.forEach(CompletableFuture::join);
     }
 
     private static void run(String... arguments) {
@@ -74,17 +74,17 @@ class BackupProcessesTest {
         assertEquals(0, run.exitCode(), run.err());
     }
 
-    /** With a checksum of all that it holds. */
+    /** Returns the status, including a digest of the state. */
     private static ReplicaStatus status(ActorSystem<?> client, LocalCluster cluster, String node) {
         return Raft.get(client)
                 .operations()
-                .status(LargeStore.NAME, cluster.contact(node), PATIENCE)
+                .status(LargeStore.NAME, cluster.contact(node), TIMEOUT)
                 .toCompletableFuture()
                 .join();
     }
 
-    /** Empty while {@code node} does not answer. */
-    private static Optional<ReplicaStatus> standing(ActorSystem<?> client, LocalCluster cluster, String node) {
+    /** Returns empty if {@code node} does not respond. */
+    private static Optional<ReplicaStatus> statusIfUp(ActorSystem<?> client, LocalCluster cluster, String node) {
         return Raft.get(client)
                 .operations()
                 .statuses(cluster.contact(node), Duration.ofSeconds(5))
@@ -96,10 +96,13 @@ class BackupProcessesTest {
                         .findFirst());
     }
 
-    /** Until {@code node} has applied all of its log, which reaches at least to {@code index}, and so many nodes decide. */
+    /**
+     * Waits until {@code node} has applied its whole log, at least up to {@code index}, and the group has
+     * {@code voters} voters.
+     */
     private static void awaitSettled(ActorSystem<?> client, LocalCluster cluster, String node, int voters, long index) {
-        long untilNanos = System.nanoTime() + PATIENCE.toNanos();
-        while (!standing(client, cluster, node)
+        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
+        while (!statusIfUp(client, cluster, node)
                 .filter(status -> isSettled(status, voters, index))
                 .isPresent()) {
             assertTrue(System.nanoTime() < untilNanos, () -> node + " does not settle" + cluster.lastOutput());
@@ -114,7 +117,7 @@ class BackupProcessesTest {
                 && status.appliedIndex() == status.group().lastLog().index();
     }
 
-    /** Writes a little, again and again, and keeps the time that each write takes. */
+    /** Records the latency of the small background writes. */
     private static final class Load implements ClosedLoop.Listener<LargeStore.Held> {
         final Recorder times = new Recorder(3);
 
@@ -134,7 +137,7 @@ class BackupProcessesTest {
     }
 
     @Test
-    void aBackupUnderLoadGoesOnAsFiveNodes() throws Exception {
+    void restoresABackupTakenUnderLoadToFiveNodes() throws Exception {
         Path all = folder.resolve("all.uitto");
         Path later = folder.resolve("later.uitto");
         ReplicaStatus old;
@@ -148,10 +151,10 @@ class BackupProcessesTest {
                     new ClosedLoop<>(client, () -> keep(client, 0, little), load);
             loop.start(16);
             TimeUnit.SECONDS.sleep(MIB < 64 ? 1 : 15);
-            load.p99Millis(); // Warm by now.
+            load.p99Millis(); // Discards the warm-up.
             TimeUnit.SECONDS.sleep(MIB < 64 ? 1 : 15);
             double plain = load.p99Millis();
-            long begunNanos = System.nanoTime();
+            long startNanos = System.nanoTime();
             run(
                     "backup",
                     "all",
@@ -160,7 +163,7 @@ class BackupProcessesTest {
                     "60",
                     "--config",
                     cluster.clientConfig().toString());
-            double seconds = (System.nanoTime() - begunNanos) / 1e9;
+            double seconds = (System.nanoTime() - startNanos) / 1e9;
             double during = load.p99Millis();
             loop.stop().get(2, TimeUnit.MINUTES);
             System.out.printf(
@@ -178,7 +181,7 @@ class BackupProcessesTest {
                     "--config",
                     cluster.clientConfig().toString());
             long written = 0;
-            for (String node : cluster.nodes()) { // The one that led has it all; another may lag behind.
+            for (String node : cluster.nodes()) { // The leader has all entries; a follower may lag.
                 written = Math.max(
                         written, status(client, cluster, node).group().lastLog().index());
             }
@@ -197,8 +200,8 @@ class BackupProcessesTest {
             }
             byte[] one = {1};
             assertEquals(
-                    MIB * 1024 * 1024 / SHELF_BYTES + 1,
-                    keep(client, MIB * 1024 * 1024 / SHELF_BYTES, one).join().shelves());
+                    MIB * 1024 * 1024 / BLOB_BYTES + 1,
+                    keep(client, MIB * 1024 * 1024 / BLOB_BYTES, one).join().shelves());
             ActorSystems.stop(client);
         }
     }

@@ -28,16 +28,16 @@ import org.uitto.samples.accounts.Account.State;
 import org.uitto.samples.accounts.Teller;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** Accounts in four groups: a fourth and a fifth node come, and one goes, while money is on its way; nodes and disks are real. */
+/** Rebalances accounts in four groups during transfers: two nodes join and one leaves. Uses real nodes and disks. */
 @Tag("long")
 @Timeout(600)
 class BalanceProcessesTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int ACCOUNTS = 200;
     private static final long EACH = 1_000;
 
-    /** How long answers have taken, and what has failed. */
-    private static final class Answers<T> implements ClosedLoop.Listener<T> {
+    /** Records latencies and failures. */
+    private static final class LatencyRecorder<T> implements ClosedLoop.Listener<T> {
         private final ConcurrentLinkedQueue<Long> nanos = new ConcurrentLinkedQueue<>();
         private final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
@@ -49,12 +49,12 @@ class BalanceProcessesTest {
         @Override
         public void onFailure(long sentNanos, Throwable failure) {
             Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-            if (!(cause instanceof StatusReply.ErrorMessage)) { // There was not as much in the account.
+            if (!(cause instanceof StatusReply.ErrorMessage)) { // An error reply means insufficient funds.
                 failures.add(cause);
             }
         }
 
-        /** So many of a thousand took no longer, in milliseconds. */
+        /** Returns a latency quantile, given in thousandths, in milliseconds. */
         long millis(int ofThousand) {
             List<Long> sorted = new ArrayList<>(nanos);
             Collections.sort(sorted);
@@ -63,17 +63,17 @@ class BalanceProcessesTest {
 
         void awaitMore(int count) {
             int target = nanos.size() + count;
-            while (nanos.size() < target) { // Until the test's time is over.
+            while (nanos.size() < target) { // Bounded only by the test's timeout.
                 LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
             }
         }
     }
 
     private static <T> T joined(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return stage.toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    private static String drawn() {
+    private static String randomAccount() {
         return "account-" + ThreadLocalRandom.current().nextInt(ACCOUNTS);
     }
 
@@ -87,14 +87,14 @@ class BalanceProcessesTest {
         List<String> command = new ArrayList<>(List.of("balance", "--yes"));
         command.addAll(List.of(arguments));
         CommandRun run = run(cluster, command.toArray(String[]::new));
-        while (run.exitCode() != 0) { // On a busy machine somebody else may have been elected.
+        while (run.exitCode() != 0) { // On a busy machine the leader may have changed.
             System.out.println(run);
             run = run(cluster, command.toArray(String[]::new));
         }
         System.out.println(run.out() + run(cluster, "groups", "--nodes").out());
     }
 
-    /** Until it is up and knows all groups, it can't have its share. */
+    /** Waits until the node is up and knows all groups. It cannot receive replicas before that. */
     private static void awaitUp(LocalCluster cluster, String node) {
         CommandRun preview = run(cluster, "balance", node + "=" + cluster.contact(node));
         while (preview.exitCode() != 0 || !preview.err().isEmpty()) {
@@ -105,7 +105,7 @@ class BalanceProcessesTest {
     }
 
     @Test
-    void nodesComeAndGoAndNoAccountHasToWaitForLong() throws Exception {
+    void accountsStayAvailableWhileNodesJoinAndLeave() throws Exception {
         LocalCluster.Options options = new LocalCluster.Options("uitto.entities.groups = 4", List.of());
         try (LocalCluster cluster = LocalCluster.create(SampleActor.ACCOUNTS, options.withJoining(List.of("d", "e")))) {
             cluster.startAll();
@@ -114,25 +114,28 @@ class BalanceProcessesTest {
                 ClusterSharding sharding = ClusterSharding.get(client);
                 for (int i = 0; i < ACCOUNTS; i++) {
                     joined(sharding.entityRefFor(Account.KEY, "account-" + i)
-                            .<Long>askWithStatus(replyTo -> new Deposit(EACH, replyTo), PATIENCE));
+                            .<Long>askWithStatus(replyTo -> new Deposit(EACH, replyTo), TIMEOUT));
                 }
                 Teller teller = new Teller(client);
-                Answers<Done> transfers = new Answers<>();
+                LatencyRecorder<Done> transfers = new LatencyRecorder<>();
                 ClosedLoop<Object, Done> moving = new ClosedLoop<>(
                         client,
                         () -> teller.transfer(
-                                drawn(), drawn(), ThreadLocalRandom.current().nextInt(1, 400)),
+                                randomAccount(),
+                                randomAccount(),
+                                ThreadLocalRandom.current().nextInt(1, 400)),
                         transfers);
-                Answers<State> looks = new Answers<>();
-                ClosedLoop<Object, State> looking = new ClosedLoop<>(
+                LatencyRecorder<State> reads = new LatencyRecorder<>();
+                ClosedLoop<Object, State> reading = new ClosedLoop<>(
                         client,
-                        () -> sharding.entityRefFor(Account.KEY, drawn()).ask(Look::new, PATIENCE),
-                        looks);
+                        () -> sharding.entityRefFor(Account.KEY, randomAccount())
+                                .ask(Look::new, TIMEOUT),
+                        reads);
                 moving.start(8);
-                looking.start(4);
-                looks.awaitMore(1_000);
-                long usualMillis = looks.millis(990);
-                looks.nanos.clear();
+                reading.start(4);
+                reads.awaitMore(1_000);
+                long usualMillis = reads.millis(990);
+                reads.nanos.clear();
 
                 for (String node : List.of("d", "e")) {
                     cluster.start(node);
@@ -144,23 +147,22 @@ class BalanceProcessesTest {
                 transfers.awaitMore(200);
 
                 joined(moving.stop());
-                joined(looking.stop());
-                System.out.println(transfers.nanos.size() + " transfers; " + looks.nanos.size()
-                        + " looks, of which 99 % took "
-                        + looks.millis(990) + " ms at most, 99.9 % " + looks.millis(999) + " ms, and the longest "
-                        + looks.millis(1_000) + " ms; before that 99 % took " + usualMillis + " ms at most");
+                joined(reading.stop());
+                System.out.println(transfers.nanos.size() + " transfers; " + reads.nanos.size() + " reads: p99 "
+                        + reads.millis(990) + " ms, p99.9 " + reads.millis(999) + " ms, max " + reads.millis(1_000)
+                        + " ms; p99 before rebalancing " + usualMillis + " ms");
                 assertEquals(List.of(), List.copyOf(transfers.failures));
-                assertEquals(List.of(), List.copyOf(looks.failures));
+                assertEquals(List.of(), List.copyOf(reads.failures));
                 joined(teller.finishAll());
                 long sum = 0;
                 for (int i = 0; i < ACCOUNTS; i++) {
                     State account = joined(
-                            sharding.entityRefFor(Account.KEY, "account-" + i).<State>ask(Look::new, PATIENCE));
+                            sharding.entityRefFor(Account.KEY, "account-" + i).<State>ask(Look::new, TIMEOUT));
                     assertEquals(List.of(), account.onTheWay());
                     sum += account.balance();
                 }
                 assertEquals(ACCOUNTS * EACH, sum);
-                assertEquals(ACCOUNTS, joined(sharding.count(Account.KEY, PATIENCE)));
+                assertEquals(ACCOUNTS, joined(sharding.count(Account.KEY, TIMEOUT)));
             } finally {
                 ActorSystems.stop(client);
             }

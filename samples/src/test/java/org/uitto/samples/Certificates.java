@@ -16,8 +16,8 @@ final class Certificates {
     static final Path CONFIG = Path.of("../config").toAbsolutePath().normalize();
     static final String PASSWORD = "of-this-test";
 
-    /** Of openssl's commands only "ca" takes the end of a certificate to the second. */
-    private static final String BRIEF = """
+    /** Only "openssl ca" accepts an expiry time with a precision of seconds. */
+    private static final String SHORT_LIVED_SCRIPT = """
             cd "$1"
             mkdir brief
             : > brief/index.txt
@@ -41,8 +41,8 @@ final class Certificates {
             rm -r brief
             """;
 
-    /** What a program returned and said. */
-    record Outcome(int exitCode, String said) {}
+    /** The exit code and the output of a program. */
+    record Outcome(int exitCode, String output) {}
 
     private Certificates() {}
 
@@ -54,14 +54,15 @@ final class Certificates {
                         .toList());
     }
 
-    /** Gives {@code name} a certificate of the authority in {@code folder} that ends in a moment. */
-    static void makeBrief(Path folder, String name, Duration life) throws IOException, InterruptedException {
+    /** Issues a short-lived certificate for {@code name}, signed by the CA in {@code folder}. */
+    static void makeShortLived(Path folder, String name, Duration life) throws IOException, InterruptedException {
         String end = DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'", Locale.ROOT)
                 .withZone(ZoneOffset.UTC)
                 .format(Instant.now().plus(life));
-        Outcome outcome = run(PASSWORD, List.of("sh", "-ec", BRIEF, "brief", folder.toString(), name, end));
+        Outcome outcome =
+                run(PASSWORD, List.of("sh", "-ec", SHORT_LIVED_SCRIPT, "brief", folder.toString(), name, end));
         if (outcome.exitCode() != 0) {
-            throw new IOException(outcome.said());
+            throw new IOException(outcome.output());
         }
     }
 
@@ -69,7 +70,7 @@ final class Certificates {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("UITTO_TLS_PASSWORD", password);
         Process process = builder.start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Outcome(process.waitFor(), said);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new Outcome(process.waitFor(), output);
     }
 }

@@ -24,12 +24,12 @@ import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.samples.Certificates.Outcome;
 import org.uitto.samples.docs.Block;
 
-/** The life of certificates as {@code docs/operate/security.md} has it: its commands are run while a cluster of real processes is up. */
+/** Runs the certificate procedures of {@code docs/operate/security.md} against a running cluster of real processes. */
 @Tag("long")
 @Timeout(900)
 class CertificatesPageTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
-    private static final String PATIENCE_SECONDS = "120";
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final String TIMEOUT_SECONDS = "120";
     private static final String PAGE = "docs/operate/security.md";
 
     @TempDir
@@ -75,7 +75,7 @@ class CertificatesPageTest {
     private void run(String part) throws IOException, InterruptedException {
         String command = "cd '" + folder + "'\n" + Block.with(PAGE, part).lineWith(part);
         Outcome outcome = Certificates.run(Certificates.PASSWORD, List.of("sh", "-ec", command));
-        assertEquals(0, outcome.exitCode(), outcome.said());
+        assertEquals(0, outcome.exitCode(), outcome.output());
     }
 
     private CommandRun as(String name, String... command) throws IOException {
@@ -90,74 +90,77 @@ class CertificatesPageTest {
                 name,
                 Stream.concat(
                                 Stream.of("counter"),
-                                Stream.concat(Stream.of(command), Stream.of("--timeout", PATIENCE_SECONDS)))
+                                Stream.concat(Stream.of(command), Stream.of("--timeout", TIMEOUT_SECONDS)))
                         .toArray(String[]::new));
         assertEquals(0, run.exitCode(), run.err() + cluster.lastOutput());
         assertEquals(expected, run.out().strip());
     }
 
-    /** No leader is found, for the reason that {@code words} give; on a busy machine that is found out later. */
+    /**
+     * Asserts that no leader is found and that the error contains {@code words}. Diagnosis takes longer on a busy
+     * machine.
+     */
     private void assertRefused(String words, String name, String... command) throws IOException {
-        String said = "";
-        for (int seconds = 8; seconds <= 64 && !said.contains(words); seconds *= 2) {
+        String output = "";
+        for (int seconds = 8; seconds <= 64 && !output.contains(words); seconds *= 2) {
             CommandRun refused = as(
                     name,
                     Stream.concat(Stream.of(command), Stream.of("--timeout", String.valueOf(seconds)))
                             .toArray(String[]::new));
             assertEquals(4, refused.exitCode(), refused.err());
-            said = refused.err();
+            output = refused.err();
         }
-        assertTrue(said.contains(words), said);
+        assertTrue(output.contains(words), output);
     }
 
-    /** Gives each node a certificate that lives so long. */
-    private void giveAll(Duration life) throws IOException, InterruptedException {
+    /** Issues a certificate with the given lifetime to each node. */
+    private void issueToAllNodes(Duration life) throws IOException, InterruptedException {
         for (String node : LocalCluster.NODES) {
-            Certificates.makeBrief(folder.resolve("tls"), node, life);
+            Certificates.makeShortLived(folder.resolve("tls"), node, life);
         }
     }
 
     private void awaitInLog(String node, String text) throws IOException {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!Files.readString(cluster.outputOf(node)).contains(text)) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                fail("Node " + node + " never said \"" + text + "\"\n" + cluster.lastOutput());
+                fail("Node " + node + " never logged \"" + text + "\"\n" + cluster.lastOutput());
             }
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         }
     }
 
-    /** What status says, as soon as that is {@code expected}. */
+    /** Waits until the output of {@code status} matches {@code expected}. */
     private void awaitStatus(Predicate<String> expected) throws IOException {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
-        String said = "";
-        while (!expected.test(said)) {
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
+        String output = "";
+        while (!expected.test(output)) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                fail("status said at last:\n" + said + cluster.lastOutput());
+                fail("Last output of status:\n" + output + cluster.lastOutput());
             }
-            said = as("client", "status").out();
+            output = as("client", "status").out();
         }
     }
 
     @Test
-    void certificatesThatEndAreAnnouncedAndRenewedWithoutAStop() throws Exception {
+    void reportsAndRenewsExpiringCertificatesWithoutDowntime() throws Exception {
         long processes = cluster.pid("a") + cluster.pid("b") + cluster.pid("c");
-        giveAll(Duration.ofHours(1));
-        awaitStatus(said ->
-                said.contains("The certificate of the node at " + cluster.contact("a") + " expires within a day"));
-        giveAll(Duration.ofSeconds(45));
-        awaitStatus(
-                said -> said.contains("No connection to " + cluster.contact("a") + ": its certificate has expired"));
+        issueToAllNodes(Duration.ofHours(1));
+        awaitStatus(output ->
+                output.contains("The certificate of the node at " + cluster.contact("a") + " expires within a day"));
+        issueToAllNodes(Duration.ofSeconds(45));
+        awaitStatus(output ->
+                output.contains("No connection to " + cluster.contact("a") + ": its certificate has expired"));
         awaitInLog("a", "The certificate of this process expired on");
 
         assertRefused(cluster.contact("a") + ": its certificate has expired", "client", "counter", "get");
 
         run("config/make-certificates --renew");
         assertCounts("10", "client", "add", "5");
-        awaitStatus(said -> !said.isEmpty() && !said.contains("ertificate"));
+        awaitStatus(output -> !output.isEmpty() && !output.contains("ertificate"));
         assertEquals(processes, cluster.pid("a") + cluster.pid("b") + cluster.pid("c"));
 
-        // Nobody depends on connections that were made before.
+        // Restarts every node to check that new connections work too.
         for (String node : LocalCluster.NODES) {
             cluster.kill(node);
             cluster.start(node);
@@ -166,7 +169,7 @@ class CertificatesPageTest {
     }
 
     @Test
-    void aCertificateIsShutOutByANewAuthorityWithoutAStop() throws Exception {
+    void caRotationExcludesACertificateWithoutDowntime() throws Exception {
         Files.copy(folder.resolve("tls/client.p12"), folder.resolve("tls/lost.p12"));
 
         run("config/make-certificates tls-new");

@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A short run of the chaos command, with the faults that any machine can do. */
+/** A short run of the chaos command, with the faults that need no privileges. */
 @Tag("thorough")
 @Timeout(600)
 class ChaosCommandTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @Test
-    void keepsItsPromisesWhileProcessesDieAndStandStill(@TempDir Path folder) throws IOException {
+    void passesAllChecksUnderKillsAndPauses(@TempDir Path folder) throws IOException {
         Path history = folder.resolve("history.ndjson");
         Path report = folder.resolve("report.html");
 
@@ -56,7 +56,7 @@ class ChaosCommandTest {
     }
 
     @Test
-    void keepsThemToClientsOfEtcdsApiToo() throws IOException {
+    void passesAllChecksWithEtcdClients() throws IOException {
         CommandRun run =
                 CommandRun.of("chaos", "--etcd", "--minutes", "0.2", "--nemesis", "kill", "--seed", "7", "--json");
 
@@ -66,7 +66,7 @@ class ChaosCommandTest {
     }
 
     @Test
-    void keepsThemToClientsOfRedisToo() throws IOException {
+    void passesAllChecksWithRedisClients() throws IOException {
         CommandRun run =
                 CommandRun.of("chaos", "--redis", "--minutes", "0.2", "--nemesis", "kill", "--seed", "7", "--json");
 

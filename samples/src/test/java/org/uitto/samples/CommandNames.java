@@ -1,13 +1,13 @@
 package org.uitto.samples;
 
-/** Reads a command line as the jar does, and runs nothing. */
+/** Parses a command line as the jar does, without running it. */
 public final class CommandNames {
     private CommandNames() {}
 
     /**
-     * The name of the command that {@code arguments} would run.
+     * Returns the name of the command that {@code arguments} would run.
      *
-     * @throws picocli.CommandLine.ParameterException if they are not understood
+     * @throws picocli.CommandLine.ParameterException if the arguments are invalid
      */
     public static String of(String... arguments) {
         return Main.commandLine()

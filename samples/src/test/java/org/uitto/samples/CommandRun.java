@@ -5,7 +5,7 @@ import java.io.StringWriter;
 import java.util.List;
 import picocli.CommandLine;
 
-/** A command that was run in this process: what it returned and said. */
+/** The exit code and the output of a command that was run in this process. */
 record CommandRun(int exitCode, String out, String err) {
     static CommandRun of(String... arguments) {
         StringWriter out = new StringWriter();
@@ -15,7 +15,7 @@ record CommandRun(int exitCode, String out, String err) {
         return new CommandRun(commands.execute(arguments), out.toString(), err.toString());
     }
 
-    /** The last line of what it said. */
+    /** Returns the last line of standard output. */
     String lastLine() {
         List<String> lines = out.lines().toList();
         return lines.get(lines.size() - 1);

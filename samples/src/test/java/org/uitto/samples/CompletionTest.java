@@ -25,10 +25,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.tools.cli.OperatorCommand;
 import picocli.CommandLine;
 
-/** What shells complete with the script that {@code completion} prints. */
+/** Shell completion with the script that {@code completion} prints. */
 @Timeout(60)
 class CompletionTest {
-    /** What bash does when somebody presses Tab behind the arguments. */
+    /** Emulates pressing Tab in bash after the arguments. */
     private static final String TAB = """
             source "$1"; shift
             function=$(complete -p "${1##*/}" | sed 's/.*-F \\([^ ]*\\).*/\\1/')
@@ -57,23 +57,23 @@ class CompletionTest {
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, process.waitFor(), said);
-        return said;
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, process.waitFor(), output);
+        return output;
     }
 
-    /** What bash offers behind {@code typed}; a line that ends with a space begins a new word. */
+    /** Returns bash's completions for {@code typed}. A trailing space starts a new word. */
     private static Set<String> offered(String typed) throws IOException, InterruptedException {
         String[] words = typed.split(" ", -1);
         String script = Path.of(words[0]).getFileName().toString();
-        String said = run(Stream.concat(Stream.of("bash", "--norc", "-c", TAB, "tab", script), Arrays.stream(words))
+        String output = run(Stream.concat(Stream.of("bash", "--norc", "-c", TAB, "tab", script), Arrays.stream(words))
                 .toArray(String[]::new));
-        return new TreeSet<>(said.lines().filter(line -> !line.isEmpty()).toList());
+        return new TreeSet<>(output.lines().filter(line -> !line.isEmpty()).toList());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"bash", "zsh"})
-    void theScriptIsOneForEachShell(String shell) throws IOException, InterruptedException {
+    void theScriptIsValidInEachShell(String shell) throws IOException, InterruptedException {
         Assumptions.assumeTrue(
                 Stream.of("/bin", "/usr/bin").anyMatch(bin -> Files.isExecutable(Path.of(bin, shell))),
                 () -> "no " + shell);
@@ -96,7 +96,7 @@ class CompletionTest {
         "uitto-samples chaos --nemesis ro, rolling-restart rollback",
         "uitto-samples bench-journal --shape p, persist pipeline"
     })
-    void completesWhatIsFixed(String typed, String offered) throws IOException, InterruptedException {
+    void completesCommandsOptionsAndFixedValues(String typed, String offered) throws IOException, InterruptedException {
         assertEquals(new TreeSet<>(List.of(offered.split(" "))), offered(typed));
     }
 

@@ -16,10 +16,10 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.counter.Counter;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** Adds to the counter of a cluster, one at a time, and knows what must be there. */
+/** Increments a cluster's counter sequentially and tracks the range in which its value must be. */
 public final class CountingClient implements AutoCloseable {
-    private static final Duration ANSWER_WITHIN = Duration.ofMinutes(1);
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration ASK_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final LocalCluster cluster;
     private final ActorSystem<Void> system;
@@ -38,7 +38,7 @@ public final class CountingClient implements AutoCloseable {
     /** Adds 1 until {@code times} have been acknowledged. */
     public void add(int times) {
         long target = acknowledged + times;
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (acknowledged < target) {
             assertInTime(deadlineNanos);
             try {
@@ -51,9 +51,9 @@ public final class CountingClient implements AutoCloseable {
         }
     }
 
-    /** Checks that nothing that was acknowledged is lost, and nothing else was counted. */
+    /** Checks that no acknowledged addition is lost and none was counted twice. */
     public void check() {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             assertInTime(deadlineNanos);
             try {
@@ -77,14 +77,14 @@ public final class CountingClient implements AutoCloseable {
                             node,
                             Counter.NAME,
                             Duration.ofMillis(100),
-                            PATIENCE,
+                            TIMEOUT,
                             replica -> replica.group().log().snapshot().isPresent());
         }
     }
 
     private long ask(Function<ActorRef<Counter.Value>, Counter.Command> command) {
         try {
-            return AskPattern.ask(counter, command::apply, ANSWER_WITHIN, system.scheduler())
+            return AskPattern.ask(counter, command::apply, ASK_TIMEOUT, system.scheduler())
                     .toCompletableFuture()
                     .join()
                     .value();
@@ -99,7 +99,7 @@ public final class CountingClient implements AutoCloseable {
     private void assertInTime(long deadlineNanos) {
         assertTrue(
                 System.nanoTime() - deadlineNanos < 0,
-                "no leader answers; the last failure: " + lastFailure + "\n" + cluster.lastOutput());
+                "no leader replies; last failure: " + lastFailure + "\n" + cluster.lastOutput());
     }
 
     @Override

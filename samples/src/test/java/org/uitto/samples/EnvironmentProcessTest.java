@@ -31,7 +31,7 @@ import org.uitto.tools.server.LoopbackPorts;
 @Tag("thorough")
 @Timeout(600)
 class EnvironmentProcessTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final String web = "127.0.0.1:" + LoopbackPorts.one();
     private final Map<String, String> environment = Map.of(
@@ -74,7 +74,7 @@ class EnvironmentProcessTest {
     }
 
     private void await(String command, Callable<Boolean> condition) throws Exception {
-        long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.call()) {
             assertTrue(System.nanoTime() < untilNanos, outputOf(command));
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());

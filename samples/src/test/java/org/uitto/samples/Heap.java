@@ -1,11 +1,11 @@
 package org.uitto.samples;
 
-/** What of this process's memory is in use. */
+/** Measures the heap usage of this process. */
 public final class Heap {
     private Heap() {}
 
-    /** Bytes that stay after a collection. */
-    @SuppressWarnings("SystemGc") // To see what stays.
+    /** Returns the bytes in use after a garbage collection. */
+    @SuppressWarnings("SystemGc") // Only live objects should count.
     public static long usedBytes() {
         System.gc();
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();

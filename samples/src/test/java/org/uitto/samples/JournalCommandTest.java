@@ -26,7 +26,7 @@ import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.samples.counter.Counter;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** The commands on the journal of a node that ran. */
+/** The {@code journal} commands, run on the journal of a real node. */
 @Timeout(600)
 class JournalCommandTest {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -47,19 +47,19 @@ class JournalCommandTest {
             assertTrue(inUse.err().contains("is in use by another process"), inUse.err());
 
             LocalCluster.NODES.forEach(cluster::kill);
-            CommandRun sound = CommandRun.of("journal", "verify", journal.toString());
-            assertEquals(0, sound.exitCode(), sound.out());
-            assertTrue(sound.lastLine().startsWith("Intact: 1 segments, "), sound.out());
+            CommandRun intact = CommandRun.of("journal", "verify", journal.toString());
+            assertEquals(0, intact.exitCode(), intact.out());
+            assertTrue(intact.lastLine().startsWith("Intact: 1 segments, "), intact.out());
 
             JsonNode event = firstEvent(journal);
-            damage(journal, event);
+            corrupt(journal, event);
 
-            checkDamaged(journal);
+            checkCorrupt(journal);
             checkRepaired(journal, event.get("persistenceId").asText());
         }
     }
 
-    /** Two others are enough for an addition. */
+    /** Waits until {@code node} has entries: the other two nodes can commit an addition without it. */
     private static void awaitEntries(LocalCluster cluster, String node) throws InterruptedException, TimeoutException {
         ActorSystem<Void> client = PatientClient.of(cluster);
         try {
@@ -98,17 +98,17 @@ class JournalCommandTest {
         assertEquals(
                 2,
                 JSON.readTree(one.out()).get("events").get(0).get("sequenceNr").asInt());
-        checkSaysWhatIsNotThere(journal, owner);
+        checkReportsMissingRecords(journal, owner);
         return first;
     }
 
-    private static void checkSaysWhatIsNotThere(Path journal, String owner) {
-        String slip = owner.substring(0, owner.length() - 1);
-        CommandRun misspelt = CommandRun.of("journal", "dump", journal.toString(), "--persistence-id", slip);
+    private static void checkReportsMissingRecords(Path journal, String owner) {
+        String typo = owner.substring(0, owner.length() - 1);
+        CommandRun misspelt = CommandRun.of("journal", "dump", journal.toString(), "--persistence-id", typo);
         assertEquals(0, misspelt.exitCode());
         assertEquals("", misspelt.out());
         assertEquals(
-                "The journal has no record of persistence id \"" + slip + "\". Did you mean " + owner + "?",
+                "The journal has no record of persistence id \"" + typo + "\". Did you mean " + owner + "?",
                 misspelt.err().strip());
 
         CommandRun behind = CommandRun.of(
@@ -118,13 +118,13 @@ class JournalCommandTest {
                 "The journal has records of persistence id \"" + owner + "\", but no event from 900000 to 900001.",
                 behind.err().strip());
 
-        CommandRun repair = CommandRun.of("journal", "repair", journal.toString(), "--discard", slip);
+        CommandRun repair = CommandRun.of("journal", "repair", journal.toString(), "--discard", typo);
         assertEquals(
-                "No record of persistence id \"" + slip + "\" can be read. Did you mean " + owner + "?",
+                "No record of persistence id \"" + typo + "\" can be read. Did you mean " + owner + "?",
                 repair.err().strip());
     }
 
-    private static void damage(Path journal, JsonNode event) throws IOException {
+    private static void corrupt(Path journal, JsonNode event) throws IOException {
         Path segment = journal.resolve(
                 String.format("%016d.segment", event.get("segment").asLong()));
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
@@ -136,7 +136,7 @@ class JournalCommandTest {
         }
     }
 
-    private static void checkDamaged(Path journal) throws IOException {
+    private static void checkCorrupt(Path journal) throws IOException {
         CommandRun damaged = CommandRun.of("journal", "verify", journal.toString());
         assertEquals(1, damaged.exitCode());
         assertTrue(damaged.out().startsWith("DAMAGE: 0000000000000001.segment at offset "), damaged.out());

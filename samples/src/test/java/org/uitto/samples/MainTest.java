@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.tools.commandline.ExitCode;
 
-/** What the command line says to whom, and what it returns. */
+/** The output and the exit codes of the command line. */
 class MainTest {
     @ParameterizedTest
     @ValueSource(
@@ -61,7 +61,7 @@ class MainTest {
                 "journal repair",
                 "completion"
             })
-    void helpsWithEveryCommand(String command) {
+    void printsHelpForEveryCommand(String command) {
         String[] arguments = (command + " --help").strip().split(" ");
 
         CommandRun run = CommandRun.of(arguments);
@@ -72,7 +72,7 @@ class MainTest {
     }
 
     @Test
-    void tellsItsVersion() {
+    void printsItsVersion() {
         CommandRun run = CommandRun.of("--version");
 
         assertEquals(0, run.exitCode());
@@ -128,13 +128,13 @@ class MainTest {
     }
 
     @Test
-    void returnsTwoWithoutACommandItKnows() {
+    void returnsTwoForAMissingOrUnknownCommand() {
         assertEquals(2, CommandRun.of().exitCode());
         assertEquals(2, CommandRun.of("nothing").exitCode());
     }
 
     @Test
-    void saysWhichFileIsMissing() {
+    void reportsAMissingConfigFile() {
         CommandRun run = CommandRun.of("node", "--config", "no/such.conf");
 
         assertEquals(3, run.exitCode());
@@ -144,7 +144,7 @@ class MainTest {
     }
 
     @Test
-    void saysWhereAFileCannotBeParsed(@TempDir Path folder) throws IOException {
+    void reportsTheLineOfASyntaxError(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("broken.conf"), "uitto.node = a\nuitto { raft = }");
 
         CommandRun run = CommandRun.of("node", "--config", file.toString());
@@ -154,7 +154,7 @@ class MainTest {
     }
 
     @Test
-    void saysWhichIncludedFileIsMissing(@TempDir Path folder) throws IOException {
+    void reportsAMissingIncludedFile(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("node.conf"), "include required(\"shared.conf\")");
 
         CommandRun run = CommandRun.of("node", "--config", file.toString());
@@ -183,7 +183,7 @@ class MainTest {
     }
 
     @Test
-    void refusesASettingThatCannotBe(@TempDir Path folder) throws IOException {
+    void rejectsANodeThatIsNotAMember(@TempDir Path folder) throws IOException {
         String node = "include required(\"" + Path.of("../config/cluster.conf").toAbsolutePath() + "\")\n";
         Path file = Files.writeString(
                 folder.resolve("node.conf"),
@@ -200,7 +200,7 @@ class MainTest {
     }
 
     @Test
-    void refusesPlainTcpBehindTheKeysForTls(@TempDir Path folder) throws IOException {
+    void rejectsPlainTcpWhenTlsIsConfigured(@TempDir Path folder) throws IOException {
         Path config = Path.of("../config").toAbsolutePath();
         Path plain = Files.writeString(folder.resolve("plain.conf"), "pekko.remote.artery.transport = tcp");
         Path file = Files.writeString(folder.resolve("node.conf"), """
@@ -222,7 +222,7 @@ class MainTest {
     }
 
     @Test
-    void saysThatNoLeaderTookTheCommand(@TempDir Path folder) throws IOException {
+    void reportsThatNoLeaderAcceptedTheCommand(@TempDir Path folder) throws IOException {
         String client = "include required(\"" + Path.of("../config/client.conf").toAbsolutePath() + "\")\n";
         Path file =
                 Files.writeString(folder.resolve("client.conf"), client + "uitto.contact-points = [\"127.0.0.1:1\"]");
@@ -233,7 +233,7 @@ class MainTest {
         assertTrue(run.err().contains("It had no effect and can be retried."), run.err());
     }
 
-    /** The settings of a client whose one node accepts connections and says nothing. */
+    /** Writes a client configuration whose only contact point accepts connections but never replies. */
     private static String clientOf(ServerSocket silent, Path folder) throws IOException {
         return Files.writeString(
                         folder.resolve("client.conf"),
@@ -243,7 +243,7 @@ class MainTest {
     }
 
     @Test
-    void saysThatNobodyKnowsTheMembers(@TempDir Path folder) throws IOException {
+    void reportsAnUnresponsiveContactPoint(@TempDir Path folder) throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             CommandRun run = CommandRun.of("members", "list", "--config", clientOf(silent, folder), "--timeout", "0.1");
 
@@ -256,7 +256,7 @@ class MainTest {
 
     @Test
     @Timeout(60)
-    void endsAWatchThatNobodyReadsAnyMore(@TempDir Path folder) throws IOException {
+    void stopsWatchingWhenOutputIsClosed(@TempDir Path folder) throws IOException {
         Writer closed = Writer.nullWriter();
         closed.close();
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
@@ -269,7 +269,7 @@ class MainTest {
     }
 
     @Test
-    void returnsOneIfWhatItPrintedIsLost() throws IOException {
+    void returnsOneIfOutputCannotBeWritten() throws IOException {
         Writer closed = Writer.nullWriter();
         closed.close();
 

@@ -25,7 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.samples.Certificates.Outcome;
 
-/** {@code config/make-certificates}: whatever was there before, what it leaves fits together, or it says why not. */
+/**
+ * {@code config/make-certificates} leaves a consistent set of files whatever the folder held before, or fails with the
+ * reason.
+ */
 @Timeout(120)
 class MakeCertificatesTest {
     @TempDir
@@ -37,7 +40,7 @@ class MakeCertificatesTest {
 
     private void make(Object... arguments) throws IOException, InterruptedException {
         Outcome outcome = Certificates.make(Certificates.PASSWORD, arguments);
-        assertEquals(0, outcome.exitCode(), outcome.said());
+        assertEquals(0, outcome.exitCode(), outcome.output());
     }
 
     private Map<String, String> files() throws IOException {
@@ -57,7 +60,7 @@ class MakeCertificatesTest {
         return opened.getCertificate(alias);
     }
 
-    private void assertFitsTogether(String... names) throws IOException, GeneralSecurityException {
+    private void assertSignedByCa(String... names) throws IOException, GeneralSecurityException {
         Certificate authority = certificate("trust.p12", "ca");
         for (String name : names) {
             certificate(name + ".p12", "node").verify(authority.getPublicKey());
@@ -65,40 +68,40 @@ class MakeCertificatesTest {
     }
 
     @Test
-    void aPasswordThatWontDoLeavesNothingBehind() throws Exception {
+    void anInvalidPasswordCreatesNoFiles() throws Exception {
         for (String password : List.of("", "abc", "pässwörd")) {
             Outcome outcome = Certificates.make(password, folder(), "a");
 
-            assertEquals(1, outcome.exitCode(), outcome.said());
-            assertTrue(outcome.said().contains("UITTO_TLS_PASSWORD"), outcome.said());
+            assertEquals(1, outcome.exitCode(), outcome.output());
+            assertTrue(outcome.output().contains("UITTO_TLS_PASSWORD"), outcome.output());
             assertFalse(Files.exists(folder()));
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"ca", "CA", "trust", "a/b", "a b", "-a", ""})
-    void aNameThatWouldHarmTheAuthorityIsRefused(String name) throws Exception {
+    void rejectsReservedAndInvalidNames(String name) throws Exception {
         Outcome outcome = Certificates.make(Certificates.PASSWORD, folder(), "a", name);
 
-        assertEquals(1, outcome.exitCode(), outcome.said());
+        assertEquals(1, outcome.exitCode(), outcome.output());
         assertFalse(Files.exists(folder()));
     }
 
     @Tag("thorough")
     @Test
-    void whatIsHalfDoneIsFinished() throws Exception {
+    void recreatesMissingFiles() throws Exception {
         make(folder(), "a");
         for (String lost : List.of("trust.p12", "ca.crt")) {
             Files.delete(folder().resolve(lost));
 
             make(folder(), "a");
 
-            assertFitsTogether("a");
+            assertSignedByCa("a");
         }
     }
 
     @Test
-    void makesNothingThatWouldNotFitToTheRest() throws Exception {
+    void rejectsAWrongPasswordOrAMissingCaKey() throws Exception {
         make(folder());
         assertRefused("another-one", "trust.p12 cannot be opened with the password");
         Files.delete(folder().resolve("ca.key"));
@@ -107,7 +110,7 @@ class MakeCertificatesTest {
 
     @Tag("thorough")
     @Test
-    void signsNothingWithAnAuthorityThatNobodyBelieves() throws Exception {
+    void refusesToSignWithAnUntrustedCa() throws Exception {
         make(folder());
         Path other = temporary.resolve("other");
         make(other);
@@ -118,7 +121,7 @@ class MakeCertificatesTest {
 
         Files.copy(other.resolve("ca.key"), folder().resolve("ca.key"), StandardCopyOption.REPLACE_EXISTING);
         make(folder(), "a");
-        assertFitsTogether("a");
+        assertSignedByCa("a");
     }
 
     private void assertRefused(String password, String reason) throws IOException, InterruptedException {
@@ -126,14 +129,14 @@ class MakeCertificatesTest {
 
         Outcome outcome = Certificates.make(password, folder(), "a");
 
-        assertEquals(1, outcome.exitCode(), outcome.said());
-        assertTrue(outcome.said().contains(reason), outcome.said());
+        assertEquals(1, outcome.exitCode(), outcome.output());
+        assertTrue(outcome.output().contains(reason), outcome.output());
         assertEquals(before, files());
     }
 
     @Tag("thorough")
     @Test
-    void renewsWhatItIsToldToAndSaysWhatIsThere() throws Exception {
+    void renewsOnlyNamedCertificatesAndListsExpiry() throws Exception {
         make("--days", "20", folder(), "a", "b");
         Certificate first = certificate("a.p12", "node");
         Certificate other = certificate("b.p12", "node");
@@ -143,8 +146,8 @@ class MakeCertificatesTest {
 
         assertNotEquals(first, certificate("a.p12", "node"));
         assertEquals(other, certificate("b.p12", "node"));
-        assertFitsTogether("a", "b");
-        assertTrue(listed.said().contains("a.p12, for a: exists, expires"), listed.said());
-        assertTrue(listed.said().contains("b.p12, for b: exists, due for --renew, expires"), listed.said());
+        assertSignedByCa("a", "b");
+        assertTrue(listed.output().contains("a.p12, for a: exists, expires"), listed.output());
+        assertTrue(listed.output().contains("b.p12, for b: exists, due for --renew, expires"), listed.output());
     }
 }

@@ -38,7 +38,7 @@ class TlsTest {
         Outcome outcome = Certificates.make(
                 Certificates.PASSWORD,
                 Stream.concat(Stream.of(made), Stream.of(names)).toArray());
-        assertEquals(0, outcome.exitCode(), outcome.said());
+        assertEquals(0, outcome.exitCode(), outcome.output());
         return made;
     }
 

@@ -25,7 +25,7 @@ class UnusableKeysTest {
     @BeforeAll
     static void makeCertificates() throws IOException, InterruptedException {
         Outcome outcome = Certificates.make(Certificates.PASSWORD, folder, "a");
-        assertEquals(0, outcome.exitCode(), outcome.said());
+        assertEquals(0, outcome.exitCode(), outcome.output());
     }
 
     private static Path config(String role, String wrong) throws IOException {

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Timeout;
 import org.uitto.laboratory.demo.Browser;
 import org.uitto.tools.web.WebAddress;
 
-/** Money is neither lost nor made while leaders are killed and nodes come and go; nodes, disks and the browser are real. */
+/**
+ * The total balance is conserved while leaders are killed and nodes join and leave. Uses real nodes, disks and a
+ * browser.
+ */
 @Tag("long")
 @Timeout(900)
 class BankTest {
@@ -24,19 +27,19 @@ class BankTest {
     private static final int KILLS = 4;
     private static final int TRANSFERS_BETWEEN = 300;
 
-    private final BankResults books = new BankResults(ACCOUNTS, System.out::println);
+    private final BankResults results = new BankResults(ACCOUNTS, System.out::println);
 
-    /** Until the test's time is over. */
+    /** Bounded only by the test's timeout. */
     private void awaitTransfers() {
-        long target = books.toJson().get("transfers").asLong() + TRANSFERS_BETWEEN;
-        while (books.toJson().get("transfers").asLong() < target) {
+        long target = results.toJson().get("transfers").asLong() + TRANSFERS_BETWEEN;
+        while (results.toJson().get("transfers").asLong() < target) {
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         }
     }
 
     @Test
-    void everyCountComesToWhatWasPaidInAndThePageShowsIt() throws Exception {
-        try (BankRun run = new BankRun(books, true)) {
+    void everyAuditMatchesTheDepositsAndThePageShowsIt() throws Exception {
+        try (BankRun run = new BankRun(results, true)) {
             WebAddress page = run.open();
             for (int i = 0; i < KILLS; i++) {
                 awaitTransfers();
@@ -46,18 +49,18 @@ class BankTest {
             awaitTransfers();
             run.finish();
 
-            assertTrue(books.isOk(), books::verdict);
-            assertTrue(books.verdict().startsWith("verdict: ok money=200000 "), books::verdict);
-            assertTrue(books.toJson().get("moves").asInt() >= 3, books::verdict);
-            lookAt(page);
+            assertTrue(results.isOk(), results::verdict);
+            assertTrue(results.verdict().startsWith("verdict: ok money=200000 "), results::verdict);
+            assertTrue(results.toJson().get("moves").asInt() >= 3, results::verdict);
+            checkPage(page);
         }
     }
 
-    private void lookAt(WebAddress page) throws IOException {
-        Optional<String> whyNoBrowser = Browser.whyNone();
+    private void checkPage(WebAddress page) throws IOException {
+        Optional<String> whyNoBrowser = Browser.unavailableReason();
         assumeTrue(whyNoBrowser.isEmpty(), () -> whyNoBrowser.orElse(""));
         try (Browser browser = Browser.start()) {
-            browser.openWhenThere(page.url());
+            browser.openWhenServed(page.url());
             browser.await("document.getElementById('story').dataset.state == 'good'");
             assertEquals("200,000", browser.text("document.getElementById('money').textContent"));
             assertEquals("" + KILLS, browser.text("document.getElementById('kills').textContent"));
@@ -66,10 +69,10 @@ class BankTest {
                     browser.text("document.getElementById('news').textContent").contains("node a has left"));
             String pictures = System.getProperty("uitto.pictures", "");
             if (!pictures.isEmpty()) {
-                browser.pictures(Path.of("..").resolve(pictures), "bank", 1180, 860);
+                browser.screenshots(Path.of("..").resolve(pictures), "bank", 1180, 860);
             }
 
-            books.counted(List.of(1L));
+            results.counted(List.of(1L));
 
             browser.await(
                     "document.getElementById('story').textContent.includes('found a total of 1, but 200000 were deposited')");

@@ -20,21 +20,22 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 
 /**
- * Measures one version beside another: of each, three nodes of the counter and a client, all from its own jar and with its own settings.
- * They write in short turns, so that what the machine does meanwhile hits both alike. A program, see the profile {@code versus}.
+ * Benchmarks two versions side by side. Each has three counter nodes and a client, run from its own jar with its own
+ * settings. They write in short alternating turns, so that background load affects both equally. Run it with the Maven
+ * profile {@code versus}.
  */
 final class BesideRelease {
     private static final List<Integer> IN_FLIGHT = List.of(1, 16, 256, 1024);
     private static final Duration TURN = Duration.ofMillis(500);
 
-    /** @param cpuMicros of all four processes, for each write */
+    /** @param cpuMicros CPU time of all four processes per write */
     private record Turn(double perSecond, double cpuMicros) {}
 
     /** The processes of one version. */
     private static final class Version implements AutoCloseable {
         private final LocalCluster nodes = LocalCluster.create(SampleActor.COUNTER);
         private final Process client;
-        private final PrintWriter orders;
+        private final PrintWriter clientInput;
 
         Version(Path jar) throws Exception {
             try (FileSystem files = FileSystems.newFileSystem(jar)) {
@@ -59,12 +60,12 @@ final class BesideRelease {
                             nodes.clientConfig().toString())
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
-            orders = new PrintWriter(client.outputWriter(UTF_8), true);
+            clientInput = new PrintWriter(client.outputWriter(UTF_8), true);
         }
 
         Turn write(int inFlight) throws IOException {
             Duration before = cpuTime();
-            orders.println(inFlight + " " + TURN.toMillis());
+            clientInput.println(inFlight + " " + TURN.toMillis());
             long writes = Long.parseLong(client.inputReader(UTF_8).readLine());
             return new Turn(
                     writes * 1e9 / TURN.toNanos(), cpuTime().minus(before).toNanos() / 1e3 / writes);
@@ -102,7 +103,7 @@ final class BesideRelease {
                 }
             }
             System.out.println(
-                    "in flight | writes a second: older, newer, ratio (quartiles) | us of processor time for each: the same");
+                    "in flight | writes/s: older, newer, ratio (quartiles) | CPU time per write in us: older, newer, ratio (quartiles)");
             IntStream.range(0, IN_FLIGHT.size())
                     .forEach(level -> System.out.println(IN_FLIGHT.get(level) + " | "
                             + compared(pairs.get(level), Turn::perSecond) + " | "
@@ -110,7 +111,7 @@ final class BesideRelease {
         }
     }
 
-    /** Medians; the ratio is that of each pair of turns. */
+    /** Formats the medians. The ratio is computed per pair of turns. */
     private static String compared(List<Turn[]> pairs, ToDoubleFunction<Turn> figure) {
         double[] older = sorted(pairs, pair -> figure.applyAsDouble(pair[0]));
         double[] newer = sorted(pairs, pair -> figure.applyAsDouble(pair[1]));

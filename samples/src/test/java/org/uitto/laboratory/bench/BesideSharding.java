@@ -20,17 +20,17 @@ import org.uitto.laboratory.workload.TextEntity;
 import org.uitto.tools.server.LoopbackPorts;
 
 /**
- * Measures writes to entities of Pekko's Cluster Sharding, three nodes and a client, on {@code uitto.journal} and on JDBC with H2; and then the
- * same to Uitto's, as {@code bench --entities} does. Each node of Cluster Sharding has a journal of its own, so nothing is replicated there. A
- * program, see the profile {@code versus} of this module.
+ * Benchmarks writes to entities of Pekko Cluster Sharding (three nodes and a client) on {@code uitto.journal} and on
+ * JDBC with H2, and then writes to Uitto's entities, as {@code bench --entities} does. Each Cluster Sharding node has
+ * its own journal, so nothing is replicated there. Run it with this module's Maven profile {@code versus}.
  */
 final class BesideSharding implements AutoCloseable {
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(60);
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(60);
     private static final int IN_FLIGHT = 256;
-    private static final int AWAKE = 1_000;
+    private static final int ACTIVE_ENTITIES = 1_000;
     private static final int NODES = 3;
 
-    /** Each node keeps as many entities awake as one of Uitto does. */
+    /** Each node keeps as many entities active as a Uitto node does. */
     private static final String SETTINGS = """
             uitto.node = %1$s
             uitto.journal { directory = "%2$s/journal", segment-size = 16 MiB }
@@ -97,8 +97,8 @@ final class BesideSharding implements AutoCloseable {
                 sharding.write(1).toCompletableFuture().get();
                 sharding.run(entities, warming);
                 System.out.println(sharding.run(entities, measuring));
-                sharding.run(Math.min(entities, AWAKE), measuring);
-                System.out.println(sharding.run(Math.min(entities, AWAKE), measuring));
+                sharding.run(Math.min(entities, ACTIVE_ENTITIES), measuring);
+                System.out.println(sharding.run(Math.min(entities, ACTIVE_ENTITIES), measuring));
             }
         }
         try (EntitiesBench bench = new EntitiesBench(entities, 1)) {
@@ -110,17 +110,17 @@ final class BesideSharding implements AutoCloseable {
         return ClusterSharding.get(client)
                 .entityRefFor(
                         ShardedText.KEY, "leaf-" + ThreadLocalRandom.current().nextInt(entities))
-                .ask(replyTo -> new TextEntity.Write(payload, replyTo), ANSWER_WITHIN);
+                .ask(replyTo -> new TextEntity.Write(payload, replyTo), ASK_TIMEOUT);
     }
 
-    /** Writes to any of so many entities, and says how it went. */
+    /** Writes to random entities and returns a summary of throughput and latency. */
     private String run(int entities, Duration duration) throws Exception {
         Latencies<Long> answers = new Latencies<>();
         ClosedLoop<Object, Long> loop = new ClosedLoop<>(client, () -> write(entities), answers);
         loop.start(IN_FLIGHT);
         TimeUnit.NANOSECONDS.sleep(duration.toNanos());
         answers.closed = true;
-        loop.stop().get(2 * ANSWER_WITHIN.toSeconds(), TimeUnit.SECONDS);
+        loop.stop().get(2 * ASK_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         Histogram nanos = answers.nanos.getIntervalHistogram();
         return String.format(
                 Locale.ROOT,

@@ -18,23 +18,23 @@ import org.uitto.Raft;
 import org.uitto.samples.counter.Counter;
 
 /**
- * The client of {@link BesideRelease}, a process. It uses nothing that the first release lacks, so it runs on the jar of any version. For
- * each line "writes in flight, milliseconds" of its input it says how many were answered.
+ * The client process of {@link BesideRelease}. It uses only the API of release 0.1, so it runs on the jar of any
+ * version. For each input line "writes in flight, milliseconds" it prints the number of acknowledged writes.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // Their ends are counted.
+@SuppressWarnings("FutureReturnValueIgnored") // Completions are counted by a latch.
 final class CounterWriter {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final ActorSystem<Void> system;
     private final ActorRef<Counter.Command> counter;
-    private final LongAdder answered = new LongAdder();
+    private final LongAdder acknowledged = new LongAdder();
 
     private CounterWriter(Config settings) {
         this.system = ActorSystem.create(Behaviors.empty(), "uitto", settings);
         this.counter = Raft.get(system).ref(Counter.Command.class, Counter.NAME);
     }
 
-    /** The argument is the file of its settings. */
+    /** The only argument is the configuration file. */
     public static void main(String[] arguments) throws Exception {
         CounterWriter writer = new CounterWriter(ConfigFactory.load(ConfigFactory.parseFile(new File(arguments[0]))
                 .withFallback(ConfigFactory.parseResources("application.conf"))));
@@ -53,18 +53,18 @@ final class CounterWriter {
             next(endNanos, over);
         }
         over.await();
-        return answered.sumThenReset();
+        return acknowledged.sumThenReset();
     }
 
     private void next(long endNanos, CountDownLatch over) {
         AskPattern.<Counter.Command, Counter.Value>ask(
-                        counter, replyTo -> new Counter.Add(1, replyTo), PATIENCE, system.scheduler())
+                        counter, replyTo -> new Counter.Add(1, replyTo), TIMEOUT, system.scheduler())
                 .whenCompleteAsync(
                         (value, failure) -> {
                             if (System.nanoTime() - endNanos > 0) {
                                 over.countDown();
                             } else {
-                                answered.add(value == null ? 0 : 1);
+                                acknowledged.add(value == null ? 0 : 1);
                                 next(endNanos, over);
                             }
                         },

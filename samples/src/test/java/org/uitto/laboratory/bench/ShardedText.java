@@ -17,7 +17,10 @@ import org.uitto.laboratory.workload.TextEntity.Text;
 import org.uitto.laboratory.workload.TextEntity.Write;
 import org.uitto.laboratory.workload.TextEntity.Written;
 
-/** {@link TextEntity} in Pekko's own way, with the same messages; and a node of Pekko Cluster that hosts such entities. */
+/**
+ * {@link TextEntity} as a Pekko {@code EventSourcedBehavior} with the same messages, and a Pekko Cluster node that
+ * hosts it.
+ */
 final class ShardedText extends EventSourcedBehavior<Write, Written, Text> {
     static final EntityTypeKey<Write> KEY = EntityTypeKey.create(Write.class, "Text");
 
@@ -25,7 +28,7 @@ final class ShardedText extends EventSourcedBehavior<Write, Written, Text> {
         super(PersistenceId.of(KEY.name(), id));
     }
 
-    /** Joins the cluster. Members without the role {@code host} only reach the entities. */
+    /** Joins the cluster. Members without the role {@code host} run only a shard proxy. */
     static ActorSystem<Void> start(File settings) {
         ActorSystem<Void> system = ActorSystem.create(
                 Behaviors.empty(),

@@ -19,8 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.uitto.laboratory.cluster.LocalCluster;
 
 /**
- * The application is updated node by node while clients of the older version work on it: commands, events, states and replies have
- * components more, in front of those that they had. In every mix a node of each version leads and dies.
+ * A rolling update of the application under load from clients of the old version. Commands, events, states and replies
+ * gain components in front of the existing ones. In every mix of versions, a node of each version becomes leader and is
+ * killed.
  */
 @Tag("long")
 @Timeout(900)
@@ -28,7 +29,7 @@ class ChangedApplicationTest {
     private static final Path SOURCES = Path.of("examples", "src", "main", "java", "org", "uitto", "samples");
     private static final long SEED = 43;
 
-    /** What the next version has in place of what this one has, by source file. */
+    /** Text replacements that produce the next version, by source file. */
     private static final Map<String, Map<String, String>> CHANGES = Map.of(
             "counter/Counter.java",
             Map.of(
@@ -46,20 +47,20 @@ class ChangedApplicationTest {
                     "new Found(", "new Found(1, "));
 
     @Test
-    void anApplicationIsUpdatedNodeByNode(@TempDir Path next) throws Exception {
+    void survivesARollingUpdateWithChangedSchemas(@TempDir Path next) throws Exception {
         String nextVersion = compiledInto(next) + File.pathSeparator + LocalCluster.OWN_CLASS_PATH;
         LocalCluster.Options options =
                 new LocalCluster.Options("", List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         try (LocalCluster nodes = LocalCluster.create(ClusterObserver.ACTORS, options)) {
             nodes.startAll();
             try (MixedCluster cluster = new MixedCluster(nodes)) {
-                cluster.awaitHealth("all nodes of the older version take part");
+                cluster.awaitHealth("all nodes of the old version are healthy");
                 cluster.load.start(SEED);
 
                 cluster.change("a", nextVersion);
-                eachLeadsAndDies(cluster, "a", "b");
+                killEachAsLeader(cluster, "a", "b");
                 cluster.change("b", nextVersion);
-                eachLeadsAndDies(cluster, "b", "c");
+                killEachAsLeader(cluster, "b", "c");
                 cluster.change("c", nextVersion);
                 cluster.load.stop();
 
@@ -68,14 +69,14 @@ class ChangedApplicationTest {
         }
     }
 
-    private static void eachLeadsAndDies(MixedCluster cluster, String... leaders) throws InterruptedException {
+    private static void killEachAsLeader(MixedCluster cluster, String... leaders) throws InterruptedException {
         for (String leader : leaders) {
-            cluster.handOverTo(leader);
+            cluster.transferLeadershipTo(leader);
             cluster.killLeader(leader);
         }
     }
 
-    /** The classes of the next version, which go before those of this one. */
+    /** Compiles the classes of the next version, which precede the current ones on the class path. */
     private static Path compiledInto(Path folder) throws IOException {
         List<String> arguments = new ArrayList<>(
                 List.of("-proc:none", "-parameters", "-cp", LocalCluster.OWN_CLASS_PATH, "-d", folder.toString()));

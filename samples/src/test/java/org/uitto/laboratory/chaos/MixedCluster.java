@@ -15,23 +15,23 @@ import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicaStatus;
 
-/** A cluster under load whose nodes run different programs. Each step waits until all nodes take part again. */
+/** A cluster under load whose nodes run different versions. Each step waits until all nodes are healthy again. */
 final class MixedCluster implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final long startNanos = System.nanoTime();
     final LocalCluster nodes;
     final Load load;
     final ClusterObserver observer;
 
-    /** The first look at {@code nodes}, which have been started. */
+    /** Starts observing {@code nodes}, which must already be running. */
     MixedCluster(LocalCluster nodes) {
         this.nodes = nodes;
         this.load = new Load(nodes.clientConfig(), startNanos);
         this.observer = new ClusterObserver(nodes, load.system(), startNanos);
     }
 
-    /** Stops {@code node} in good order and starts it again with the program in {@code classPath}. */
+    /** Stops {@code node} gracefully and restarts it from {@code classPath}. */
     void change(String node, String classPath) throws InterruptedException {
         nodes.stopAndWait(node);
         nodes.runFrom(node, classPath);
@@ -39,19 +39,19 @@ final class MixedCluster implements AutoCloseable {
         awaitHealth(node + " runs the other version");
     }
 
-    /** Kills {@code leader}, which leads, waits for the next and brings it back. */
+    /** Kills {@code leader}, waits for a new leader and restarts the killed node. */
     void killLeader(String leader) throws InterruptedException {
         nodes.kill(leader);
         await(
                 () -> observer.leader().filter(next -> !next.equals(leader)).isPresent(),
-                "another leads than " + leader + ", which was killed");
+                "a new leader has replaced the killed " + leader);
         nodes.start(leader);
         awaitHealth(leader + " is back");
     }
 
-    void handOverTo(String leader) throws InterruptedException {
+    void transferLeadershipTo(String leader) throws InterruptedException {
         for (SampleActor actor : ClusterObserver.ACTORS) {
-            await(() -> leads(actor, leader) || isAskedToTakeOver(actor, leader), leader + " leads " + actor.id());
+            await(() -> leads(actor, leader) || requestTransfer(actor, leader), leader + " leads " + actor.id());
         }
     }
 
@@ -61,8 +61,8 @@ final class MixedCluster implements AutoCloseable {
                 .isPresent();
     }
 
-    /** Always false: the next look tells whether it leads. */
-    private boolean isAskedToTakeOver(SampleActor actor, String leader) {
+    /** Always returns false: the next poll shows whether the transfer succeeded. */
+    private boolean requestTransfer(SampleActor actor, String leader) {
         Raft.get(load.system())
                 .operations()
                 .transferLeadership(actor.id(), Optional.of(new NodeId(leader)), Duration.ofSeconds(5))
@@ -87,24 +87,23 @@ final class MixedCluster implements AutoCloseable {
     }
 
     void await(BooleanSupplier condition, String what) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             Optional<String> halted =
                     nodes.nodes().stream().filter(observer::hasHalted).findFirst();
             if (halted.isPresent() || System.nanoTime() - deadlineNanos > 0) {
-                fail("Not so within " + PATIENCE.toSeconds() + " s: " + what
-                        + halted.map(node -> "; " + node + " takes no part any more")
-                                .orElse("")
-                        + "\n" + observer.describe() + "\n" + nodes.lastOutput());
+                fail("Timed out after " + TIMEOUT.toSeconds() + " s waiting until: " + what
+                        + halted.map(node -> "; " + node + " has halted").orElse("") + "\n" + observer.describe() + "\n"
+                        + nodes.lastOutput());
             }
             TimeUnit.MILLISECONDS.sleep(50);
         }
         System.out.printf("[%5.1f s] %s%n", (System.nanoTime() - startNanos) / 1e9, what);
     }
 
-    /** Judges what the clients saw, and returns what the counter is. */
+    /** Checks the clients' histories and returns the counter's value. */
     long check() throws InterruptedException {
-        await(() -> observer.isHealthy() && observer.haveAppliedTheSame(), "all have applied the same");
+        await(() -> observer.isHealthy() && observer.haveAppliedTheSame(), "all replicas have the same applied index");
         load.readAllKeys();
         OptionalLong counter = load.readCounter();
         for (Check check : List.of(

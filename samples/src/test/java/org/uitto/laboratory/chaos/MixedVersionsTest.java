@@ -22,13 +22,12 @@ import org.uitto.samples.Main;
 import org.uitto.samples.ReleasedJar;
 
 /**
- * Nodes of a released version and of this one are one cluster: it is updated node by node while clients work on it,
- * and taken back node by node. In every mix each version leads, has the other's nodes join on empty disks with its snapshot, and
- * dies.
+ * A rolling update from a released version to this one, and a rolling downgrade, under load. In the mixed clusters each
+ * version leads, sends its snapshot to an empty node of the other version, and is killed.
  */
 @Timeout(1200)
 class MixedVersionsTest {
-    /** Snapshots come often, and little is kept behind them: whoever joins needs one. */
+    /** Frequent snapshots and a short retained log, so that a joining node needs a snapshot. */
     private static final String SETTINGS = """
             uitto.journal.segment-size = 1 MiB
             uitto.snapshot { after-log-bytes = 64 KiB, retained-log-bytes = 4 KiB }
@@ -40,13 +39,13 @@ class MixedVersionsTest {
 
     @Tag("long")
     @Test
-    void aClusterIsUpdatedAndTakenBackNodeByNode() throws Exception {
+    void survivesARollingUpdateAndDowngrade() throws Exception {
         run(ReleasedJar.path(), mix -> {
             mix.updateAndRollBackTwoNodes();
             mix.cluster.load.stop();
             long counted = mix.cluster.check();
             mix.change("c", mix.jar);
-            assertEquals(counted, mix.cluster.check(), "the last node took nothing with it");
+            assertEquals(counted, mix.cluster.check(), "downgrading the last node lost no data");
         });
     }
 
@@ -61,7 +60,7 @@ class MixedVersionsTest {
                         () -> mix.releasedClient("upgrade", "--yes").exitCode() == 0, "0.2 agrees on version 2");
             }
             mix.updateAndRollBackTwoNodes();
-            Said refused = mix.client(LocalCluster.OWN_CLASS_PATH, "upgrade", "--yes");
+            CommandResult refused = mix.client(LocalCluster.OWN_CLASS_PATH, "upgrade", "--yes");
             assertEquals(1, refused.exitCode(), refused.text());
             assertTrue(refused.text().contains("[a, b]"), refused.text());
             mix.change("c", mix.jar);
@@ -85,15 +84,15 @@ class MixedVersionsTest {
             nodes.nodes().forEach(node -> nodes.runFrom(node, jar));
             nodes.startAll();
             try (MixedCluster cluster = new MixedCluster(nodes)) {
-                cluster.awaitHealth("all nodes of the released version take part");
+                cluster.awaitHealth("all nodes of the released version are healthy");
                 cluster.load.start(SEED);
                 scenario.run(new Mix(cluster, jar));
             }
         }
     }
 
-    /** How a command ended, and all that it said. */
-    private record Said(int exitCode, String text) {}
+    /** The exit code and the output of a command. */
+    private record CommandResult(int exitCode, String text) {}
 
     /** A cluster in which each node runs one of two versions. */
     private final class Mix {
@@ -112,11 +111,11 @@ class MixedVersionsTest {
         void updateAndRollBackTwoNodes() throws Exception {
             for (String node : cluster.nodes.nodes()) {
                 change(node, LocalCluster.OWN_CLASS_PATH);
-                tryAll();
+                exerciseMix();
             }
             for (String node : List.of("a", "b")) {
                 change(node, jar);
-                tryAll();
+                exerciseMix();
             }
         }
 
@@ -143,10 +142,10 @@ class MixedVersionsTest {
         }
 
         /**
-         * If there are nodes of both versions, one leads. In the next mix the other does. In the first two a node that follows loses its disk, in
-         * those that come back to the released version it leaves and joins again.
+         * In a mixed cluster, makes one version lead, alternating from one mix to the next. In the first two mixes a
+         * follower loses its disk; during the downgrade it leaves and rejoins.
          */
-        void tryAll() throws Exception {
+        void exerciseMix() throws Exception {
             List<String> current = cluster.nodes.nodes().stream()
                     .filter(node -> !released.contains(node))
                     .toList();
@@ -162,10 +161,10 @@ class MixedVersionsTest {
             }
         }
 
-        /** {@code leader} leads, {@code other} gets a snapshot from it for an empty disk, and then the leader is killed. */
+        /** Makes {@code leader} the leader, has it send a snapshot to the wiped {@code other}, and then kills it. */
         private void lead(String leader, String other, boolean losesItsDisk) throws Exception {
-            cluster.handOverTo(leader);
-            cluster.await(() -> logBeginsBehindSnapshot(leader), leader + " cuts its log");
+            cluster.transferLeadershipTo(leader);
+            cluster.await(() -> isLogCompacted(leader), leader + " has compacted its log");
             if (losesItsDisk) {
                 cluster.nodes.kill(other);
             } else {
@@ -179,36 +178,35 @@ class MixedVersionsTest {
             }
             cluster.awaitHealth(
                     other + (losesItsDisk ? " has lost its disk" : " has left and joined") + " under " + leader);
-            cluster.await(
-                    () -> logBeginsBehindSnapshot(other),
-                    other + " has a snapshot, which can only be that of its leader");
+            cluster.await(() -> isLogCompacted(other), other + " has a snapshot, which can only be that of its leader");
 
-            cluster.handOverTo(leader);
+            cluster.transferLeadershipTo(leader);
             cluster.killLeader(leader);
         }
 
-        private boolean logBeginsBehindSnapshot(String node) {
+        private boolean isLogCompacted(String node) {
             return ClusterObserver.ACTORS.stream()
                     .allMatch(actor -> cluster.status(actor, node)
                             .filter(status -> status.group().log().firstIndex() > 1)
                             .isPresent());
         }
 
-        /** What an operator's shell does that has the released jar. */
+        /** Runs operator commands from the released jar. */
         private void askWithReleasedClient() throws InterruptedException {
             String written = "by " + released.size() + " of three";
-            assertEquals(new Said(0, ""), releasedClient("kv", "put", "released-client", written));
-            assertEquals(new Said(0, written), releasedClient("kv", "get", "released-client"));
+            assertEquals(new CommandResult(0, ""), releasedClient("kv", "put", "released-client", written));
+            assertEquals(new CommandResult(0, written), releasedClient("kv", "get", "released-client"));
             cluster.await( // There may be an election.
                     () -> releasedClient("members", "list").exitCode() == 0, "the released client lists the members");
-            cluster.await(() -> releasedClient("status").exitCode() == 0, "the released client finds all well");
+            cluster.await(
+                    () -> releasedClient("status").exitCode() == 0, "the released client reports a healthy cluster");
         }
 
-        private Said releasedClient(String... command) {
+        private CommandResult releasedClient(String... command) {
             return client(jar, command);
         }
 
-        private Said client(String classPath, String... command) {
+        private CommandResult client(String classPath, String... command) {
             List<String> line = new ArrayList<>(List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-XX:+UseSerialGC",
@@ -221,8 +219,8 @@ class MixedVersionsTest {
             try {
                 Process process =
                         new ProcessBuilder(line).redirectErrorStream(true).start();
-                String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-                return new Said(process.onExit().join().exitValue(), said.strip());
+                String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+                return new CommandResult(process.onExit().join().exitValue(), output.strip());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

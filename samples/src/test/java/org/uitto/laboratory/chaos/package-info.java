@@ -1,4 +1,4 @@
-/** Tests of what the chaos command does. */
+/** Tests of the chaos command. */
 @NullMarked
 package org.uitto.laboratory.chaos;
 

@@ -14,7 +14,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Certificates of a server and a client, and of the authority that both trust, in a folder. */
+/** A folder with the certificates of a server, a client and their CA. */
 public record ClientCertificates(Path folder) {
     private static final String MAKE = """
             new="-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
@@ -28,21 +28,21 @@ public record ClientCertificates(Path folder) {
             keytool -importcert -noprompt -file ca.crt -keystore trust.p12 -storepass secret
             """;
 
-    /** Makes them. */
+    /** Generates the certificates in {@code folder}. */
     public static ClientCertificates make(Path folder) throws IOException, InterruptedException {
         Process openssl = new ProcessBuilder("sh", "-ec", MAKE)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(openssl.getInputStream().readAllBytes(), UTF_8);
-        assertEquals(0, openssl.waitFor(), said);
+        String output = new String(openssl.getInputStream().readAllBytes(), UTF_8);
+        assertEquals(0, openssl.waitFor(), output);
         return new ClientCertificates(folder);
     }
 
     /**
-     * What a node must be set to, to let in only clients with a certificate.
+     * Returns the node settings that require a client certificate.
      *
-     * @param root the block of its settings
+     * @param root the configuration path of the service
      */
     public Map<String, String> settings(String root) {
         return Map.of(
@@ -51,13 +51,13 @@ public record ClientCertificates(Path folder) {
                 root + ".tls.trusted-ca-file", folder.resolve("ca.crt").toString());
     }
 
-    /** For a client that has a certificate. */
+    /** Returns the TLS context of a client with a certificate. */
     public SSLContext ofClient() throws GeneralSecurityException, IOException {
         return context("client.p12");
     }
 
-    /** For one that has none. */
-    public SSLContext ofStranger() throws GeneralSecurityException, IOException {
+    /** Returns the TLS context of a client without a certificate. */
+    public SSLContext withoutCertificate() throws GeneralSecurityException, IOException {
         return context("trust.p12");
     }
 

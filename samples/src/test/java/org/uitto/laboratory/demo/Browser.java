@@ -25,7 +25,7 @@ import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
 
-/** A headless Chromium of its own, with a fresh profile. */
+/** A headless Chromium with a fresh profile. */
 public final class Browser implements AutoCloseable {
     private static final List<Path> PROGRAMS = List.of(
             Path.of("/usr/bin/chromium"), Path.of("/usr/bin/chromium-browser"), Path.of("/usr/bin/google-chrome"));
@@ -33,7 +33,7 @@ public final class Browser implements AutoCloseable {
             Path.of("/usr/bin/chromedriver"),
             Path.of("/usr/lib/chromium/chromedriver"),
             Path.of("/usr/lib/chromium-browser/chromedriver"));
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final ChromeDriver driver;
 
@@ -41,8 +41,8 @@ public final class Browser implements AutoCloseable {
         this.driver = driver;
     }
 
-    /** Why there is no browser on this machine; empty if there is one. */
-    public static Optional<String> whyNone() {
+    /** Returns the reason why no browser is available, or empty if one is. */
+    public static Optional<String> unavailableReason() {
         if (found(PROGRAMS).isPresent() && found(DRIVERS).isPresent()) {
             return Optional.empty();
         }
@@ -54,13 +54,13 @@ public final class Browser implements AutoCloseable {
         return places.stream().filter(Files::isExecutable).map(Path::toFile).findFirst();
     }
 
-    /** Starts one. */
+    /** Starts a browser. */
     public static Browser start() {
         ChromeOptions options = new ChromeOptions();
         options.setBinary(found(PROGRAMS).orElseThrow());
         options.addArguments(
                 "--headless=new",
-                "--no-sandbox", // Refused to root, which is who runs in a container.
+                "--no-sandbox", // Chromium refuses to use its sandbox as root, the usual user in a container.
                 "--disable-gpu",
                 "--disable-dev-shm-usage",
                 "--hide-scrollbars",
@@ -77,8 +77,8 @@ public final class Browser implements AutoCloseable {
         return new Browser(new ChromeDriver(service, options));
     }
 
-    /** The page in light or dark, at a size in CSS pixels. */
-    void looksAs(boolean dark, int width, int height) {
+    /** Emulates a color scheme and a viewport size in CSS pixels. */
+    void emulate(boolean dark, int width, int height) {
         driver.executeCdpCommand(
                 "Emulation.setEmulatedMedia",
                 Map.of(
@@ -95,8 +95,8 @@ public final class Browser implements AutoCloseable {
         driver.get(url);
     }
 
-    /** Opens a page of a node that may not serve it yet. */
-    public void openWhenThere(String url) {
+    /** Opens a page, retrying until the node serves it. */
+    public void openWhenServed(String url) {
         await("the page at " + url, () -> {
             try {
                 open(url);
@@ -111,18 +111,18 @@ public final class Browser implements AutoCloseable {
         driver.navigate().refresh();
     }
 
-    /** What {@code javascript}, a function's body, returns. */
+    /** Runs {@code javascript} as a function body and returns its result. */
     @Nullable
     Object run(String javascript, Object... arguments) {
         return driver.executeScript(javascript, arguments);
     }
 
-    /** The text that {@code expression} is. */
+    /** Evaluates {@code expression} as a string. */
     public String text(String expression) {
         return String.valueOf(run("return " + expression));
     }
 
-    /** The whole number that {@code expression} is. */
+    /** Evaluates {@code expression} as an integer. */
     public long number(String expression) {
         return Long.parseLong(text(expression));
     }
@@ -140,20 +140,20 @@ public final class Browser implements AutoCloseable {
 
     /** Waits for {@code condition}. */
     void await(String what, BooleanSupplier condition) {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadlineNanos > 0) {
                 String page = text("document.body.innerText") + "\nIts console: " + errors();
-                fail("In the page at " + driver.getCurrentUrl() + " it did not come to: " + what + "\nIts text: "
-                        + page.replaceAll("[^\\p{ASCII}]", "?")); // The test runner got stuck on others.
+                fail("Timed out on " + driver.getCurrentUrl() + " waiting for: " + what + "\nPage text: "
+                        + page.replaceAll("[^\\p{ASCII}]", "?")); // Non-ASCII characters made the test runner hang.
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
     }
 
     /**
-     * What went wrong in the page since this was asked last. That a connection is refused or cut is no error of the page: the
-     * browser says so whenever a node is gone.
+     * Returns the console warnings and errors since the last call. Connection failures are excluded: the browser logs
+     * them whenever a node is down.
      */
     public List<String> errors() {
         return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
@@ -163,23 +163,24 @@ public final class Browser implements AutoCloseable {
                 .toList();
     }
 
-    /** A picture of what is seen. */
-    void picture(Path file) throws IOException {
+    /** Saves a screenshot. */
+    void screenshot(Path file) throws IOException {
         Files.createDirectories(file.toAbsolutePath().getParent());
         Files.write(file, driver.getScreenshotAs(OutputType.BYTES));
     }
 
-    /** Pictures in light and dark, at this size and at that of a phone. */
-    public void pictures(Path folder, String name, int width, int height) throws IOException {
+    /** Saves screenshots in light and dark mode, at the given size and at a phone's size. */
+    public void screenshots(Path folder, String name, int width, int height) throws IOException {
         for (boolean dark : List.of(false, true)) {
             String colours = dark ? "-dark" : "-light";
-            looksAs(dark, width, height);
+            emulate(dark, width, height);
             await("document.fonts.status == 'loaded'");
-            LockSupport.parkNanos(Duration.ofMillis(1500).toNanos()); // What is drawn each second fits by then.
-            picture(folder.resolve(name + colours + ".png"));
-            looksAs(dark, 390, 780);
+            LockSupport.parkNanos(Duration.ofMillis(1500)
+                    .toNanos()); // Charts that are redrawn every second have been resized by then.
+            screenshot(folder.resolve(name + colours + ".png"));
+            emulate(dark, 390, 780);
             LockSupport.parkNanos(Duration.ofMillis(1500).toNanos());
-            picture(folder.resolve(name + "-phone" + colours + ".png"));
+            screenshot(folder.resolve(name + "-phone" + colours + ".png"));
         }
     }
 

@@ -25,7 +25,10 @@ import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.server.LoopbackPorts;
 import org.uitto.tools.web.WebAddress;
 
-/** The demo's page in a real browser: its buttons do what they say, and the page shows it. Skipped without a browser. */
+/**
+ * The demo's page in a real browser: its buttons inject faults, and the page shows the effects. Skipped without a
+ * browser.
+ */
 @Tag("long")
 @Timeout(600)
 class DemoPagesTest {
@@ -37,7 +40,7 @@ class DemoPagesTest {
 
     @BeforeAll
     static void start() {
-        Optional<String> whyNoBrowser = Browser.whyNone();
+        Optional<String> whyNoBrowser = Browser.unavailableReason();
         assumeTrue(whyNoBrowser.isEmpty(), () -> whyNoBrowser.orElse(""));
         LocalCluster cluster = DemoPages.newCluster(PAGE);
         started = cluster;
@@ -65,14 +68,14 @@ class DemoPagesTest {
 
     private static Browser openCluster() {
         Browser browser = Browser.start();
-        browser.openWhenThere(PAGE.url() + "/cluster/?group=" + ROOM);
-        allIsWell(browser);
+        browser.openWhenServed(PAGE.url() + "/cluster/?group=" + ROOM);
+        awaitHealthy(browser);
         return browser;
     }
 
     private static Browser joinChat() {
         Browser browser = Browser.start();
-        browser.openWhenThere(cluster().pages("b") + "/chat/");
+        browser.openWhenServed(cluster().pages("b") + "/chat/");
         browser.await("document.getElementById('join').open");
         browser.run("document.getElementById('name').value = 'Aino';"
                 + " document.getElementById('join-form').requestSubmit()");
@@ -89,8 +92,8 @@ class DemoPagesTest {
                 + " && document.getElementById('log').textContent.includes('" + text + "')");
     }
 
-    /** Three nodes answer, one leads, and it hears from both others. */
-    private static void allIsWell(Browser browser) {
+    /** Waits until three nodes respond and the leader is in contact with both followers. */
+    private static void awaitHealthy(Browser browser) {
         browser.await("/^[abc] leads.*3 of 3/.test(document.getElementById('status-text').textContent)"
                 + " && document.querySelectorAll('#ring .node[data-role=follower]').length == 2"
                 + " && document.querySelectorAll('#peers .peer').length == 2"
@@ -103,7 +106,7 @@ class DemoPagesTest {
         return browser.text("window.leads");
     }
 
-    private static void anotherLeadsThan(Browser browser, String last) {
+    private static void awaitLeaderOtherThan(Browser browser, String last) {
         browser.await("/^[abc] leads/.test(document.getElementById('status-text').textContent)"
                 + " && !document.getElementById('status-text').textContent.startsWith('" + last + " leads')");
     }
@@ -116,26 +119,26 @@ class DemoPagesTest {
     }
 
     @Test
-    void theButtonsDoWhatTheySay() {
+    void buttonsKillRestartPauseAndResumeNodes() {
         try (Browser page = openCluster();
                 Browser chat = joinChat()) {
             say(chat, "before");
 
             String first = leader(page);
             click(page, "kill", first);
-            anotherLeadsThan(page, first);
+            awaitLeaderOtherThan(page, first);
             page.await("document.getElementById('story').textContent.includes('Node " + first
                     + " does not answer; 2 of 3 are enough to go on.')");
             say(chat, "one is gone");
             click(page, "restart", first);
-            allIsWell(page);
+            awaitHealthy(page);
 
             String second = leader(page);
             click(page, "pause", second);
-            anotherLeadsThan(page, second);
+            awaitLeaderOtherThan(page, second);
             say(chat, "one stands still");
             click(page, "resume", second);
-            allIsWell(page);
+            awaitHealthy(page);
 
             assertEquals(List.of(), page.errors());
             assertEquals(List.of(), chat.errors());
@@ -143,16 +146,16 @@ class DemoPagesTest {
     }
 
     @Test
-    void linksAreCutAndDisksAreSlow() {
+    void buttonsIsolateNodesAndSlowDownDisks() {
         try (Browser page = openCluster();
                 Browser chat = joinChat()) {
             String leader = leader(page);
             click(page, "isolate", leader);
-            anotherLeadsThan(page, leader);
+            awaitLeaderOtherThan(page, leader);
             page.await("document.querySelectorAll('#ring .link.broken').length == 2");
             say(chat, "one is cut off");
             click(page, "rejoin", leader);
-            allIsWell(page);
+            awaitHealthy(page);
 
             String follower = leader(page).equals("c") ? "a" : "c";
             click(page, "slow", follower);
@@ -168,7 +171,7 @@ class DemoPagesTest {
     }
 
     @Test
-    void takesOrdersFromItsOwnPageOnly() throws IOException, InterruptedException {
+    void acceptsActionsOnlyFromItsOwnPage() throws IOException, InterruptedException {
         HttpRequest.Builder kill = HttpRequest.newBuilder(URI.create(PAGE.url() + "/cluster/actions"))
                 .POST(HttpRequest.BodyPublishers.ofString("{\"action\":\"kill\",\"target\":\"a\"}"));
         HttpClient http = HttpClient.newHttpClient();
@@ -184,29 +187,29 @@ class DemoPagesTest {
                 .statusCode();
     }
 
-    /** Makes the pictures of the documentation: {@code -Duitto.pictures=docs/pictures}, relative to the project. */
+    /** Takes the screenshots for the documentation: {@code -Duitto.pictures=docs/pictures}, relative to the project. */
     @Test
     @EnabledIfSystemProperty(named = "uitto.pictures", matches = ".+")
-    void makesThePicturesOfTheDocumentation() throws IOException {
+    void takesTheScreenshotsForTheDocumentation() throws IOException {
         Path folder = Path.of("..").resolve(System.getProperty("uitto.pictures", ""));
         try (Browser page = openCluster();
                 Browser shown = Browser.start();
                 Browser chat = joinChat()) {
-            shown.openWhenThere(cluster().pages("a") + "/cluster/?group=" + ROOM);
+            shown.openWhenServed(cluster().pages("a") + "/cluster/?group=" + ROOM);
             chat.run("let i = 0; setInterval(() => { document.getElementById('text').value = 'log ' + ++i;"
                     + " document.getElementById('composer').requestSubmit() }, 450)");
             for (int kills = 0; kills < 2; kills++) {
                 page.await("document.querySelectorAll('.track .committed').length > " + 30 * kills);
                 String leader = leader(page);
                 click(page, "kill", leader);
-                anotherLeadsThan(page, leader);
+                awaitLeaderOtherThan(page, leader);
                 click(page, "restart", leader);
-                allIsWell(page);
+                awaitHealthy(page);
             }
             shown.await("document.querySelectorAll('#logs .committed').length > 60");
-            shown.pictures(folder, "cluster", 1240, 960);
-            page.looksAs(false, 1240, 1240);
-            page.picture(folder.resolve("cluster-demo-light.png"));
+            shown.screenshots(folder, "cluster", 1240, 960);
+            page.emulate(false, 1240, 1240);
+            page.screenshot(folder.resolve("cluster-demo-light.png"));
         }
     }
 }

@@ -31,7 +31,7 @@ import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** The chat in a real browser, with real nodes that fail. Skipped, saying so, where no browser is installed. */
+/** The chat in a real browser, with real nodes that fail. Skipped without a browser. */
 @Timeout(600)
 class PagesTest {
     private static final String ROOM = "chat-room-lobby";
@@ -42,7 +42,7 @@ class PagesTest {
 
     @BeforeAll
     static void start() {
-        Optional<String> whyNoBrowser = Browser.whyNone();
+        Optional<String> whyNoBrowser = Browser.unavailableReason();
         assumeTrue(whyNoBrowser.isEmpty(), () -> whyNoBrowser.orElse(""));
         LocalCluster cluster = LocalCluster.create(SampleActor.CHAT);
         started = cluster;
@@ -82,7 +82,7 @@ class PagesTest {
                 .toList();
     }
 
-    /** Who leads the highest term that anyone leads; empty while nobody does. */
+    /** Returns the leader with the highest term, or empty if there is no leader. */
     private static Optional<String> leader(String group) {
         return statuses(group).stream()
                 .map(ReplicaStatus::group)
@@ -91,7 +91,7 @@ class PagesTest {
                 .map(status -> status.node().value());
     }
 
-    /** Whether every node can be spared. */
+    /** Whether all nodes are up and in the same term, so that any one may fail. */
     private static boolean allFollow(String group) {
         List<ReplicaStatus> all = statuses(group);
         return all.size() == LocalCluster.NODES.size()
@@ -108,7 +108,7 @@ class PagesTest {
 
     private static Browser join(String node, String name) {
         Browser browser = Browser.start();
-        browser.openWhenThere(cluster().pages(node) + "/chat/");
+        browser.openWhenServed(cluster().pages(node) + "/chat/");
         browser.await("document.getElementById('join').open");
         browser.run(
                 "document.getElementById('name').value = arguments[0];"
@@ -125,7 +125,7 @@ class PagesTest {
                 text);
     }
 
-    /** The texts in the room that are of this test, as the page shows them. */
+    /** Returns this test's messages as the page shows them. */
     private static List<String> texts(Browser browser) {
         Object texts = browser.run("return [...document.querySelectorAll('#log .text')].map(text => text.textContent)"
                 + ".filter(text => /^[abc]-\\d+$/.test(text))");
@@ -136,7 +136,7 @@ class PagesTest {
 
     @Tag("thorough")
     @Test
-    void everyMessageIsThereOnceAndInOneOrderThoughLeadersAreKilled() {
+    void showsEveryMessageOnceAndInOrderAcrossFailovers() {
         try (Browser a = join("a", "Aino");
                 Browser b = join("b", "Väinö");
                 Browser c = join("c", "Lempi")) {
@@ -151,13 +151,13 @@ class PagesTest {
             for (int kills = 0; kills < 3; kills++) {
                 a.await("all follow a leader", () -> allFollow(ROOM));
                 List<String> leaders = new ArrayList<>();
-                a.await("somebody leads", () -> {
+                a.await("a leader", () -> {
                     leader(ROOM).ifPresent(leaders::add);
                     return !leaders.isEmpty();
                 });
                 String leader = leaders.get(0);
                 cluster().kill(leader);
-                a.await("another leads than " + leader, () -> leader(ROOM).isPresent());
+                a.await("a leader other than " + leader, () -> leader(ROOM).isPresent());
                 cluster().start(leader);
             }
 
@@ -181,7 +181,7 @@ class PagesTest {
                         own);
             }
 
-            a.openWhenThere(cluster().pages("a") + "/chat/");
+            a.openWhenServed(cluster().pages("a") + "/chat/");
             a.await("all messages are shown again", () -> {
                 a.run("document.getElementById('older').click()");
                 return texts(a).size() >= 3 * EACH;
@@ -193,7 +193,7 @@ class PagesTest {
 
     @Tag("thorough")
     @Test
-    void aBrowserMovesOnWithWhatItHolds() {
+    void aBrowserFailsOverWithItsPendingMessages() {
         try (Browser browser = join("b", "Eino")) {
             cluster().kill("b");
             say(browser, "held over the move");
@@ -225,7 +225,7 @@ class PagesTest {
 
     @Tag("thorough")
     @Test
-    void aRoomIsOpenedForAll() {
+    void aNewRoomIsVisibleToAllUsers() {
         try (Browser one = join("a", "Aino");
                 Browser other = join("b", "Lempi")) {
             one.run("document.getElementById('new-title').value = 'Sorting yard';"
@@ -262,7 +262,7 @@ class PagesTest {
                 cluster().start(leader);
             }
             browser.await("document.getElementById('status-text').textContent.includes('3 of 3')");
-            browser.await("heartbeats in a room that is used; in others there are none", () -> {
+            browser.await("heartbeats in an active room (quiescent rooms send none)", () -> {
                 say(chat, "is the heart beating?");
                 return browser.number("document.querySelectorAll('#ring .heartbeat').length") > 0;
             });
@@ -276,8 +276,8 @@ class PagesTest {
     }
 
     /**
-     * Opens the room's page at a node that follows, waits until it names the leader, and says who that is. On a busy machine
-     * another may have been elected meanwhile.
+     * Opens the room's cluster page on a follower, waits until it names the leader, and returns the leader. On a busy
+     * machine the leader may change meanwhile.
      */
     private static String openAtAFollower(Browser browser) {
         AtomicReference<String> leader = new AtomicReference<>("");
@@ -288,18 +288,18 @@ class PagesTest {
                         .filter(node -> !node.equals(leads))
                         .findFirst()
                         .orElseThrow();
-                browser.openWhenThere(cluster().pages(other) + "/cluster/?group=" + ROOM);
+                browser.openWhenServed(cluster().pages(other) + "/cluster/?group=" + ROOM);
             }
-            String said = browser.text("document.getElementById('status-text').textContent");
-            return !leads.isEmpty() && said.startsWith(leads + " leads") && said.contains("3 of 3");
+            String statusText = browser.text("document.getElementById('status-text').textContent");
+            return !leads.isEmpty() && statusText.startsWith(leads + " leads") && statusText.contains("3 of 3");
         });
         return Objects.requireNonNull(leader.get());
     }
 
-    /** Makes the pictures of the documentation: {@code -Duitto.pictures=docs/pictures}, relative to the project. */
+    /** Takes the screenshots for the documentation: {@code -Duitto.pictures=docs/pictures}, relative to the project. */
     @Test
     @EnabledIfSystemProperty(named = "uitto.pictures", matches = ".+")
-    void makesThePicturesOfTheDocumentation() throws IOException {
+    void takesTheScreenshotsForTheDocumentation() throws IOException {
         Path folder = Path.of("..").resolve(System.getProperty("uitto.pictures", ""));
         try (Browser aino = join("a", "Aino");
                 Browser lempi = join("b", "Lempi");
@@ -321,7 +321,7 @@ class PagesTest {
             talk(aino, "I have it, sorry! On my way down, twenty minutes or so.");
             talk(lempi, "First logs are through the narrows. It begins.");
             aino.await("document.getElementById('people').children.length == 3");
-            aino.pictures(folder, "chat", 1180, 720);
+            aino.screenshots(folder, "chat", 1180, 720);
         }
     }
 

@@ -69,7 +69,7 @@ class ClientTlsTest {
 
     @Test
     void letsNobodyElseIn() {
-        assertThrows(IOException.class, () -> members(certificates.ofStranger()));
+        assertThrows(IOException.class, () -> members(certificates.withoutCertificate()));
     }
 
     @Test

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What is read of the figures of nodes and of other systems, and the page that shows them. */
+/** Parsing of the measurements of Uitto and other systems, and the HTML report. */
 class BenchReportTest {
     private static final BenchReport.Point OWN = new BenchReport.Point(
             "Uitto",
@@ -37,11 +37,11 @@ class BenchReportTest {
         assertTrue(page.contains("a &lt;peer&gt;, write of 100 bytes"), page);
         assertEquals(4, page.split("<polyline", -1).length - 1, page);
         assertFalse(page.contains("NaN"), page);
-        assertFalse(page.contains("http"), "needs something else: " + page);
+        assertFalse(page.contains("http"), "the page refers to an external resource: " + page);
     }
 
     @Test
-    void drawsWhatHasNoFiguresToo() {
+    void rendersZeroMeasurementsWithoutNaN() {
         String page = new BenchReport(
                         List.of(new BenchReport.Point("Uitto", "read", 0, 1, 0, 0, 0, 0, 0, 0, Optional.empty())))
                 .html();
@@ -50,7 +50,7 @@ class BenchReportTest {
     }
 
     @Test
-    void readsTheLinesOfTheHarness() throws JsonProcessingException {
+    void parsesTheResultLinesOfOtherSystems() throws JsonProcessingException {
         String write =
                 "{\"peer\":\"aeron\",\"op\":\"write\",\"c\":16,\"payload\":100,\"ops_per_s\":8887,\"p50_us\":1300,"
                         + "\"p99_us\":8000,\"p999_us\":9000,\"server_cpu_s_per_kop\":0.158,\"client_cpu_s_per_kop\":0.04}";
@@ -64,14 +64,14 @@ class BenchReportTest {
     }
 
     @Test
-    void addsUpThePausesOfACollector() {
-        List<String> said = List.of(
+    void sumsGcPauses() {
+        List<String> gcLog = List.of(
                 "[0.010s][info][gc] Using G1",
                 "node a: ready at 127.0.0.1:7351",
                 "[1.234s][info][gc] GC(0) Pause Young (Normal) (G1 Evacuation Pause) 25M->3M(512M) 3.250ms",
                 "[1.300s][info][gc] GC(1) Concurrent Mark Cycle 20.000ms",
                 "[1.320s][info][gc] GC(1) Pause Remark 30M->30M(512M) 0.750ms");
 
-        assertEquals(Duration.ofMillis(4), GcPauses.among(said));
+        assertEquals(Duration.ofMillis(4), GcPauses.among(gcLog));
     }
 }

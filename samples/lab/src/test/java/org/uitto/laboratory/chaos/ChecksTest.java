@@ -14,7 +14,7 @@ import org.uitto.laboratory.chaos.StoreInput.Verb;
 import org.uitto.testkit.Operation;
 import org.uitto.testkit.Operation.Outcome;
 
-/** The checks find what is wrong, and nothing else. */
+/** The history checks report real violations and accept valid histories. */
 class ChecksTest {
     private final List<Operation<StoreInput, StoreReply>> store = new ArrayList<>();
     private final List<Operation<Input, Long>> counter = new ArrayList<>();
@@ -37,7 +37,7 @@ class ChecksTest {
     }
 
     @Test
-    void theModelDoesWhatTheStoreDoes() {
+    void acceptsASequentialHistoryOfAllOperations() {
         ok(0, Verb.GET, "k", "", StoreReply.found(Optional.empty()));
         ok(10, Verb.APPEND, "k", "a", StoreReply.DONE);
         ok(20, Verb.APPEND, "k", "b", StoreReply.DONE);
@@ -57,7 +57,7 @@ class ChecksTest {
     }
 
     @Test
-    void aStaleReadIsNoLinearizableOne() {
+    void aStaleReadIsNotLinearizable() {
         ok(0, Verb.PUT, "k", "one", StoreReply.DONE);
         ok(10, Verb.PUT, "k", "two", StoreReply.DONE);
         ok(20, Verb.GET, "k", "", found("one"));
@@ -66,7 +66,7 @@ class ChecksTest {
     }
 
     @Test
-    void anUnknownWriteMayShowLater() {
+    void aWriteWithUnknownOutcomeMayTakeEffectLater() {
         ok(0, Verb.PUT, "k", "one", StoreReply.DONE);
         unknown(10, Verb.PUT, "k", "two");
         ok(20, Verb.GET, "k", "", found("one"));
@@ -86,7 +86,7 @@ class ChecksTest {
     }
 
     @Test
-    void findsAnAppendThatWasMadeTwice() {
+    void findsADuplicatedAppend() {
         ok(0, Verb.APPEND, "log0.0", "a;", StoreReply.DONE);
         unknown(10, Verb.APPEND, "log0.0", "b;");
         ok(20, Verb.GET, "log0.0", "", found("a;b;b;"));
@@ -96,7 +96,7 @@ class ChecksTest {
     }
 
     @Test
-    void anUnknownAppendMayBeThereOrNot() {
+    void anAppendWithUnknownOutcomeMayBeAbsent() {
         ok(0, Verb.APPEND, "log0.0", "a;", StoreReply.DONE);
         unknown(10, Verb.APPEND, "log0.0", "b;");
         unknown(20, Verb.APPEND, "log0.0", "c;");
@@ -134,7 +134,7 @@ class ChecksTest {
     }
 
     @Test
-    void twoAdditionsWithOneSumAreFound() {
+    void findsTwoAdditionsThatReturnTheSameSum() {
         counted(0, 5, Input.ADD, 1);
         counted(0, 5, Input.ADD, 1);
 
@@ -170,7 +170,7 @@ class ChecksTest {
     }
 
     @Test
-    void keysTakeTurns() {
+    void rotatesKeysAfterEnoughOperations() {
         StoreKeys keys = new StoreKeys();
         for (int i = 0; i < 401; i++) {
             keys.next(0, 0, 1);

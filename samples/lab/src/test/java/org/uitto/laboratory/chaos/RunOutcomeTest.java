@@ -17,7 +17,7 @@ import org.uitto.laboratory.nemesis.Nemesis;
 import org.uitto.testkit.Operation;
 import org.uitto.testkit.Operation.Outcome;
 
-/** What is said about a run. */
+/** The verdict, JSON and HTML report of a chaos run. */
 class RunOutcomeTest {
     private static final long SECOND = 1_000_000_000L;
 
@@ -49,7 +49,7 @@ class RunOutcomeTest {
     }
 
     @Test
-    void countsAndMeasures() {
+    void countsOperationsAndMeasuresOutages() {
         RunOutcome run = run(new Check("good", true, ""));
 
         assertEquals(
@@ -60,7 +60,7 @@ class RunOutcomeTest {
     }
 
     @Test
-    void isWrongIfOneCheckIs() {
+    void failsIfAnyCheckFails() {
         RunOutcome run = run(new Check("good", true, ""), new Check("bad", false, "lost <it>"));
 
         assertFalse(run.isOk());
@@ -70,13 +70,13 @@ class RunOutcomeTest {
     }
 
     @Test
-    void thePageTellsItAll() {
+    void theReportShowsViolationsFaultsAndRoles() {
         String page = ReportPage.of(run(new Check("bad", false, "lost <it>")));
 
         assertTrue(page.contains("<span class=\"badge bad\">Violated</span>"), page);
         assertTrue(page.contains("lost &lt;it&gt;") && page.contains("kill -9 a &lt;the leader&gt;"), page);
         assertTrue(page.contains("node a: leader of term 3") && page.contains("full-disk (not root)"), page);
         assertFalse(page.matches("(?s).*\\{[a-z-]+\\}.*"), page);
-        assertFalse(page.contains("src=") || page.contains("href="), "it needs nothing but itself");
+        assertFalse(page.contains("src=") || page.contains("href="), "the page must be self-contained");
     }
 }

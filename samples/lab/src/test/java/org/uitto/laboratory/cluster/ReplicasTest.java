@@ -17,7 +17,7 @@ import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.LogStatus;
 
-/** What is made of the answers of a cluster's nodes. */
+/** Evaluation of the status replies of a cluster's nodes. */
 class ReplicasTest {
     private static ReplicaStatus following(String node, String digest) {
         LogPosition last = new LogPosition(1, 9);
@@ -41,7 +41,7 @@ class ReplicasTest {
     }
 
     @Test
-    void nodesThatDoNotAnswerAreNotTakenToHaveTheSameState() {
+    void sameStateRequiresEqualDigestsFromAllNodes() {
         ReplicaStatus a = following("a", "12");
         ReplicaStatus b = following("b", "12");
 

@@ -10,21 +10,21 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SmallMachineTest {
-    /** The file has Java pass over what it does not know: so an option that is misspelt, or gone, would go unnoticed. */
+    /** The file makes the JVM ignore unrecognized options, so a misspelled or removed one would go unnoticed. */
     @Test
-    void javaKnowsEachOptionOfTheFile() throws IOException, InterruptedException {
+    void theJvmRecognizesEveryOptionInTheFile() throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         Process process = new ProcessBuilder(
                         java, "@../../config/small-machine.options", "-XX:+PrintCommandLineFlags", "-version")
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(process.getInputStream().readAllBytes(), UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
 
-        assertEquals(0, process.waitFor(), said);
+        assertEquals(0, process.waitFor(), output);
         List<String> everywhere = SmallMachine.javaOptions().stream()
                 .filter(option -> !option.contains("HugePages"))
                 .toList();
         assertEquals(5, everywhere.size());
-        everywhere.forEach(option -> assertTrue(said.contains(option + " "), said));
+        everywhere.forEach(option -> assertTrue(output.contains(option + " "), output));
     }
 }

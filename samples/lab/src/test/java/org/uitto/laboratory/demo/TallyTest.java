@@ -15,7 +15,7 @@ class TallyTest {
     private final Tally tally = new Tally();
 
     @Test
-    void tellsFailuresWithoutEffectFromUnknownOutcomes() {
+    void distinguishesDefiniteFailuresFromUnknownOutcomes() {
         tally.onReply(0, new Counter.Value(1));
         tally.onFailure(0, new ReplicationException.UnknownOutcome(""));
         tally.onFailure(0, new TimeoutException());
@@ -27,7 +27,7 @@ class TallyTest {
     }
 
     @Test
-    void endsAFailoverWithAnAnswerToALaterCommandOnly() {
+    void onlyAReplyToALaterCommandEndsAFailover() {
         long killedAt = System.nanoTime();
         tally.killed(killedAt);
 
@@ -52,7 +52,7 @@ class TallyTest {
     }
 
     @Test
-    void missesWhatWasAcknowledged() {
+    void detectsLostAcknowledgedAdditions() {
         tally.onReply(0, new Counter.Value(1));
 
         assertEquals(
@@ -61,7 +61,7 @@ class TallyTest {
     }
 
     @Test
-    void findsMoreThanCanBe() {
+    void detectsACounterThatIsTooHigh() {
         tally.onReply(0, new Counter.Value(1));
 
         assertEquals(
@@ -70,7 +70,7 @@ class TallyTest {
     }
 
     @Test
-    void findsAnAnswerThatWasGivenTwice() {
+    void detectsDuplicateReplies() {
         tally.onReply(0, new Counter.Value(1));
         tally.onReply(0, new Counter.Value(1));
 
@@ -79,7 +79,7 @@ class TallyTest {
     }
 
     @Test
-    void findsThatReplicasDiffer() {
+    void detectsDivergedReplicas() {
         Verdict verdict = Verdict.of(tally, 0, false);
 
         assertFalse(verdict.isOk());

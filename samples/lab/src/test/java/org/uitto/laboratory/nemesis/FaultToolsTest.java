@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The tools behind the faults do what they say. Skipped, saying why, where they can't be had. */
+/** The tools that inject faults. A test is skipped, with the reason, where its tool is unavailable. */
 @Timeout(120)
 class FaultToolsTest {
     private interface Preparation {
@@ -34,7 +34,7 @@ class FaultToolsTest {
     }
 
     @Test
-    void aPowerLossTakesWhatWasNotSynced(@TempDir Path folder) throws IOException, Unavailable {
+    void aPowerLossDiscardsUnsyncedData(@TempDir Path folder) throws IOException, Unavailable {
         Path mountPoint = folder.resolve("data");
         try (DiskImages disks = new DiskImages(folder)) {
             assume(() -> disks.mount("a", mountPoint));
@@ -52,7 +52,7 @@ class FaultToolsTest {
     }
 
     @Test
-    void aFullDiskHasRoomAgainLater(@TempDir Path folder) throws IOException {
+    void fillsADiskAndFreesItAgain(@TempDir Path folder) throws IOException {
         Path mountPoint = folder.resolve("data");
         try (DiskImages disks = new DiskImages(folder)) {
             assume(() -> disks.mount("a", mountPoint));
@@ -66,7 +66,7 @@ class FaultToolsTest {
     }
 
     @Test
-    void whatADeadProcessLeftMountedIsRemoved(@TempDir Path folder) throws IOException, InterruptedException {
+    void removesMountsOrphanedByADeadProcess(@TempDir Path folder) throws IOException, InterruptedException {
         Process dead = new ProcessBuilder("true").start();
         dead.waitFor();
         Path mountPoint = folder.resolve("data");
@@ -81,13 +81,13 @@ class FaultToolsTest {
             DiskImages.removeOrphans();
 
             assertEquals(List.of(), contents(mountPoint));
-            assertTrue(Files.exists(ownMountPoint.resolve("file")), "what is in use stays");
+            assertTrue(Files.exists(ownMountPoint.resolve("file")), "a mount that is in use stays");
             assertTrue(contents(folder).stream().noneMatch(file -> file.contains("disk-" + dead.pid())));
         }
     }
 
     @Test
-    void anFsyncFailsOrTakesLongAndIsWellAgain(@TempDir Path folder) throws IOException, InterruptedException {
+    void failsDelaysAndRestoresFsync(@TempDir Path folder) throws IOException, InterruptedException {
         List<SyncLibrary> compiled = new ArrayList<>();
         assume(() -> compiled.add(SyncLibrary.compile(folder)));
         SyncLibrary syncs = compiled.get(0);
@@ -96,9 +96,9 @@ class FaultToolsTest {
         syncs.fail("a");
         assertEquals(1, sync(syncs, folder));
         syncs.delay("a", Duration.ofMillis(400));
-        long begunNanos = System.nanoTime();
+        long startNanos = System.nanoTime();
         assertEquals(0, sync(syncs, folder));
-        assertTrue(System.nanoTime() - begunNanos >= Duration.ofMillis(400).toNanos());
+        assertTrue(System.nanoTime() - startNanos >= Duration.ofMillis(400).toNanos());
         syncs.heal("a");
         assertEquals(0, sync(syncs, folder));
     }
@@ -114,7 +114,7 @@ class FaultToolsTest {
     }
 
     @Test
-    void hostsComeAndGo(@TempDir Path folder) throws IOException, Unavailable {
+    void createsPartitionsAndRemovesNetworkNamespaces(@TempDir Path folder) throws IOException, Unavailable {
         List<Namespaces> opened = new ArrayList<>();
         assume(() -> opened.add(Namespaces.open(List.of("a", "b"))));
         try (Namespaces hosts = opened.get(0)) {
@@ -123,7 +123,7 @@ class FaultToolsTest {
 
             hosts.cut(new Topology.Link("a", "b"));
             assertTrue(rules(hosts, "b").contains("-s " + hosts.hostOf("a") + "/32 -i eth0 -j DROP"));
-            assertFalse(rules(hosts, "a").contains("DROP"), "the other way is open");
+            assertFalse(rules(hosts, "a").contains("DROP"), "the other direction is open");
             hosts.heal();
             assertFalse(rules(hosts, "b").contains("DROP"));
         }

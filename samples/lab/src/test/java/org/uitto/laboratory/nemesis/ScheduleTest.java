@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.uitto.laboratory.nemesis.Topology.Link;
 import org.uitto.laboratory.nemesis.Victims.Selector;
 
-/** What is decided before anything is done. */
+/** Planning of faults: their order, victims and network topologies. */
 class ScheduleTest {
     private static final List<String> THREE = List.of("a", "b", "c");
     private static final List<String> FIVE = List.of("a", "b", "c", "d", "e");
@@ -26,13 +26,13 @@ class ScheduleTest {
     }
 
     @Test
-    void theSameSeedDrawsTheSameRounds() {
+    void theSameSeedGeneratesTheSameRounds() {
         assertEquals(rounds(7, 100), rounds(7, 100));
         assertNotEquals(rounds(7, 100), rounds(8, 100));
     }
 
     @Test
-    void everyNemesisHasItsTurnBeforeOneComesAgain() {
+    void usesEveryNemesisBeforeRepeatingOne() {
         Set<Nemesis> firstTurn = rounds(3, ALL.size()).stream()
                 .map(round -> round.fault().nemesis())
                 .collect(Collectors.toCollection(() -> EnumSet.noneOf(Nemesis.class)));
@@ -41,7 +41,7 @@ class ScheduleTest {
     }
 
     @Test
-    void onlyFaultsThatSpareTheDataComeTogether() {
+    void combinesOnlyFaultsThatPreserveData() {
         Set<Nemesis> alone = EnumSet.of(
                 Nemesis.WIPE, Nemesis.ROLLBACK, Nemesis.POWER_LOSS, Nemesis.ROLLING_RESTART, Nemesis.MEMBERS);
         List<Schedule.Round> pairs = rounds(5, 2000).stream()
@@ -58,7 +58,7 @@ class ScheduleTest {
     }
 
     @Test
-    void findsItsVictimsByTheirPart() {
+    void selectsVictimsByRole() {
         assertEquals(List.of("b"), new Victims(Selector.LEADER, 1).among(THREE, Optional.of("b")));
         assertEquals(
                 1,
@@ -119,7 +119,7 @@ class ScheduleTest {
     }
 
     @Test
-    void namesWhatItDoes() {
+    void describesFaultsAsText() {
         assertEquals("slow-link", Nemesis.SLOW_LINK.toString());
         assertEquals("5 to 9 ms late", new LinkQuality(5, 4, 0).toString());
         assertEquals("lost in 7 % of cases", new LinkQuality(0, 0, 7).toString());

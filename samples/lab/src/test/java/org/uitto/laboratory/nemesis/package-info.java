@@ -1,4 +1,4 @@
-/** Tests of what the chaos command does to nodes. */
+/** Tests of fault injection. */
 @NullMarked
 package org.uitto.laboratory.nemesis;
 

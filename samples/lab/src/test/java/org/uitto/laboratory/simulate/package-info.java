@@ -1,4 +1,4 @@
-/** What the simulation runs. */
+/** Tests of the simulation workloads. */
 @NullMarked
 package org.uitto.laboratory.simulate;
 

@@ -9,24 +9,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Takes connections to one port of loopback and hands on what comes to another, as address translation does. Who listens there sees the
- * gateway's address; if nobody does, the connection is taken and closed at once.
+ * Forwards connections from one loopback port to another, like NAT. The target sees the gateway's address. If the
+ * target is not listening, the connection is accepted and closed at once.
  */
-final class Gateway implements AutoCloseable {
+final class NatGateway implements AutoCloseable {
     private final ServerSocket outside;
     private final int inside;
 
     /** Guarded by this object's lock. */
     private final List<Socket> sockets = new ArrayList<>();
 
-    private Gateway(ServerSocket outside, int inside) {
+    private NatGateway(ServerSocket outside, int inside) {
         this.outside = outside;
         this.inside = inside;
     }
 
-    static Gateway open(int outside, int inside) throws IOException {
-        Gateway gateway = new Gateway(new ServerSocket(outside, 50, InetAddress.getLoopbackAddress()), inside);
-        start(gateway::takeConnections);
+    static NatGateway open(int outside, int inside) throws IOException {
+        NatGateway gateway = new NatGateway(new ServerSocket(outside, 50, InetAddress.getLoopbackAddress()), inside);
+        start(gateway::acceptConnections);
         return gateway;
     }
 
@@ -36,18 +36,18 @@ final class Gateway implements AutoCloseable {
         thread.start();
     }
 
-    private void takeConnections() {
+    private void acceptConnections() {
         try {
             while (!outside.isClosed()) {
                 Socket caller = outside.accept();
-                start(() -> handOn(caller));
+                start(() -> forward(caller));
             }
         } catch (IOException e) {
             // Closed.
         }
     }
 
-    private void handOn(Socket caller) {
+    private void forward(Socket caller) {
         try (caller;
                 Socket node = new Socket()) {
             node.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), inside));
@@ -58,7 +58,7 @@ final class Gateway implements AutoCloseable {
             start(() -> copy(node, caller));
             copy(caller, node);
         } catch (IOException e) {
-            // One of them is gone, and so is the other.
+            // One side has closed; both sockets are closed now.
         }
     }
 
@@ -67,7 +67,7 @@ final class Gateway implements AutoCloseable {
                 to) {
             from.getInputStream().transferTo(to.getOutputStream());
         } catch (IOException e) {
-            // As good as the end.
+            // Treated as the end of the stream.
         }
     }
 

@@ -25,14 +25,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 
-/** What programs read of the operator's commands has the fields that the page on operations names. */
+/** The JSON output of the operator commands has the fields that the CLI reference lists. */
 @Tag("thorough")
 @Timeout(600)
-class JsonAnswersTest {
+class JsonOutputTest {
     private static final Path PAGE = Path.of("../docs/reference/cli.md");
     private static final Pattern NAME = Pattern.compile("`(\\w+)`");
 
-    /** Fields whose own fields are names that users gave. */
+    /** Fields whose keys are user-defined names. */
     private static final Set<String> MAPS = Set.of("failed", "elsewhere", "discarded");
 
     @TempDir
@@ -57,7 +57,7 @@ class JsonAnswersTest {
                 .toArray(String[]::new));
     }
 
-    /** The lines of an answer, each of which has the fields that the page has in the row that begins with {@code command}. */
+    /** Parses the output lines and checks that each has the fields listed in the page's row for {@code command}. */
     private static List<JsonNode> read(String command, CommandRun run) throws IOException {
         String row = Files.readAllLines(PAGE).stream()
                 .filter(line -> line.startsWith("| `" + command + "`") && line.split("\\|", -1).length == 6)
@@ -128,7 +128,7 @@ class JsonAnswersTest {
     }
 
     @Test
-    void whatCameOfAChangeIsTold() throws IOException {
+    void reportsTheResultOfAMembershipChange() throws IOException {
         CommandRun refused = run("members", "remove", "counter", "z", "--json");
         assertEquals(1, refused.exitCode());
         assertTrue(refused.err().startsWith("Refused, and nothing has changed"), refused.err());
@@ -142,7 +142,7 @@ class JsonAnswersTest {
     }
 
     @Test
-    void anIpv6AddressWithoutBracketsIsRefusedWithThem() {
+    void suggestsBracketsForABareIpv6Address() {
         CommandRun run = run("members", "add", "counter", "d=2001:db8::4:7351");
 
         assertEquals(2, run.exitCode());
@@ -150,10 +150,10 @@ class JsonAnswersTest {
     }
 
     @Test
-    void leadersAndSnapshotsAnswerPrograms() throws IOException {
+    void reportsTransfersAndSnapshots() throws IOException {
         CommandRun transfer = run("transfer", "counter", "a", "--json");
         assertEquals("transferred", result(read("transfer", transfer).get(0)));
-        CommandRun nobody = CommandRun.of(
+        CommandRun unknownGroup = CommandRun.of(
                 "transfer",
                 "none-such",
                 "--json",
@@ -161,8 +161,8 @@ class JsonAnswersTest {
                 "2",
                 "--config",
                 node.client().toString());
-        assertEquals(4, nobody.exitCode());
-        assertEquals("not-leader", result(read("transfer", nobody).get(0)));
+        assertEquals(4, unknownGroup.exitCode());
+        assertEquals("not-leader", result(read("transfer", unknownGroup).get(0)));
 
         CommandRun snapshot = run("snapshot", "counter", "--json");
         assertEquals(0, snapshot.exitCode(), snapshot.err());
@@ -170,7 +170,7 @@ class JsonAnswersTest {
     }
 
     @Test
-    void programsLearnThatNobodyTookASnapshot() throws IOException {
+    void reportsThatNoNodeTookASnapshot() throws IOException {
         CommandRun away = run("snapshot", "counter", "c", "--json");
         assertEquals(1, away.exitCode());
         JsonNode answer = read("snapshot", away).get(0);
@@ -183,7 +183,7 @@ class JsonAnswersTest {
     }
 
     @Test
-    void backupsAndWhatBecomesOfThemAnswerPrograms() throws IOException {
+    void reportsBackupRestoreAndRepair() throws IOException {
         String file = folder.resolve("all.uitto").toString();
         CommandRun backup = run("backup", "all", file, "--json");
         assertEquals(0, backup.exitCode(), backup.err());
@@ -227,14 +227,14 @@ class JsonAnswersTest {
     }
 
     @Test
-    void aGroupThatNeedsNoRecoverySaysSo() throws IOException {
+    void recoverReportsAHealthyGroup() throws IOException {
         CommandRun run = run("recover", "all", "--json");
 
         assertEquals("healthy", result(read("recover", run).get(0)));
     }
 
     @Test
-    void aBalanceThatCantBeSaysWhy() throws IOException {
+    void aRefusedBalanceReportsTheReason() throws IOException {
         JsonNode refused = read("balance", run("balance", "--json")).get(0);
 
         assertEquals("refused", result(refused));
@@ -242,7 +242,7 @@ class JsonAnswersTest {
     }
 
     @Test
-    void anUpgradeSaysWhatEachGroupHasAgreedOn() throws IOException {
+    void upgradeReportsTheAgreedVersion() throws IOException {
         JsonNode preview = read("upgrade", run("upgrade", "--json")).get(0);
         assertEquals("preview", result(preview));
         assertEquals(1, preview.get("agreed_version").asInt());

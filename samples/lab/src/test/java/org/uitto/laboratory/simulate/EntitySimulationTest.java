@@ -16,8 +16,8 @@ import org.uitto.testkit.SimulationSearch;
 import org.uitto.testkit.SimulationSearch.Result;
 import org.uitto.testkit.TestKitFailure;
 
-/** Entities whose replicas move, and whether it would be noticed if one lived twice. */
-class DiariesTest {
+/** Simulates entities whose replicas move, and checks that a duplicate instance would be detected. */
+class EntitySimulationTest {
     private static final Duration LONG = Duration.ofHours(1);
 
     private static Result search(long seedCount, Supplier<TestEntity> made) throws InterruptedException {
@@ -29,7 +29,7 @@ class DiariesTest {
                 soFar -> {});
     }
 
-    private static void assertLiveOnce(long seedCount) throws InterruptedException {
+    private static void assertSingleInstance(long seedCount) throws InterruptedException {
         Result result = search(seedCount, TestEntity::new);
 
         assertEquals(Optional.empty(), result.violation());
@@ -41,26 +41,26 @@ class DiariesTest {
 
     @Tag("thorough")
     @Test
-    void anEntityLivesOnceWhereverItsReplicasGo() throws Exception {
-        assertLiveOnce(30);
+    void anEntityHasOneInstanceWhileReplicasMove() throws Exception {
+        assertSingleInstance(30);
     }
 
     @Tag("long")
     @Test
-    void anEntityLivesOnceUnderManySeeds() throws Exception {
-        assertLiveOnce(Long.getLong("uitto.simulation.entity-seeds", 300));
+    void anEntityHasOneInstanceUnderManySeeds() throws Exception {
+        assertSingleInstance(Long.getLong("uitto.simulation.entity-seeds", 300));
     }
 
-    /** Seeds that found something once, on the day they did. */
+    /** Regression seeds, each of which once found a bug. */
     @Tag("thorough")
     @ParameterizedTest
     @ValueSource(longs = 7973)
-    void anEntityLivesOnceUnderSeedsThatFoundSomething(long seed) {
+    void anEntityHasOneInstanceUnderRegressionSeeds(long seed) {
         EntitySimulation.kit(TestEntity::new).seeds(seed, seed).check(EntitySimulation.semantics());
     }
 
-    /** Goes on with the life that it had on its node, whatever has become of it on others since. */
-    private static final class Ghost extends TestEntity {
+    /** A faulty entity that continues from its node-local state, ignoring what has happened on other nodes since. */
+    private static final class StaleEntity extends TestEntity {
         private long page = -1;
 
         @Override
@@ -72,24 +72,24 @@ class DiariesTest {
 
     @Tag("thorough")
     @Test
-    void movesAloneShowAnEntityThatLivesTwice() {
-        var ghosts = EntitySimulation.kit(Ghost::new).faults(Faults.of(Faults.Kind.MOVE));
+    void movesAloneExposeADuplicateInstance() {
+        var staleKit = EntitySimulation.kit(StaleEntity::new).faults(Faults.of(Faults.Kind.MOVE));
 
         TestKitFailure failure =
-                assertThrows(TestKitFailure.class, () -> ghosts.seeds(1, 30).check(EntitySimulation.semantics()));
+                assertThrows(TestKitFailure.class, () -> staleKit.seeds(1, 30).check(EntitySimulation.semantics()));
 
         assertTrue(failure.what().startsWith("An entity has a single instance: "), failure::getMessage);
         assertTrue(failure.story().text().contains("replicas have moved from [n"), failure::getMessage);
         assertTrue(failure.story().steps().size() < 100, failure::getMessage);
-        TestKitFailure again =
-                assertThrows(TestKitFailure.class, () -> ghosts.replay(failure.token(), EntitySimulation.semantics()));
+        TestKitFailure again = assertThrows(
+                TestKitFailure.class, () -> staleKit.replay(failure.token(), EntitySimulation.semantics()));
         assertEquals(failure.story().text(), again.story().text());
     }
 
     @Tag("thorough")
     @Test
-    void aSearchEndsWithTheShortStoryOfWhatItHasFound() throws Exception {
-        Throwable found = search(30, Ghost::new).violation().orElseThrow().failure();
+    void aSearchReportsAShrunkFailure() throws Exception {
+        Throwable found = search(30, StaleEntity::new).violation().orElseThrow().failure();
 
         assertTrue(found instanceof TestKitFailure, found::toString);
         assertTrue(String.valueOf(found.getMessage()).contains("which came down to "), found::toString);

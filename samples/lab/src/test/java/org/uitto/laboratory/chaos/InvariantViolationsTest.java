@@ -10,37 +10,41 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a run does not overlook in what its nodes say. */
-class BrokenRulesTest {
+/** Detection of invariant violations in the logs of nodes. */
+class InvariantViolationsTest {
     @TempDir
     private Path folder;
 
-    private Optional<String> saidBy(String node, String... lines) throws IOException {
+    private Optional<String> violationLoggedBy(String node, String... lines) throws IOException {
         return InvariantViolations.loggedBy(node, Files.write(folder.resolve(node + ".out"), List.of(lines)));
     }
 
     @Test
-    void aNodeThatHaltedWithABrokenRuleIsFoundThoughItIsWellAgain() throws IOException {
+    void reportsAViolationEvenAfterTheNodeRecovered() throws IOException {
         String halted =
                 "10:00:00.000 ERROR RoleContext: Node a halted its replica of group kv: a rule failed: a: the leader b"
                         + " has another entry at 7 than this node (State Machine Safety). This is a bug in Uitto or a corrupt disk.";
 
-        assertEquals(Optional.of("node a said: " + halted), saidBy("a", "node a: ready", halted, "node a: ready"));
+        assertEquals(
+                Optional.of("node a said: " + halted),
+                violationLoggedBy("a", "node a: ready", halted, "node a: ready"));
     }
 
     @Test
-    void aStateThatDifferedIsFoundThoughItWasMended() throws IOException {
+    void reportsDivergenceEvenAfterItWasRepaired() throws IOException {
         String differed =
                 "ERROR StateRepair: kv on node a: The state of this replica is not that of the majority after index 7.";
 
-        assertEquals(Optional.of("node a said: " + differed), saidBy("a", differed));
+        assertEquals(Optional.of("node a said: " + differed), violationLoggedBy("a", differed));
     }
 
     @Test
-    void whatFaultsBringAboutIsNoBrokenRule() throws IOException {
+    void ignoresErrorsCausedByInjectedFaults() throws IOException {
         assertEquals(
                 Optional.empty(),
-                saidBy("a", "ERROR RoleContext: Node a halted its replica of group kv: its log can't be written: EIO"));
+                violationLoggedBy(
+                        "a",
+                        "ERROR RoleContext: Node a halted its replica of group kv: its log can't be written: EIO"));
         assertEquals(Optional.empty(), InvariantViolations.loggedBy("b", folder.resolve("b.out")));
     }
 }

@@ -1,0 +1,46 @@
+package org.uitto.laboratory.bank;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+
+class BankResultsTest {
+    private final BankResults results = new BankResults(2, line -> {});
+
+    @Test
+    void oneFailedAuditFailsTheRun() {
+        results.counted(List.of(900L, 1_000L));
+        results.counted(List.of(900L, 1_100L));
+
+        assertFalse(results.isOk());
+        assertTrue(
+                results.verdict().contains("audit 1 found a total of 1900, but 2000 were deposited"), results::verdict);
+    }
+
+    @Test
+    void noAccountMayBeOverdrawn() {
+        results.counted(List.of(-1L, 2_001L));
+
+        assertFalse(results.isOk());
+    }
+
+    @Test
+    void toleratesFailedCommandsDuringKillsButNotDuringMoves() {
+        results.counted(List.of(900L, 1_100L));
+        results.failed(new TimeoutException());
+        assertTrue(results.isOk(), results::verdict);
+
+        results.enterPhase(BankResults.Phase.MOVES);
+        results.failed(new TimeoutException());
+
+        assertFalse(results.isOk());
+    }
+
+    @Test
+    void aRunWithoutAnAuditFails() {
+        assertFalse(results.isOk());
+    }
+}

@@ -39,7 +39,7 @@ final class AdminOperations {
                 if (isWanted(
                         Fault.HAND_OVER,
                         "leadership transfer to " + target.map(NodeId::value).orElse("another node"))) {
-                    nodes.forEach(node -> cluster.handOver(node, target, replyTo));
+                    nodes.forEach(node -> cluster.transferLeadership(node, target, replyTo));
                 }
             });
         });
@@ -72,7 +72,7 @@ final class AdminOperations {
         long now = cluster.world().nowNanos();
         boolean isWanted = plan.admit(new PlannedFault(0, operation, now, 0, false, 0, Duration.ZERO, 0));
         if (isWanted) {
-            story.toAll(now, text);
+            story.noteForAll(now, text);
         }
         return isWanted;
     }

@@ -97,7 +97,7 @@ final class FaultGenerator {
     private void sendCrashNotices(double probability, NodeId crashed) {
         for (NodeId node : nodes) {
             if (plan.isRough() && !node.equals(crashed) && noticeRandom.chance(probability)) {
-                world.after(Duration.ofMillis(noticeRandom.between(0, 30)), () -> cluster.tellCrashed(node, crashed));
+                world.after(Duration.ofMillis(noticeRandom.between(0, 30)), () -> cluster.notifyOfCrash(node, crashed));
             }
         }
     }

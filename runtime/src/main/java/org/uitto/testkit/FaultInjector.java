@@ -61,7 +61,7 @@ final class FaultInjector {
         this.story = story;
         this.recordsRaftSteps = recordsRaftSteps;
         this.coverage = coverage;
-        this.clocksAreTrusted = cluster.goesByLeases();
+        this.clocksAreTrusted = cluster.usesLeases();
         this.losses = new DiskLosses(cluster);
         this.pendingCrashes = new PendingCrashes(world);
         this.crashPolicies =
@@ -312,7 +312,7 @@ final class FaultInjector {
     }
 
     void partition(Collection<NodeId> side, Collection<NodeId> otherSide) {
-        story.toAll(world.nowNanos(), "partition of " + side + " from " + otherSide);
+        story.noteForAll(world.nowNanos(), "partition of " + side + " from " + otherSide);
         world.network().partition(side, otherSide);
     }
 
@@ -332,7 +332,7 @@ final class FaultInjector {
     }
 
     void heal() {
-        story.toAll(world.nowNanos(), "the network is healed");
+        story.noteForAll(world.nowNanos(), "the network is healed");
         world.network().healAll();
     }
 
@@ -364,7 +364,7 @@ final class FaultInjector {
     }
 
     void handOver() {
-        nodes.forEach(node -> cluster.handOver(
+        nodes.forEach(node -> cluster.transferLeadership(
                 node, Optional.empty(), cluster.system().system().ignoreRef()));
     }
 
@@ -375,7 +375,7 @@ final class FaultInjector {
         world.network().conditions(NetworkConditions.calm());
         for (NodeId node : nodes) {
             SimulatedDisk disk = world.disks().of(node);
-            disk.mend();
+            disk.heal();
             disk.conditions(DiskConditions.calm());
             resume(node);
         }

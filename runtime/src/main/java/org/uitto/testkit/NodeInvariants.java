@@ -149,7 +149,7 @@ final class NodeInvariants implements NodeObserver {
     private void checkHaltCause(String reason, Throwable cause) {
         boolean isInjectedFault = false;
         for (Throwable each = cause; each != null && !isInjectedFault; each = each.getCause()) {
-            isInjectedFault = each instanceof SimulatedFault || each instanceof SimulatedDamage;
+            isInjectedFault = each instanceof SimulatedFault || each instanceof SimulatedCorruption;
         }
         if (!isInjectedFault) {
             group.violated(new AssertionError(node + " halted: " + reason, cause));

@@ -255,7 +255,7 @@ public final class RaftSimulation {
             return new Outcome(generatedPlan(), Optional.empty(), story, report);
         } catch (SimulationFailure e) {
             Finding finding = Finding.in(e);
-            story.toAll(world.nowNanos(), ValueFormatter.text(String.valueOf(finding.getMessage())));
+            story.noteForAll(world.nowNanos(), ValueFormatter.text(String.valueOf(finding.getMessage())));
             return new Outcome(generatedPlan(), Optional.of(finding), story, null);
         }
     }

@@ -78,11 +78,11 @@ final class RebalanceDriver implements Balancing.Access {
 
     private void execute(Balancing balancing, BalancePlan.Move move) {
         String description = move.leaving() + " to " + move.coming().keySet();
-        story.toAll(world.nowNanos(), "replicas start moving from " + description);
+        story.noteForAll(world.nowNanos(), "replicas start moving from " + description);
         failRunOnError(balancing.carryOut(move, TIMEOUT).thenAccept(outcome -> {
             if (outcome.result() == MoveOutcome.Result.DONE || outcome.result() == MoveOutcome.Result.LED_ELSEWHERE) {
                 doneCount++;
-                story.toAll(world.nowNanos(), "replicas have moved from " + description);
+                story.noteForAll(world.nowNanos(), "replicas have moved from " + description);
             }
         }));
     }
@@ -147,7 +147,7 @@ final class RebalanceDriver implements Balancing.Access {
             String group, Optional<NodeId> target, Duration timeout) {
         if (faults.isActive()) {
             cluster.nodes()
-                    .forEach(node -> cluster.handOver(
+                    .forEach(node -> cluster.transferLeadership(
                             node, target, cluster.system().system().ignoreRef()));
         }
         CompletableFuture<TransferOutcome> outcome = new CompletableFuture<>();

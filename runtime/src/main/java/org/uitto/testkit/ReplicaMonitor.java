@@ -75,7 +75,7 @@ final class ReplicaMonitor {
         latest.put(status.group().node(), status);
         ReplicaStatus first = firstAt.putIfAbsent(status.appliedIndex(), status);
         if (first != null
-                && corruptor.spoiled().isEmpty()
+                && corruptor.corrupted().isEmpty()
                 && !first.stateDigest().isEmpty()
                 && !status.stateDigest().isEmpty()
                 && !first.stateDigest().equals(status.stateDigest())) {
@@ -121,9 +121,9 @@ final class ReplicaMonitor {
 
     /** Waits until any replicas with a corrupted state have been repaired. */
     void awaitRepair(Duration limit) {
-        if (!corruptor.spoiled().isEmpty()) {
+        if (!corruptor.corrupted().isEmpty()) {
             String problem =
-                    "The corrupted state of " + corruptor.spoiled() + " was not replaced by that of the others";
+                    "The corrupted state of " + corruptor.corrupted() + " was not replaced by that of the others";
             await(limit, Kind.REPLICAS_DIFFER, problem, true);
         }
     }
@@ -155,7 +155,7 @@ final class ReplicaMonitor {
                         status.group().lastLog(),
                         status.group().commitIndex(),
                         status.appliedIndex(),
-                        comparesStates || corruptor.spoiled().isEmpty() ? status.stateDigest() : ""))
+                        comparesStates || corruptor.corrupted().isEmpty() ? status.stateDigest() : ""))
                 .distinct()
                 .count();
         return isSettled
@@ -165,6 +165,6 @@ final class ReplicaMonitor {
                 && latest.values().stream()
                         .allMatch(status -> status.appliedIndex()
                                         == status.group().lastLog().index()
-                                && (!cluster.mayRest() || status.group().quiescent()));
+                                && (!cluster.mayQuiesce() || status.group().quiescent()));
     }
 }

@@ -191,7 +191,7 @@ public final class ScriptedRun<Command> {
      * ends. Until then, a corrupted leader replies from its wrong state.
      */
     public void spoilState(NodeId node) {
-        corruptor.spoil(node);
+        corruptor.corrupt(node);
     }
 
     /** Makes the node's clock jump ahead. */

@@ -68,8 +68,8 @@ import org.uitto.role.internal.RaftSetup;
 import org.uitto.role.internal.RoleObserver;
 
 /**
- * One group of replicas in a simulated world: the real replicas, roles, log stores and proxies, on simulated nodes, disks
- * and network.
+ * One Raft group in a simulated world: the real replicas, roles, log stores and proxies, on simulated nodes, disks and
+ * network.
  */
 final class SimulatedCluster {
     static final GroupId GROUP = new GroupId("simulated");
@@ -82,11 +82,11 @@ final class SimulatedCluster {
     private final long snapshotAfterBytes;
     private final SessionBounds sessions;
     private RaftInvariants invariants;
-    private final Function<NodeId, RoleObserver> watching;
+    private final Function<NodeId, RoleObserver> observers;
     private final Map<NodeId, ActorRef<ReplicaInput>> replicas = new HashMap<>();
     private final Map<NodeId, ActorRef<RaftInput>> raftActors = new HashMap<>();
     private final Map<NodeId, ActorRef<NodeHub.Message>> hubs = new HashMap<>();
-    private final Map<NodeId, NodeInvariants> witnesses = new HashMap<>();
+    private final Map<NodeId, NodeInvariants> checkers = new HashMap<>();
     private final Map<NodeId, NodeId> misdirected = new HashMap<>();
     private final Map<NodeId, Integer> versions = new HashMap<>();
     private Duration discoveryTime = Duration.ZERO;
@@ -94,31 +94,33 @@ final class SimulatedCluster {
     private Optional<List<NodeId>> discoverable = Optional.empty();
     private boolean isHistoryCopied = true;
 
-    /** @param members who take part, for ever */
+    /** Creates a group with fixed members. */
     SimulatedCluster(
             World world,
             SimulatedSystem system,
             List<NodeId> members,
             RaftSettings settings,
             long snapshotAfterBytes,
-            Function<NodeId, RoleObserver> watching) {
-        this(world, system, members, List.of(), settings, snapshotAfterBytes, SessionBounds.ROOMY, watching);
+            Function<NodeId, RoleObserver> observers) {
+        this(world, system, members, List.of(), settings, snapshotAfterBytes, SessionBounds.GENEROUS, observers);
     }
 
     /**
-     * How many sessions are remembered.
+     * The limits on client sessions.
      *
-     * @param expiry of the group's time
+     * @param expiry the idle time after which a session expires, in the group's time
      */
     record SessionBounds(Duration expiry, int maxCount) {
-        /** So that no client of a simulation is forgotten. */
-        static final SessionBounds ROOMY = new SessionBounds(Duration.ofHours(1), 1_000);
+        /** Limits under which no simulated client's session expires. */
+        static final SessionBounds GENEROUS = new SessionBounds(Duration.ofHours(1), 1_000);
     }
 
     /**
-     * @param members who take part at first
-     * @param others who may be added later
-     * @param watching what is to watch each node, beside the witness of the invariants
+     * Creates a group whose members may change.
+     *
+     * @param members the initial members
+     * @param others the nodes that may be added later
+     * @param observers gives each node's observer, in addition to the invariant checker
      */
     SimulatedCluster(
             World world,
@@ -128,7 +130,7 @@ final class SimulatedCluster {
             RaftSettings settings,
             long snapshotAfterBytes,
             SessionBounds sessions,
-            Function<NodeId, RoleObserver> watching) {
+            Function<NodeId, RoleObserver> observers) {
         this.world = world;
         this.system = system;
         this.configuration = Configuration.of(members);
@@ -137,11 +139,11 @@ final class SimulatedCluster {
         this.snapshotAfterBytes = snapshotAfterBytes;
         this.sessions = sessions;
         this.invariants = new RaftInvariants(configuration, world::fail);
-        this.watching = watching;
+        this.observers = observers;
     }
 
-    /** Settings of replicas that lack a leader for so long before they elect one. */
-    static RaftSettings timedBy(Duration electionMin, Duration electionMax) {
+    /** Returns settings with the given range of election timeouts. */
+    static RaftSettings withElectionTimeout(Duration electionMin, Duration electionMax) {
         return new RaftSettings(
                 Duration.ofMillis(50), electionMin, electionMax, Duration.ofMillis(200), 64, 2, 64_000, 100, 100, 64);
     }
@@ -158,22 +160,25 @@ final class SimulatedCluster {
         return invariants;
     }
 
-    /** The group is given up, and another begins that has its name and its nodes. Their disks must be empty, and they down. */
-    void beginAnew() {
+    /**
+     * Abandons the group, so that a new one with the same name and nodes can be bootstrapped. The nodes must be down,
+     * with empty disks.
+     */
+    void abandonGroup() {
         invariants = new RaftInvariants(configuration, world::fail);
     }
 
-    /** Whether the group rests when nothing is asked of it. */
-    boolean mayRest() {
+    /** Returns whether the group becomes quiescent when it is idle. */
+    boolean mayQuiesce() {
         return !settings.quiesceAfter().isZero();
     }
 
-    /** Whether leaders rely on clocks, which then drift, but don't jump. */
-    boolean goesByLeases() {
+    /** Returns whether leaders use leases, in which case clocks may drift but must not jump. */
+    boolean usesLeases() {
         return !settings.lease().isZero();
     }
 
-    /** All that there may be replicas on. */
+    /** Returns all nodes that may host a replica. */
     List<NodeId> nodes() {
         return nodes;
     }
@@ -184,22 +189,22 @@ final class SimulatedCluster {
     }
 
     /**
-     * Starts the node, which must be down, on a disk that is left of a group that was given up. What that group had committed nobody knows any
-     * more, so all that is watched is whether the node's part in this one ends.
+     * Starts a node, which must be down, on a disk left over from an abandoned group. That group's commits are no
+     * longer known, so the only thing observed is whether the node halts.
      */
-    void startStranger(NodeId id, ReplicatedBehavior<?, ?, ?> behavior, Consumer<String> ends) {
+    void startWithForeignData(NodeId id, ReplicatedBehavior<?, ?, ?> behavior, Consumer<String> onHalt) {
         start(
                 id,
                 behavior,
                 new RaftInvariants(
                         configuration,
-                        seen -> Optional.ofNullable(seen.getMessage())
-                                .filter(words -> words.contains(" halted: "))
-                                .ifPresent(ends)));
+                        violation -> Optional.ofNullable(violation.getMessage())
+                                .filter(message -> message.contains(" halted: "))
+                                .ifPresent(onHalt)));
     }
 
-    private void start(NodeId id, ReplicatedBehavior<?, ?, ?> behavior, RaftInvariants watchedBy) {
-        witnesses.put(id, watchedBy.watch(id));
+    private void start(NodeId id, ReplicatedBehavior<?, ?, ?> behavior, RaftInvariants checkedBy) {
+        checkers.put(id, checkedBy.watch(id));
         NodeClock clock = world.node(id).clock();
         start(
                 id,
@@ -226,7 +231,7 @@ final class SimulatedCluster {
     /** Starts a node that is down. {@link RaftInvariants}, which assume a single history, watch it only if it was started another way before. */
     void start(NodeId id, ReplicatedBehavior<?, ?, ?> behavior, NodeSettings own) {
         SimulatedNode node = world.node(id);
-        Optional<NodeInvariants> witness = Optional.ofNullable(witnesses.get(id));
+        Optional<NodeInvariants> checker = Optional.ofNullable(checkers.get(id));
         AgreedVersion version = new AgreedVersion();
         ReplicaSetup setup = new ReplicaSetup(
                 id,
@@ -234,17 +239,17 @@ final class SimulatedCluster {
                         1_000, 1 << 20, 1 << 16, 1 << 16, snapshotAfterBytes, sessions.expiry(), sessions.maxCount()),
                 contact -> Optional.of(contact.value()),
                 List::of,
-                notices -> raftOf(id, own, witness, version, notices),
+                notices -> raftOf(id, own, checker, version, notices),
                 Props.empty(),
                 own.wallClock(),
-                comparesStates ? comparing(id, node) : ConsistencyCheckSetup.OFF,
+                comparesStates ? consistencyCheck(id, node) : ConsistencyCheckSetup.OFF,
                 own.keeping(),
                 version,
                 () -> false);
         system.start(node, Replica.create(setup, behavior), replica -> replicas.put(id, replica));
     }
 
-    /** {@code node} speaks this version of the protocol from its next start on. */
+    /** Sets the protocol version that {@code node} supports from its next start on. */
     void update(NodeId node, int version) {
         versions.put(node, version);
     }
@@ -259,7 +264,7 @@ final class SimulatedCluster {
         isHistoryCopied = isCopied;
     }
 
-    /** Has the replicas that start from now on compare their states. */
+    /** Enables state comparison on the replicas that start from now on. */
     void compareStates() {
         comparesStates = true;
     }
@@ -269,22 +274,23 @@ final class SimulatedCluster {
         discoverBeforeBootstrap(configured, settings.electionTimeoutMin());
     }
 
-    /** The same with a discovery that lasts for {@code time}. */
+    /** Like {@link #discoverBeforeBootstrap(List)}, with a discovery that lasts for {@code time}. */
     void discoverBeforeBootstrap(List<NodeId> configured, Duration time) {
         discoverable = Optional.of(configured);
         discoveryTime = time;
     }
 
-    private ConsistencyCheckSetup comparing(NodeId id, SimulatedNode node) {
+    private ConsistencyCheckSetup consistencyCheck(NodeId id, SimulatedNode node) {
         return new ConsistencyCheckSetup(
                 GROUP,
-                startOf(id, node.incarnationNumber() + 1),
+                incarnationAddress(id, node.incarnationNumber() + 1),
                 (contact, message) -> {
                     NodeId to = new NodeId(contact.substring(0, contact.indexOf('~')));
                     world.network().send(id, to, message, arrived -> {
                         ActorRef<ReplicaInput> replica = replicas.get(to);
                         if (replica != null
-                                && contact.equals(startOf(to, world.node(to).incarnationNumber()))) {
+                                && contact.equals(
+                                        incarnationAddress(to, world.node(to).incarnationNumber()))) {
                             replica.tell(arrived);
                         }
                     });
@@ -292,14 +298,14 @@ final class SimulatedCluster {
                 new ComparisonBudget(Duration.ofSeconds(2), settings.quiesceAfter(), node.clock()));
     }
 
-    private static String startOf(NodeId id, int incarnation) {
+    private static String incarnationAddress(NodeId id, int incarnation) {
         return id + "~" + incarnation;
     }
 
     private Behavior<RaftInput> raftOf(
             NodeId id,
             NodeSettings own,
-            Optional<NodeInvariants> witness,
+            Optional<NodeInvariants> checker,
             AgreedVersion version,
             ActorRef<RaftNotice> notices) {
         SimulatedNode node = world.node(id);
@@ -309,7 +315,7 @@ final class SimulatedCluster {
             hubs.put(id, hub);
             hub.tell(new NodeHub.Hosted(GROUP, context.getSelf()));
             raftActors.put(id, context.getSelf());
-            return raftOf(id, own, witness, version, notices, hub);
+            return raftOf(id, own, checker, version, notices, hub);
         });
     }
 
@@ -336,13 +342,13 @@ final class SimulatedCluster {
     private Behavior<RaftInput> raftOf(
             NodeId id,
             NodeSettings own,
-            Optional<NodeInvariants> witness,
+            Optional<NodeInvariants> checker,
             AgreedVersion version,
             ActorRef<RaftNotice> notices,
             ActorRef<NodeHub.Message> hub) {
         SimulatedNode node = world.node(id);
-        RoleObserver observer = watching.apply(id);
-        RaftSetup participation = new RaftSetup(
+        RoleObserver observer = observers.apply(id);
+        RaftSetup raftSetup = new RaftSetup(
                 GROUP,
                 id,
                 id.value(),
@@ -352,18 +358,18 @@ final class SimulatedCluster {
                 notices,
                 node.clock(),
                 world.chance("elections of " + id + " " + node.incarnationNumber()),
-                witness.map(each -> each.and(observer))
+                checker.map(each -> each.and(observer))
                         .orElse(observer)
                         .and(version)
                         .and(own.historyCheck().map(RoleObserver.class::cast).orElse(RoleObserver.NONE))
                         .and(LogSilencer.ROLE),
                 index -> own.historyCheck().map(check -> check.isCopied(index)).orElse(isHistoryCopied));
-        Behavior<RaftInput> witnessed = witness.map(each -> InputTap.watched(participation.behavior(), each))
-                .orElseGet(participation::behavior);
-        return observer instanceof NodeObserver watcher ? InputTap.watched(witnessed, watcher) : witnessed;
+        Behavior<RaftInput> checked = checker.map(each -> InputTap.watched(raftSetup.behavior(), each))
+                .orElseGet(raftSetup::behavior);
+        return observer instanceof NodeObserver watcher ? InputTap.watched(checked, watcher) : checked;
     }
 
-    /** The way of one node's messages over the simulated network. */
+    /** Sends one node's messages over the simulated network. */
     private final class Transport implements PeerTransport {
         private final NodeId self;
         private final ActorRef<NodeHub.Message> hub;
@@ -375,7 +381,7 @@ final class SimulatedCluster {
 
         @Override
         public void send(NodeId to, PeerEnvelope envelope) {
-            carry(self, to, envelope);
+            sendToPeer(self, to, envelope);
         }
 
         @Override
@@ -431,16 +437,16 @@ final class SimulatedCluster {
         }
     }
 
-    /** What is meant for {@code node} arrives at {@code other} from now on: its address is wrong, or was given to that one. */
+    /** Delivers the messages for {@code node} to {@code other} from now on, as with a wrong or reassigned address. */
     void misdirect(NodeId node, NodeId other) {
         misdirected.put(node, other);
     }
 
-    private void carry(NodeId from, NodeId addressee, PeerEnvelope envelope) {
+    private void sendToPeer(NodeId from, NodeId addressee, PeerEnvelope envelope) {
         NodeId to = misdirected.getOrDefault(addressee, addressee);
-        NodeInvariants witness = witnesses.get(from);
-        if (witness != null && world.node(from).isUp()) {
-            witness.checkOutgoing(envelope.message());
+        NodeInvariants checker = checkers.get(from);
+        if (checker != null && world.node(from).isUp()) {
+            checker.checkOutgoing(envelope.message());
         }
         world.network().send(from, to, envelope, arrived -> {
             ActorRef<RaftInput> raft = raftActors.get(to);
@@ -455,15 +461,15 @@ final class SimulatedCluster {
         return Optional.ofNullable(replicas.get(node)).filter(replica -> !world.isGhost(replica.path()));
     }
 
-    /** Tells {@code node}, if it is up, that {@code other} has crashed. */
-    void tellCrashed(NodeId node, NodeId other) {
+    /** Notifies {@code node}, if it is up, that {@code other} has crashed. */
+    void notifyOfCrash(NodeId node, NodeId other) {
         ActorRef<RaftInput> raft = raftActors.get(node);
         if (raft != null && world.node(node).isUp()) {
             raft.tell(new PeerCrashed(other));
         }
     }
 
-    /** Has the replica of {@code node} tell how it stands, if it is up and gets to it. */
+    /** Requests the status of the replica on {@code node}, if that is up. */
     void askStatus(NodeId node, ActorRef<ReplicaStatus> replyTo) {
         ActorRef<ReplicaInput> replica = replicas.get(node);
         if (replica != null && world.node(node).isUp()) {
@@ -471,15 +477,15 @@ final class SimulatedCluster {
         }
     }
 
-    /** Has {@code node} hand leadership over, if it is up, gets to it, and leads. */
-    void handOver(NodeId node, Optional<NodeId> target, ActorRef<TransferOutcome> replyTo) {
+    /** Asks {@code node}, if it is up, to transfer leadership. Only a leader does so. */
+    void transferLeadership(NodeId node, Optional<NodeId> target, ActorRef<TransferOutcome> replyTo) {
         ActorRef<ReplicaInput> replica = replicas.get(node);
         if (replica != null && world.node(node).isUp()) {
             replica.tell(new RequestTransfer(target, replyTo));
         }
     }
 
-    /** Has the members of the group changed, if {@code node} is up, gets to it, and leads. */
+    /** Asks {@code node}, if it is running, to change the members. Only a leader does so. */
     void changeMembers(NodeId node, MembershipChange change, ActorRef<ChangeReply> replyTo) {
         ActorRef<RaftInput> raft = raftActors.get(node);
         if (raft != null && world.node(node).isUp() && !world.node(node).isPaused()) {
@@ -487,18 +493,18 @@ final class SimulatedCluster {
         }
     }
 
-    /** Starts a machine of a client, with a proxy on it that talks to the replicas over the network. */
+    /** Starts a client machine with a proxy that reaches the replicas over the simulated network. */
     void startClient(NodeId client, Consumer<ActorRef<Object>> started) {
         startClient(client, nodes, started);
     }
 
-    /** The same for a client whose contact points are {@code contacts}. */
+    /** Like {@link #startClient(NodeId, Consumer)}, with the given contact points. */
     void startClient(NodeId client, List<NodeId> contacts, Consumer<ActorRef<Object>> started) {
         Relays relays = new Relays(client, contacts);
         system.start(world.node(client), relays.behavior(), started);
     }
 
-    /** The ways between one client's proxy and the replicas: an actor for each direction and replica. */
+    /** The relays between one client's proxy and the replicas: one actor for each replica and direction. */
     private final class Relays implements ReplicaLocator {
         private final NodeId client;
         private final List<NodeId> contacts;
@@ -510,28 +516,28 @@ final class SimulatedCluster {
             this.client = client;
         }
 
-        /** The top actor of the client's machine, which is its proxy. */
+        /** Returns the root actor of the client's machine, which is its proxy. */
         Behavior<Object> behavior() {
             return Behaviors.setup(context -> {
                 ActorRef<ProxyInput> proxy = context.getSelf().narrow();
                 for (NodeId node : nodes) {
-                    // The way back belongs to no node: it must outlive the client, whose ref may be in a log of
-                    // messages.
+                    // The reply relay belongs to no node: it must outlive the client, whose reference may be in a
+                    // logged message.
                     system.spawn(
                             "way-to-" + client + "~" + node + ProxyAddress.READS_LINEAGE,
-                            way(node, client, () -> Optional.of(proxy)),
-                            (ActorRef<ProxyInput> way) -> fromReplicas.put(node, way));
+                            relayBetween(node, client, () -> Optional.of(proxy)),
+                            (ActorRef<ProxyInput> relay) -> fromReplicas.put(node, relay));
                     system.spawn(
                             "way-" + client + "-" + node,
                             Behaviors.<ReplicaInput>receiveMessage(message -> {
-                                carryOnce(
+                                sendAtMostOnce(
                                         client,
                                         node,
-                                        answeredOver(node, message),
+                                        withReplyRelay(node, message),
                                         () -> Optional.ofNullable(replicas.get(node)));
                                 return Behaviors.same();
                             }),
-                            (ActorRef<ReplicaInput> way) -> toReplicas.put(node, way));
+                            (ActorRef<ReplicaInput> relay) -> toReplicas.put(node, relay));
                 }
                 return Proxy.create(new ProxySetup(
                         GROUP.value(),
@@ -551,15 +557,15 @@ final class SimulatedCluster {
             });
         }
 
-        private <M> Behavior<M> way(NodeId from, NodeId to, Supplier<Optional<ActorRef<M>>> target) {
+        private <M> Behavior<M> relayBetween(NodeId from, NodeId to, Supplier<Optional<ActorRef<M>>> target) {
             return Behaviors.receiveMessage(message -> {
-                carryOnce(from, to, message, target);
+                sendAtMostOnce(from, to, message, target);
                 return Behaviors.same();
             });
         }
 
-        /** Between proxies and replicas Artery's promise holds, at most once: duplicates are for peers to bear. */
-        private <M> void carryOnce(NodeId from, NodeId to, M message, Supplier<Optional<ActorRef<M>>> target) {
+        /** Delivers at most once, as Artery does. Only messages between peers are duplicated. */
+        private <M> void sendAtMostOnce(NodeId from, NodeId to, M message, Supplier<Optional<ActorRef<M>>> target) {
             AtomicBoolean arrivedBefore = new AtomicBoolean();
             world.network().send(from, to, message, arrived -> {
                 if (!arrivedBefore.getAndSet(true)) {
@@ -568,16 +574,16 @@ final class SimulatedCluster {
             });
         }
 
-        /** The same message with the way back over the network instead of the proxy itself. */
-        private ReplicaInput answeredOver(NodeId node, ReplicaInput message) {
+        /** Returns the message with the reply relay in place of the proxy as its reply address. */
+        private ReplicaInput withReplyRelay(NodeId node, ReplicaInput message) {
             ActorRef<ProxyInput> back = fromReplicas.get(node);
             if (back != null && message instanceof CommandBatch batch) {
                 return new CommandBatch(back, batch.header(), batch.payload());
             } else if (back != null && message instanceof OpenSession) {
                 return new OpenSession(back);
             }
-            if (back != null && message instanceof GetReadIndex question) {
-                return new GetReadIndex(back, question.ticket());
+            if (back != null && message instanceof GetReadIndex request) {
+                return new GetReadIndex(back, request.ticket());
             } else if (back != null && message instanceof ReadBatch reads) {
                 return new ReadBatch(
                         back,
@@ -603,13 +609,13 @@ final class SimulatedCluster {
 
         @Override
         public ActorRef<ReplicaInput> at(String contact) {
-            ActorRef<ReplicaInput> way = toReplicas.get(new NodeId(contact));
-            return way == null ? system.system().<ReplicaInput>deadLetters() : way;
+            ActorRef<ReplicaInput> relay = toReplicas.get(new NodeId(contact));
+            return relay == null ? system.system().<ReplicaInput>deadLetters() : relay;
         }
 
         @Override
         public boolean isLocal(ActorRef<ReplicaInput> replica) {
-            return false; // What crosses the simulated network is serialized like what crosses a real one.
+            return false; // Messages over the simulated network are serialized, as over a real one.
         }
     }
 }

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
 
 /**
- * The disk of one node, with everything its actors have persisted. Requests are served in order, and one sync makes all
- * durable that had gathered when it began; only then are they acknowledged.
+ * The disk of one node, with everything that its actors have persisted. Requests are served in order. A sync makes all
+ * requests durable that were queued when it started, and only then are they acknowledged.
  *
- * <p>When the node dies, of the writes that were not yet acknowledged a prefix, drawn anew each time, survives. What was
- * acknowledged is never lost, but by {@link #wipe()}.
+ * <p>When the node crashes, a random prefix of the unacknowledged writes survives. Acknowledged writes are lost only
+ * through an explicit fault such as {@link #wipe()}.
  */
 @InternalApi
 public final class SimulatedDisk {
@@ -26,8 +26,8 @@ public final class SimulatedDisk {
     private final SeededRandom random;
     private final Map<String, StoredEvents> stored = new HashMap<>();
     private final Map<String, NavigableMap<Long, SelectedSnapshot>> snapshots = new HashMap<>();
-    private final Set<String> damaged = new HashSet<>();
-    private List<DiskRequest<?>> gathering = new ArrayList<>();
+    private final Set<String> corruptIds = new HashSet<>();
+    private List<DiskRequest<?>> queued = new ArrayList<>();
     private List<DiskRequest<?>> syncing = new ArrayList<>();
     private @Nullable Timed syncDone;
     private DiskConditions conditions = DiskConditions.calm();
@@ -47,23 +47,23 @@ public final class SimulatedDisk {
         this.random = world.random("disk of " + node);
     }
 
-    /** Sets how the syncs that begin from now on go. */
+    /** Sets the conditions of the syncs that start from now on. */
     public void conditions(DiskConditions conditions) {
         this.conditions = conditions;
     }
 
-    /** How syncs go now. */
+    /** Returns the current conditions. */
     public DiskConditions conditions() {
         return conditions;
     }
 
-    /** Stops acknowledging, reads too, until {@link #release()}. Writes gather meanwhile. */
+    /** Stops acknowledging reads and writes until {@link #release()}. Requests are queued meanwhile. */
     public void stall() {
         world.trace().add("stall disk of " + node);
         stalled = true;
     }
 
-    /** Ends a stall: what was due is acknowledged now. */
+    /** Ends a stall, and acknowledges the overdue requests. */
     public void release() {
         world.trace().add("release disk of " + node);
         stalled = false;
@@ -74,8 +74,8 @@ public final class SimulatedDisk {
     }
 
     /**
-     * Makes every sync fail from now on, or no longer. A failed sync fails all that it covers and all that waits behind
-     * it; as on a real disk, some of it may be found after all when it is read again.
+     * Makes all syncs fail from now on, or succeed again. A failed sync fails the writes that it covers and those
+     * queued behind it; as on a real disk, some of them may turn out to be stored anyway.
      */
     public void failWrites(boolean fail) {
         world.trace().add((fail ? "break disk of " : "mend disk of ") + node);
@@ -83,8 +83,8 @@ public final class SimulatedDisk {
     }
 
     /**
-     * Takes all room away, or gives it back. Without room writes fail and leave nothing behind, while reads go on; a
-     * failed write fails all that waits behind it.
+     * Makes the disk full, or frees it. On a full disk, reads succeed, and writes fail without storing anything. A
+     * failed write also fails those queued behind it.
      */
     public void fill(boolean isFull) {
         world.trace().add((isFull ? "fill disk of " : "make room on disk of ") + node);
@@ -92,15 +92,15 @@ public final class SimulatedDisk {
     }
 
     /**
-     * Has the next write end up where something else was. It is acknowledged like any other; that neither it nor what was
-     * there can be read is found out when somebody reads it.
+     * Makes the next write land on top of other data. It is acknowledged normally; the corruption is detected by the
+     * next read.
      */
     public void misdirectNextWrite() {
         world.trace().add("misdirect a write of " + node);
         misdirecting = true;
     }
 
-    /** Has no write misdirected any more. Says whether one was, since this was last asked. */
+    /** Cancels a pending misdirection, and returns whether a write was misdirected since the last call. */
     boolean endMisdirection() {
         boolean was = misdirected;
         misdirecting = false;
@@ -108,20 +108,20 @@ public final class SimulatedDisk {
         return was;
     }
 
-    /** Ends everything that is wrong with the disk. What it has lost stays lost. */
-    void mend() {
+    /** Ends all faults of the disk. Lost data stays lost. */
+    void heal() {
         failWrites(false);
         fill(false);
         misdirecting = false;
         release();
     }
 
-    /** Has {@code hook} called before each write is taken in; the node may die in it. */
+    /** Sets a hook that runs before each write is queued, and may crash the node. */
     void beforeEachWrite(Runnable hook) {
         beforeEachWrite = hook;
     }
 
-    /** Loses everything, as a disk that was replaced. The node must be down. */
+    /** Loses all data, as if the disk were replaced. The node must be down. */
     public void wipe() {
         if (world.node(node).isUp()) {
             throw new IllegalStateException("Node " + node + " is up; kill it before its disk is wiped");
@@ -129,26 +129,26 @@ public final class SimulatedDisk {
         world.trace().add("wipe disk of " + node);
         stored.clear();
         snapshots.clear();
-        damaged.clear();
+        corruptIds.clear();
     }
 
-    /** Makes all that the journal holds now unreadable, though not what is written under other persistence ids. */
+    /** Corrupts all persistence ids that have events now. Others can still be written and read. */
     public void damageEvents() {
         world.trace().add("damage events of " + node);
         stored.forEach((id, events) -> {
             if (events.highestSequenceNr() > 0) {
-                damaged.add(id);
+                corruptIds.add(id);
             }
         });
     }
 
-    /** Loses a part of every snapshot. */
+    /** Loses one part of every snapshot. */
     public void damageSnapshots() {
         world.trace().add("damage snapshots of " + node);
         snapshots.values().forEach(parts -> parts.pollFirstEntry());
     }
 
-    /** A copy of all that is durable, to be put back with {@link #putBack}. */
+    /** Returns a copy of all durable data, for {@link #putBack}. */
     public DiskCopy copy() {
         Map<String, StoredEvents> events = new HashMap<>();
         stored.forEach((id, kept) -> events.put(id, kept.copy()));
@@ -157,7 +157,7 @@ public final class SimulatedDisk {
         return new DiskCopy(events, parts);
     }
 
-    /** Loses everything since {@code copy} was made, and keeps nothing else. The node must be down. */
+    /** Rolls the disk back to {@code copy}. The node must be down. */
     public void putBack(DiskCopy copy) {
         wipe();
         world.trace().add("put a copy back on disk of " + node);
@@ -165,7 +165,7 @@ public final class SimulatedDisk {
         copy.snapshots().forEach((id, kept) -> snapshots.put(id, new java.util.TreeMap<>(kept)));
     }
 
-    /** What a disk held at some moment. */
+    /** The contents of a disk at one point in time. */
     public static final class DiskCopy {
         private final Map<String, StoredEvents> events;
         private final Map<String, NavigableMap<Long, SelectedSnapshot>> snapshots;
@@ -185,35 +185,35 @@ public final class SimulatedDisk {
         }
     }
 
-    /** How many syncs were done, successfully or not. */
+    /** Returns the number of syncs, including failed ones. */
     public long syncCount() {
         return syncCount;
     }
 
-    /** How many writes were lost at deaths of the node. None of them had been acknowledged. */
+    /** Returns the number of unacknowledged writes that were lost. */
     public long lostCount() {
         return lostCount;
     }
 
-    /** How many writes wait to become durable. */
+    /** Returns the number of writes that are not durable yet. */
     public int unsyncedCount() {
-        return (int) (writeCount(syncing) + writeCount(gathering));
+        return (int) (writeCount(syncing) + writeCount(queued));
     }
 
-    /** The highest sequence number that is durable for {@code persistenceId}; 0 if there is none. */
+    /** Returns the highest durable sequence number of {@code persistenceId}; 0 if there is none. */
     public long durableSequenceNr(String persistenceId) {
         return events(persistenceId).highestSequenceNr();
     }
 
-    /** What is durable in the snapshot store: by persistence id and sequence number. */
+    /** Returns the durable snapshots, by persistence id and sequence number. */
     Map<String, NavigableMap<Long, SelectedSnapshot>> snapshots() {
         return snapshots;
     }
 
-    /** What is durable for {@code persistenceId}, to be read. */
+    /** Returns the durable events of {@code persistenceId}, or throws if they are corrupt. */
     StoredEvents readable(String persistenceId) {
-        if (damaged.contains(persistenceId)) {
-            throw new SimulatedDamage(persistenceId);
+        if (corruptIds.contains(persistenceId)) {
+            throw new SimulatedCorruption(persistenceId);
         }
         return events(persistenceId);
     }
@@ -222,41 +222,41 @@ public final class SimulatedDisk {
         return stored.computeIfAbsent(persistenceId, missing -> new StoredEvents());
     }
 
-    /** Takes a request in, to be served with or after those that wait already. */
+    /** Queues a request. */
     void submit(DiskRequest<?> request) {
         boolean up = world.node(node).isUp();
         if (up && request.isWrite()) {
             beforeEachWrite.run();
         }
         if (up && !world.node(node).isUp()) {
-            request.fail(new SimulatedFault("Node " + node + " died before it wrote this"));
+            request.fail(new SimulatedFault("Node " + node + " crashed before this write"));
             return;
         }
-        gathering.add(request);
+        queued.add(request);
         if (syncDone == null && !dueWhileStalled) {
-            beginSync();
+            startSync();
         }
     }
 
-    /** The node died: keeps a prefix of what was under way and answers none of it. */
+    /** Handles a crash of the node: keeps a prefix of the pending writes, and acknowledges none. */
     void crash() {
         if (syncDone != null) {
             syncDone.cancel();
             syncDone = null;
         }
         dueWhileStalled = false;
-        List<DiskRequest<?>> unanswered = new ArrayList<>(syncing);
-        unanswered.addAll(gathering);
+        List<DiskRequest<?>> pending = new ArrayList<>(syncing);
+        pending.addAll(queued);
         syncing = new ArrayList<>();
-        gathering = new ArrayList<>();
-        keepPrefix(unanswered);
-        SimulatedFault death = new SimulatedFault("Node " + node + " died before this was durable");
-        unanswered.forEach(request -> request.fail(death));
+        queued = new ArrayList<>();
+        keepPrefix(pending);
+        SimulatedFault crashed = new SimulatedFault("Node " + node + " crashed before this was durable");
+        pending.forEach(request -> request.fail(crashed));
     }
 
-    private void beginSync() {
-        List<DiskRequest<?>> next = gathering;
-        gathering = syncing;
+    private void startSync() {
+        List<DiskRequest<?>> next = queued;
+        queued = syncing;
         syncing = next;
         long delayNanos = random.between(conditions.minSyncNanos(), conditions.maxSyncNanos());
         if (random.chance(conditions.hiccup())) {
@@ -280,8 +280,8 @@ public final class SimulatedDisk {
         syncing.clear();
         boolean fails = random.chance(conditions.failure()) || failing;
         if ((fails || full) && writeCount(due) > 0) {
-            due.addAll(gathering);
-            gathering.clear();
+            due.addAll(queued);
+            queued.clear();
             failAll(due);
         } else {
             boolean misdirectsNow = misdirecting && writeCount(due) > 0;
@@ -292,8 +292,8 @@ public final class SimulatedDisk {
                 damageEvents();
             }
         }
-        if (!gathering.isEmpty() && syncDone == null) {
-            beginSync();
+        if (!queued.isEmpty() && syncDone == null) {
+            startSync();
         }
     }
 
@@ -302,8 +302,8 @@ public final class SimulatedDisk {
         if (!full) {
             keepPrefix(due);
         }
-        SimulatedFault fault = new SimulatedFault(
-                "The simulated disk of node " + node + (full ? " has no room left" : " failed to sync"));
+        SimulatedFault fault =
+                new SimulatedFault("The simulated disk of node " + node + (full ? " is full" : " failed to sync"));
         for (DiskRequest<?> request : due) {
             if (request.isWrite()) {
                 request.fail(fault);
@@ -313,10 +313,9 @@ public final class SimulatedDisk {
         }
     }
 
-    private void keepPrefix(List<DiskRequest<?>> unanswered) {
-        List<Runnable> effects = unanswered.stream()
-                .flatMap(request -> request.effects().stream())
-                .toList();
+    private void keepPrefix(List<DiskRequest<?>> pending) {
+        List<Runnable> effects =
+                pending.stream().flatMap(request -> request.effects().stream()).toList();
         int keptCount = random.below(effects.size() + 1);
         effects.subList(0, keptCount).forEach(Runnable::run);
         lostCount += effects.size() - keptCount;

@@ -6,7 +6,7 @@ import java.util.function.Function;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.NodeId;
 
-/** The disks of a world, one for each node, and the rule which node a persistence id belongs to. */
+/** The disks of a world, one per node, and the mapping from persistence ids to nodes. */
 @InternalApi
 public final class SimulatedDisks {
     private final World world;
@@ -17,7 +17,7 @@ public final class SimulatedDisks {
         this.world = world;
     }
 
-    /** The disk of {@code node}. */
+    /** Returns the disk of {@code node}. */
     public SimulatedDisk of(NodeId node) {
         return disks.computeIfAbsent(node, missing -> {
             SimulatedDisk disk = new SimulatedDisk(world, missing);
@@ -27,14 +27,14 @@ public final class SimulatedDisks {
     }
 
     /**
-     * Sets which node a persistence id belongs to. By default it is named after the last slash, as in
+     * Sets the mapping from persistence ids to nodes. By default the node is the part after the last slash, as in
      * {@code uitto/group/node}.
      */
     public void locate(Function<String, NodeId> rule) {
         this.nodeOf = rule;
     }
 
-    SimulatedDisk holding(String persistenceId) {
+    SimulatedDisk forPersistenceId(String persistenceId) {
         return of(nodeOf.apply(persistenceId));
     }
 

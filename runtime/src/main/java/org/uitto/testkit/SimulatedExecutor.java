@@ -9,7 +9,7 @@ import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 
-/** Makes every run of a mailbox, and every other task of a dispatcher, a step of the world. Named in the configuration. */
+/** Runs each mailbox, and every other dispatcher task, as a step of the world. Configured by class name. */
 final class SimulatedExecutor extends ExecutorServiceConfigurator {
     private final World world;
 

@@ -2,7 +2,7 @@ package org.uitto.testkit;
 
 import org.apache.pekko.annotation.InternalApi;
 
-/** A fault that the world made on purpose, such as a failed write. It doesn't count as a failure of the run. */
+/** An injected fault, such as a failed write. It does not fail the run. */
 @InternalApi
 public final class SimulatedFault extends RuntimeException {
     private static final long serialVersionUID = 1L;

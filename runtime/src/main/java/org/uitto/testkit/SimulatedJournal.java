@@ -21,8 +21,8 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.runtime.BoxedUnit;
 
 /**
- * The Pekko Persistence journal of a simulated world, over the {@link SimulatedDisk}s of its nodes. Named in the
- * configuration. What an actor of a dead incarnation still asked for never reaches a disk.
+ * The Pekko Persistence journal of a simulated world, backed by its {@link SimulatedDisk}s. Configured by class name.
+ * Requests from actors of a crashed incarnation never reach a disk.
  */
 final class SimulatedJournal extends AsyncWriteJournal {
     private final World world;
@@ -35,13 +35,13 @@ final class SimulatedJournal extends AsyncWriteJournal {
                 : null;
     }
 
-    /** An event as bytes, in the place of its payload. */
+    /** The serialized form that replaces an event's payload. */
     private record SerializedEvent(int serializerId, String manifest, ByteString bytes) {}
 
     @Override
     public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
-        ActorRef asking = askingActor(message);
-        if (asking == null || !world.isGhost(asking.path())) {
+        ActorRef requester = requesterOf(message);
+        if (requester == null || !world.isGhost(requester.path())) {
             super.aroundReceive(receive, message);
         }
     }
@@ -52,14 +52,14 @@ final class SimulatedJournal extends AsyncWriteJournal {
         List<Optional<Exception>> rejections = new ArrayList<>();
         SimulatedDisk disk = null;
         for (AtomicWrite message : messages) {
-            SimulatedDisk holding = world.disks().holding(message.persistenceId());
-            disk = holding;
+            SimulatedDisk target = world.disks().forPersistenceId(message.persistenceId());
+            disk = target;
             try {
                 List<PersistentRepr> events = new ArrayList<>();
                 for (PersistentRepr event : CollectionConverters.asJava(message.payload())) {
                     events.add(toStored(event));
                 }
-                effects.add(() -> holding.events(message.persistenceId()).append(events));
+                effects.add(() -> target.events(message.persistenceId()).append(events));
                 rejections.add(Optional.empty());
             } catch (RuntimeException e) {
                 world.fail(e);
@@ -76,7 +76,7 @@ final class SimulatedJournal extends AsyncWriteJournal {
 
     @Override
     public Future<@Nullable Void> doAsyncDeleteMessagesTo(String persistenceId, long toSequenceNr) {
-        SimulatedDisk disk = world.disks().holding(persistenceId);
+        SimulatedDisk disk = world.disks().forPersistenceId(persistenceId);
         DiskRequest<@Nullable Void> request =
                 DiskRequest.toWrite(List.of(() -> disk.events(persistenceId).deleteTo(toSequenceNr)), () -> null);
         disk.submit(request);
@@ -90,7 +90,7 @@ final class SimulatedJournal extends AsyncWriteJournal {
             long toSequenceNr,
             long max,
             Consumer<PersistentRepr> replayCallback) {
-        SimulatedDisk disk = world.disks().holding(persistenceId);
+        SimulatedDisk disk = world.disks().forPersistenceId(persistenceId);
         DiskRequest<@Nullable Void> request = DiskRequest.toRead(() -> {
             disk.readable(persistenceId).range(fromSequenceNr, toSequenceNr).stream()
                     .limit(max)
@@ -103,14 +103,14 @@ final class SimulatedJournal extends AsyncWriteJournal {
 
     @Override
     public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
-        SimulatedDisk disk = world.disks().holding(persistenceId);
+        SimulatedDisk disk = world.disks().forPersistenceId(persistenceId);
         DiskRequest<Long> request =
                 DiskRequest.toRead(() -> disk.readable(persistenceId).highestSequenceNr());
         disk.submit(request);
         return request.future();
     }
 
-    private static @Nullable ActorRef askingActor(Object message) {
+    private static @Nullable ActorRef requesterOf(Object message) {
         if (message instanceof JournalProtocol.WriteMessages write) {
             return write.persistentActor();
         } else if (message instanceof JournalProtocol.DeleteMessagesTo delete) {

@@ -13,11 +13,10 @@ import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.NodeId;
 
 /**
- * The network of a world: at most once, in no order, and cut where the test says. Ends are named by node; an end that was
- * never started as a node, such as a client, is always up.
+ * The network of a world. It may delay, reorder, drop and duplicate messages, and the test can partition it. Endpoints
+ * are named by node id; one that was never started as a node is always up.
  *
- * <p>Partitions are one-way at the bottom: a link from one node to another is cut or not, whatever the way back does. A
- * message is stopped if its link is cut when it is sent or when it would arrive.
+ * <p>Links are cut per direction. A message is dropped if its link is cut when it is sent or when it would arrive.
  */
 @InternalApi
 public final class SimulatedNetwork {
@@ -34,9 +33,9 @@ public final class SimulatedNetwork {
         this.random = world.chance("network");
     }
 
-    /** A way from one node to another. */
+    /** A directed link between two nodes. */
     public record Link(NodeId from, NodeId to) {
-        /** The way back. */
+        /** Returns the link in the opposite direction. */
         public Link reversed() {
             return new Link(to, from);
         }
@@ -50,10 +49,11 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * Sends a message. Each time it arrives, {@code deliver} gets it, in a step of the world; never within this call.
+     * Sends a message. Each time it arrives, it is passed to {@code deliver} in a step of the world, never within this
+     * call.
      *
-     * @param from the sender; if it is a node that is down, or whose dead incarnation's last step calls this, the message
-     *     is not sent
+     * @param from the sender; nothing is sent if it is down, or if the call comes from the last step of a crashed
+     *     incarnation
      */
     public <M> void send(NodeId from, NodeId to, M message, Consumer<? super M> deliver) {
         tally(MessageFate.SENT);
@@ -82,34 +82,34 @@ public final class SimulatedNetwork {
         }
     }
 
-    /** Has {@code hook} called before each message of a living sender leaves; the sender may die in it. */
+    /** Sets a hook that runs before each message of a running sender is sent, and may crash the sender. */
     void beforeEach(BiConsumer<NodeId, Object> hook) {
         beforeEach = hook;
     }
 
-    /** Sets what becomes of messages from now on. */
+    /** Sets the conditions for messages sent from now on. */
     public void conditions(NetworkConditions conditions) {
         this.conditions = conditions;
     }
 
-    /** What becomes of messages now. */
+    /** Returns the current conditions. */
     public NetworkConditions conditions() {
         return conditions;
     }
 
-    /** Cuts one link, one way. */
+    /** Cuts one link, in one direction. */
     public void cut(Link link) {
         world.trace().add("cut " + link);
         state(link).cut = true;
     }
 
-    /** Restores one link, one way. */
+    /** Restores one link, in one direction. */
     public void restore(Link link) {
         world.trace().add("restore " + link);
         state(link).cut = false;
     }
 
-    /** Cuts all links between {@code side} and {@code otherSide}, both ways; others, and those cut before, stay. */
+    /** Cuts all links between {@code side} and {@code otherSide}, in both directions. Other links are unchanged. */
     public void partition(Collection<NodeId> side, Collection<NodeId> otherSide) {
         for (NodeId one : side) {
             for (NodeId other : otherSide) {
@@ -122,25 +122,25 @@ public final class SimulatedNetwork {
         }
     }
 
-    /** Cuts {@code node} off from all others, also from those that were never heard of, until it is healed. */
+    /** Isolates {@code node} from all other endpoints, including future ones, until it is healed. */
     public void isolate(NodeId node) {
         world.trace().add("isolate " + node);
         isolated.add(node);
     }
 
-    /** Ends the isolation of {@code node}; links that were cut one by one stay cut. */
+    /** Ends the isolation of {@code node}. Links that were cut individually stay cut. */
     public void rejoin(NodeId node) {
         world.trace().add("rejoin " + node);
         isolated.remove(node);
     }
 
-    /** Makes every message on {@code link} take {@code extra} longer; zero makes it as fast as the others. */
+    /** Adds the delay {@code extra} to every message on {@code link}; zero removes it. */
     public void slow(Link link, Duration extra) {
         world.trace().add("slow " + link, extra.toNanos());
         state(link).extraNanos = extra.toNanos();
     }
 
-    /** Restores all links, slow and isolated ones too. The conditions stay. */
+    /** Restores all links, and ends all delays and isolations. The conditions are unchanged. */
     public void healAll() {
         world.trace().add("heal all");
         isolated.clear();
@@ -150,7 +150,7 @@ public final class SimulatedNetwork {
         }
     }
 
-    /** True if messages on {@code link} are stopped now. */
+    /** Returns whether messages on {@code link} are dropped now. */
     public boolean isCut(Link link) {
         return isCut(link, state(link));
     }
@@ -159,7 +159,7 @@ public final class SimulatedNetwork {
         return state.cut || (!isolated.isEmpty() && (isolated.contains(link.from()) || isolated.contains(link.to())));
     }
 
-    /** How many messages met {@code fate} so far. */
+    /** Returns the number of messages with the outcome {@code fate} so far. */
     public long count(MessageFate fate) {
         return counts.getOrDefault(fate, 0L);
     }

@@ -8,19 +8,19 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
 
 /**
- * A machine in the simulated world: it starts, can be paused, dies at any step, and starts again. Its actors are those
- * below {@code /user/<node>-<incarnation>}; each start is a new incarnation with a new top actor.
+ * A machine in the simulated world. It can be started, paused, crashed at any step, and restarted. Its actors are those
+ * below {@code /user/<node>-<incarnation>}; each start is a new incarnation with a new root actor.
  *
- * <p>After {@link #kill()} nothing of that incarnation runs any more, not even {@code postStop}: its mailboxes are cut,
- * its timers never fire, what it still sends is lost. Its actors are then taken away, so that a long run with many
- * crashes does not fill the memory.
+ * <p>After {@link #kill()}, no code of that incarnation runs, not even {@code postStop}: its mailboxes are not
+ * processed, its timers never fire, and its messages are dropped. Its actors are then removed, so that a long run with
+ * many crashes does not fill the heap.
  */
 @InternalApi
 public final class SimulatedNode {
     private final World world;
     private final NodeId id;
     private final NodeClock clock;
-    private final List<Runnable> deathListeners = new ArrayList<>();
+    private final List<Runnable> crashListeners = new ArrayList<>();
     private @Nullable Incarnation incarnation;
     private int incarnationCount;
     private boolean paused;
@@ -31,50 +31,50 @@ public final class SimulatedNode {
         this.clock = new NodeClock(world);
     }
 
-    /** The node's name. */
+    /** Returns the node's id. */
     public NodeId id() {
         return id;
     }
 
-    /** The node's clock; one for all its incarnations. */
+    /** Returns the node's clock, which all of its incarnations share. */
     public NodeClock clock() {
         return clock;
     }
 
-    /** True from {@link #begin()} to {@link #kill()}, also while paused. */
+    /** Returns true from {@link #begin()} to {@link #kill()}, including while the node is paused. */
     public boolean isUp() {
         return incarnation != null;
     }
 
-    /** True from {@link #pause()} to {@link #resume()} or the node's death. */
+    /** Returns true from {@link #pause()} to {@link #resume()} or a crash. */
     public boolean isPaused() {
         return paused;
     }
 
-    /** How often the node has started: 1 during its first life, 0 before. */
+    /** Returns the number of starts: 0 before the first, and 1 during the first incarnation. */
     public int incarnationNumber() {
         return incarnationCount;
     }
 
     /**
-     * Starts the node: from now on the actors below {@code /user/<returned name>} are its own. Whoever calls it spawns a
-     * top actor of that name; {@link SimulatedSystem#start} does both.
+     * Starts the node, which then owns the actors below {@code /user/<returned name>}. The caller must spawn a root
+     * actor with that name; {@link SimulatedSystem#start} does both.
      */
     public String begin() {
         if (incarnation != null) {
             throw new IllegalStateException("Node " + id + " is up already; kill it before it starts again");
         }
         incarnationCount++;
-        Incarnation begun = new Incarnation(this, incarnationCount);
-        incarnation = begun;
-        world.register(begun);
-        world.trace().add("start " + begun.actorName());
-        return begun.actorName();
+        Incarnation started = new Incarnation(this, incarnationCount);
+        incarnation = started;
+        world.register(started);
+        world.trace().add("start " + started.actorName());
+        return started.actorName();
     }
 
     /**
-     * The node dies now, in the midst of whatever it is doing: also when it is called from a step of its own, from which
-     * nothing that follows has an effect. Does nothing if the node is down.
+     * Crashes the node immediately. If this is called from one of its own steps, the rest of that step has no effect.
+     * Does nothing if the node is down.
      */
     public void kill() {
         Incarnation killed = incarnation;
@@ -86,12 +86,12 @@ public final class SimulatedNode {
         incarnation = null;
         paused = false;
         world.bury(killed);
-        for (Runnable listener : List.copyOf(deathListeners)) {
+        for (Runnable listener : List.copyOf(crashListeners)) {
             listener.run();
         }
     }
 
-    /** Holds the node: its actors and timers stand still until {@link #resume()}, while the world goes on. */
+    /** Pauses the node's actors and timers until {@link #resume()}, while the rest of the world keeps running. */
     public void pause() {
         if (incarnation != null && !paused) {
             world.trace().add("pause " + id);
@@ -99,7 +99,7 @@ public final class SimulatedNode {
         }
     }
 
-    /** Lets a paused node go on: what was held runs now, and timers that were missed fire late. */
+    /** Resumes a paused node. Deferred tasks run now, and missed timers fire late. */
     public void resume() {
         if (paused) {
             world.trace().add("resume " + id);
@@ -108,9 +108,9 @@ public final class SimulatedNode {
         }
     }
 
-    /** Has {@code listener} called at each death of this node, after its actors were cut off. */
+    /** Registers a listener that runs at each crash of this node, after its actors have been cut off. */
     public void onDeath(Runnable listener) {
-        deathListeners.add(listener);
+        crashListeners.add(listener);
     }
 
     Optional<Incarnation> current() {

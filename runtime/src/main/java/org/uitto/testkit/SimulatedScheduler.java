@@ -16,15 +16,15 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Pekko's timers on the world's virtual clock. Named in the configuration. Its constructor gets nothing that leads to the
- * world, so the booting thread hands it over. It is also the {@link Platform} of the simulated actor system: a
- * blocking wait runs the world.
+ * Runs Pekko's timers on the world's virtual clock. Configured by class name. Its constructor has no access to the
+ * world, so the booting thread passes that in a thread-local. It is also the {@link Platform} of the simulated actor
+ * system: a blocking wait runs the world.
  */
 final class SimulatedScheduler extends AbstractScheduler implements Platform {
-    /** The time of day at which a world starts. */
+    /** The wall-clock time at which a world starts. */
     private static final long EPOCH_MILLIS = 1_700_000_000_000L;
 
-    private static final Duration LONGEST_JOIN = Duration.ofHours(1);
+    private static final Duration JOIN_TIMEOUT = Duration.ofHours(1);
     private static final ThreadLocal<@Nullable World> BOOTING = new ThreadLocal<>();
 
     private final World world;
@@ -39,8 +39,8 @@ final class SimulatedScheduler extends AbstractScheduler implements Platform {
         this.random = booting.random("platform");
     }
 
-    /** Hands {@code world} to the scheduler of a system that this thread starts next; null ends that. */
-    static void handOver(@Nullable World world) {
+    /** Sets the world for the scheduler of the next system that this thread starts; null clears it. */
+    static void setBootingWorld(@Nullable World world) {
         if (world == null) {
             BOOTING.remove();
         } else {
@@ -88,7 +88,7 @@ final class SimulatedScheduler extends AbstractScheduler implements Platform {
     @Override
     public <T> T join(CompletionStage<T> stage) {
         CompletableFuture<T> future = stage.toCompletableFuture();
-        if (!world.blockUntil(future::isDone, LONGEST_JOIN)) {
+        if (!world.blockUntil(future::isDone, JOIN_TIMEOUT)) {
             throw new AssertionError("A blocking wait did not end within one simulated hour");
         }
         return future.join();

@@ -17,29 +17,29 @@ import scala.concurrent.Future;
 import scala.runtime.BoxedUnit;
 
 /**
- * The Pekko snapshot store of a simulated world, over the {@link SimulatedDisk}s of its nodes. Named in the configuration.
- * What an actor of a dead incarnation still asked for never reaches a disk.
+ * The Pekko snapshot store of a simulated world, backed by its {@link SimulatedDisk}s. Configured by class name.
+ * Requests from actors of a crashed incarnation never reach a disk.
  */
 final class SimulatedSnapshotStore extends SnapshotStore {
     private final World world;
 
-    /** Made by Pekko. */
+    /** Called by Pekko. */
     SimulatedSnapshotStore() {
         this.world = WorldSetup.worldOf(context().system().settings());
     }
 
     @Override
     public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
-        ActorRef asking = sender();
-        boolean asksForWrite = message instanceof SnapshotProtocol.Request;
-        if (!asksForWrite || !world.isGhost(asking.path())) {
+        ActorRef requester = sender();
+        boolean isRequest = message instanceof SnapshotProtocol.Request;
+        if (!isRequest || !world.isGhost(requester.path())) {
             super.aroundReceive(receive, message);
         }
     }
 
     @Override
     public Future<Optional<SelectedSnapshot>> doLoadAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
-        SimulatedDisk disk = world.disks().holding(persistenceId);
+        SimulatedDisk disk = world.disks().forPersistenceId(persistenceId);
         DiskRequest<Optional<SelectedSnapshot>> request =
                 DiskRequest.toRead(() -> stored(disk, persistenceId).descendingMap().values().stream()
                         .filter(snapshot -> criteria.matches(snapshot.metadata()))
@@ -50,7 +50,7 @@ final class SimulatedSnapshotStore extends SnapshotStore {
 
     @Override
     public Future<@Nullable Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
-        SimulatedDisk disk = world.disks().holding(metadata.persistenceId());
+        SimulatedDisk disk = world.disks().forPersistenceId(metadata.persistenceId());
         return change(
                 disk,
                 () -> stored(disk, metadata.persistenceId())
@@ -59,13 +59,13 @@ final class SimulatedSnapshotStore extends SnapshotStore {
 
     @Override
     public Future<@Nullable Void> doDeleteAsync(SnapshotMetadata metadata) {
-        SimulatedDisk disk = world.disks().holding(metadata.persistenceId());
+        SimulatedDisk disk = world.disks().forPersistenceId(metadata.persistenceId());
         return change(disk, () -> stored(disk, metadata.persistenceId()).remove(metadata.sequenceNr()));
     }
 
     @Override
     public Future<@Nullable Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
-        SimulatedDisk disk = world.disks().holding(persistenceId);
+        SimulatedDisk disk = world.disks().forPersistenceId(persistenceId);
         return change(
                 disk,
                 () -> stored(disk, persistenceId).values().removeIf(snapshot -> criteria.matches(snapshot.metadata())));

@@ -18,8 +18,8 @@ import scala.concurrent.BlockContext;
 import scala.concurrent.CanAwait;
 
 /**
- * An actor system in a simulated world. It needs no shutting down: it holds no thread and nothing outside the heap, and
- * is gone with its world.
+ * An actor system in a simulated world. It needs no shutdown: it holds no threads or other resources, and is garbage
+ * collected with its world.
  */
 @InternalApi
 public final class SimulatedSystem {
@@ -29,25 +29,25 @@ public final class SimulatedSystem {
         this.system = system;
     }
 
-    /** The actor system; its guardian takes no messages from users. */
+    /** Returns the actor system. Do not send messages to its guardian. */
     public ActorSystem<?> system() {
         return system;
     }
 
     /**
-     * Spawns an actor that belongs to no node, below {@code /user}. It starts within the steps that follow.
+     * Spawns an actor below {@code /user} that belongs to no node. It starts in a later step.
      *
-     * @param spawned gets the actor's reference, in a step of the world
+     * @param spawned receives the actor's reference, in a step of the world
      */
     public <T> void spawn(String name, Behavior<T> behavior, Consumer<ActorRef<T>> spawned) {
         system.tell(new Spawn<>(name, behavior, spawned, () -> true));
     }
 
     /**
-     * Starts {@code node}, with {@code behavior} as the top actor of its new incarnation. All that belongs to the node
-     * has to be below that actor.
+     * Starts {@code node}, with {@code behavior} as the root actor of its new incarnation. All of the node's actors
+     * must be its descendants.
      *
-     * @param started gets the top actor's reference, in a step of the world, unless the node has died by then
+     * @param started receives the root actor's reference in a step of the world, unless the node has crashed by then
      */
     public <T> void start(SimulatedNode node, Behavior<T> behavior, Consumer<ActorRef<T>> started) {
         String name = node.begin();
@@ -60,7 +60,7 @@ public final class SimulatedSystem {
         ActorSystemSetup setup = ActorSystemSetup.create(
                 BootstrapSetup.create().withConfig(config.config()).withClassloader(config.loader()),
                 new WorldSetup(world));
-        SimulatedScheduler.handOver(world);
+        SimulatedScheduler.setBootingWorld(world);
         try {
             ActorSystem<Spawn<?>> system = BlockContext.withBlockContext(
                     new DrainingBlockContext(world),
@@ -69,12 +69,12 @@ public final class SimulatedSystem {
             world.drain();
             return new SimulatedSystem(system);
         } finally {
-            SimulatedScheduler.handOver(null);
+            SimulatedScheduler.setBootingWorld(null);
         }
     }
 
-    /** Takes away the actors of {@code dead} that are in this system. */
-    void bury(Incarnation dead) {
+    /** Removes the actors of a crashed incarnation from this system. */
+    void removeActorsOf(Incarnation dead) {
         if (Adapter.toClassic(system) instanceof ExtendedActorSystem classic) {
             ActorKiller.killChild(classic.guardian(), dead.actorName());
         }
@@ -93,10 +93,10 @@ public final class SimulatedSystem {
         spawn.spawned().accept(context.spawn(LogSilencer.behavior(spawn.behavior()), spawn.name()));
     }
 
-    /** Asks the guardian for a child, if it is still {@code wanted} when that is handled. */
+    /** Asks the guardian to spawn a child, if it is still {@code wanted} by then. */
     private record Spawn<T>(String name, Behavior<T> behavior, Consumer<ActorRef<T>> spawned, BooleanSupplier wanted) {}
 
-    /** Lets the world run what an {@code Await} waits for, since there is no other thread that could. */
+    /** Runs the world during an {@code Await}, because there is no other thread that could complete the future. */
     private static final class DrainingBlockContext implements BlockContext {
         private final World world;
 

@@ -11,9 +11,9 @@ import java.util.Set;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The configuration of actor systems in simulated worlds, read and resolved once and then shared by any number of them:
- * every {@code reference.conf}, then {@code uitto-simulation.conf}, then what the test overrides. Make it once, not once
- * a seed. No {@code application.conf} is read: what is simulated must not depend on where it runs.
+ * The configuration of simulated actor systems: every {@code reference.conf}, then {@code uitto-simulation.conf}, then
+ * the test's overrides. It is resolved once and can be shared, so create it once per test and not once per seed.
+ * {@code application.conf} is not read, so that a simulation does not depend on its environment.
  */
 @InternalApi
 public final class SimulationConfig {
@@ -27,12 +27,12 @@ public final class SimulationConfig {
         this.loader = loader;
     }
 
-    /** The configuration without overrides. */
+    /** Returns the configuration without overrides. */
     public static SimulationConfig defaults() {
         return DEFAULTS;
     }
 
-    /** The configuration with {@code overrides}, which need not be resolved. */
+    /** Returns the configuration with {@code overrides}, which need not be resolved. */
     public static SimulationConfig of(Config overrides) {
         ClassLoader parent = SimulationConfig.class.getClassLoader();
         Config config = overrides
@@ -51,8 +51,8 @@ public final class SimulationConfig {
     }
 
     /**
-     * A class loader that hides what an actor system reads again at each start although {@link #config} has it: the
-     * reference configuration, to be merged in and checked against, and the manifests of all jars.
+     * A class loader that speeds up booting by hiding what each actor system would read again: the reference
+     * configuration, which {@link #config} already contains, and the manifests of all jars.
      */
     private static final class LeanLoader extends ClassLoader {
         private static final Set<String> HIDDEN = Set.of("reference.conf", "META-INF/MANIFEST.MF");

@@ -2,7 +2,7 @@ package org.uitto.testkit;
 
 import org.apache.pekko.annotation.InternalApi;
 
-/** The end of a run that went wrong: names the seed that repeats it, and where in the run it happened. */
+/** Signals a failed run. The message has the seed that reproduces it, and the time and step of the failure. */
 @InternalApi
 public final class SimulationFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -14,7 +14,7 @@ public final class SimulationFailure extends RuntimeException {
         this.seed = world.seed();
     }
 
-    /** The seed of the run; a world of the same seed repeats it. */
+    /** Returns the seed of the run. A world with the same seed repeats it. */
     public long seed() {
         return seed;
     }

@@ -14,15 +14,16 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A search through seeds of {@link RaftSimulation}, or of the runs of a {@link ReplicatedTestKit}, on several threads: each takes the next seed until enough were run, time
- * is up, or one has shown a violation. A seed is the same run on whichever thread and beside whichever others.
+ * Runs many seeds of {@link RaftSimulation} or of a {@link ReplicatedTestKit} on several threads, until the number of
+ * seeds or the time limit is reached, or a run fails. A seed gives the same run regardless of its thread and of
+ * concurrent runs.
  */
 @InternalApi
 public final class SimulationSearch {
     private final Plan plan;
-    private final Runs runs;
+    private final Target target;
     private final AtomicLong nextSeed;
-    private final long beganAtNanos = System.nanoTime();
+    private final long startNanos = System.nanoTime();
     private final CountDownLatch running;
     private final Object lock = new Object();
     private final Coverage coverage = new Coverage();
@@ -39,41 +40,41 @@ public final class SimulationSearch {
     private @Nullable Violation violation;
 
     /**
-     * What to search.
+     * The extent of a search.
      *
-     * @param firstSeed the others follow one by one
-     * @param seedCount how many at most
-     * @param limit for how long at most; runs under way are finished
-     * @param threadCount how many run at a time
+     * @param firstSeed the first of consecutive seeds
+     * @param seedCount the maximum number of seeds
+     * @param limit the time limit; runs in progress are completed
+     * @param threadCount the number of concurrent runs
      */
     public record Plan(long firstSeed, long seedCount, Duration limit, int threadCount) {
         public Plan {
             if (seedCount < 1 || limit.isNegative() || threadCount < 1) {
-                throw new IllegalArgumentException("Nothing can be searched with " + seedCount + " seeds, " + limit
-                        + ", and " + threadCount + " threads");
+                throw new IllegalArgumentException("Invalid search: " + seedCount + " seeds, a time limit of "
+                        + org.uitto.text.internal.Durations.format(limit) + ", and " + threadCount + " threads");
             }
         }
     }
 
     /**
-     * A seed whose run went wrong.
+     * A seed whose run failed.
      *
-     * @param failure what went wrong, with its short story; while the search goes on, with the last steps before it
+     * @param failure the failure with its shrunk run; while the search is running, with the last steps instead
      */
     public record Violation(long seed, Throwable failure) {}
 
     /**
-     * What was searched so far.
+     * The totals of a search so far.
      *
-     * @param virtualTime how long all runs together lasted on their virtual clocks
-     * @param operationCount how many operations of clients came to an end, known or not
-     * @param committedCount how many entries were committed
-     * @param leaderCount how many leaders there were
-     * @param undecidedCount how many histories were too hard to judge
-     * @param faults how often each kind struck
-     * @param messages how many messages met each fate
-     * @param fingerprint of everything that happened in these seeds, in whichever order they were run
-     * @param violation the one of the smallest seed, if there is any
+     * @param virtualTime the total virtual time of all runs
+     * @param operationCount the number of client operations, including those with an unknown outcome
+     * @param committedCount the number of committed entries
+     * @param leaderCount the number of elected leaders
+     * @param undecidedCount the number of histories whose linearizability check reached its step limit
+     * @param faults the number of injected faults of each kind
+     * @param messages the number of messages with each delivery outcome
+     * @param fingerprint a hash of the traces of all runs, independent of their order
+     * @param violation the failure of the smallest failing seed, if any
      */
     public record Result(
             long seedCount,
@@ -89,22 +90,22 @@ public final class SimulationSearch {
             Coverage coverage,
             long fingerprint,
             Optional<Violation> violation) {
-        /** How many seeds a second. */
+        /** Returns the number of seeds run per second. */
         public double seedsPerSecond() {
             return seedCount / Math.max(1e-9, elapsed.toNanos() / 1e9);
         }
     }
 
-    /** What is run for each seed. */
-    private interface Runs {
-        /** Throws a {@link SimulationFailure} if something is wrong. */
+    /** The simulation to run for each seed. */
+    private interface Target {
+        /** Runs a seed, and throws a {@link SimulationFailure} if it fails. */
         RaftSimulation.Report run(long seed);
 
-        /** Throws a {@link TestKitFailure} with a short story if something is wrong. */
+        /** Runs a seed, and throws a {@link TestKitFailure} with a shrunk run if it fails. */
         void check(long seed);
     }
 
-    private record OfRaft(InjectedBug sabotage) implements Runs {
+    private record RaftTarget(InjectedBug sabotage) implements Target {
         @Override
         public RaftSimulation.Report run(long seed) {
             return RaftSimulation.run(seed, sabotage);
@@ -116,7 +117,7 @@ public final class SimulationSearch {
         }
     }
 
-    private record OfOperators() implements Runs {
+    private record OperatorTarget() implements Target {
         @Override
         public RaftSimulation.Report run(long seed) {
             return OperatorSimulation.run(seed);
@@ -128,8 +129,8 @@ public final class SimulationSearch {
         }
     }
 
-    private record OfActor<Command>(ReplicatedTestKit<Command, ?, ?> kit, SequentialSemantics<Command> semantics)
-            implements Runs {
+    private record ActorTarget<Command>(ReplicatedTestKit<Command, ?, ?> kit, SequentialSemantics<Command> semantics)
+            implements Target {
         @Override
         public RaftSimulation.Report run(long seed) {
             return kit.report(seed, semantics);
@@ -141,39 +142,43 @@ public final class SimulationSearch {
         }
     }
 
-    private SimulationSearch(Plan plan, Runs runs) {
+    private SimulationSearch(Plan plan, Target target) {
         this.plan = plan;
-        this.runs = runs;
+        this.target = target;
         this.nextSeed = new AtomicLong(plan.firstSeed());
         this.running = new CountDownLatch(plan.threadCount());
     }
 
     /**
-     * Searches, and returns when that is over: at a violation once its story is as short as it gets.
+     * Searches the Raft simulation, and returns when the search is complete. A failing run is shrunk first.
      *
-     * @param every how often {@code progress} is told
-     * @param progress is told, on the calling thread, what was searched so far
+     * @param every the interval of progress reports
+     * @param progress receives the totals so far, on the calling thread
      */
     public static Result run(Plan plan, Duration every, Consumer<Result> progress) throws InterruptedException {
         return run(plan, InjectedBug.NONE, every, progress);
     }
 
-    /** The same for runs in which an operator makes backups, restores them, recovers, moves and rebuilds the group. */
+    /**
+     * Searches the operator simulation, in which an operator backs up, restores, recovers, moves and rebuilds the
+     * group.
+     */
     public static Result runOperators(Plan plan, Duration every, Consumer<Result> progress)
             throws InterruptedException {
-        return new SimulationSearch(plan, new OfOperators()).run(every, progress);
+        return new SimulationSearch(plan, new OperatorTarget()).run(every, progress);
     }
 
-    static Result run(Plan plan, InjectedBug sabotage, Duration every, Consumer<Result> progress)
+    static Result run(Plan plan, InjectedBug bug, Duration every, Consumer<Result> progress)
             throws InterruptedException {
-        return new SimulationSearch(plan, new OfRaft(sabotage)).run(every, progress);
+        return new SimulationSearch(plan, new RaftTarget(bug)).run(every, progress);
     }
 
     /**
-     * The same for a replicated actor of yours. What {@code kit} was given, such as scripts, is used by all threads at once.
+     * Searches the runs of a user's replicated actor. All threads use the scripts and generators of {@code kit}
+     * concurrently.
      *
-     * @param kit how each seed is run; its own seeds don't count
-     * @param semantics what the actor has to look like from outside
+     * @param kit the setup of each run; its own seeds are ignored
+     * @param semantics the model that the clients' history must match
      */
     public static <Command> Result run(
             Plan plan,
@@ -182,7 +187,7 @@ public final class SimulationSearch {
             Duration every,
             Consumer<Result> progress)
             throws InterruptedException {
-        return new SimulationSearch(plan, new OfActor<>(kit, semantics)).run(every, progress);
+        return new SimulationSearch(plan, new ActorTarget<>(kit, semantics)).run(every, progress);
     }
 
     private Result run(Duration every, Consumer<Result> progress) throws InterruptedException {
@@ -198,22 +203,23 @@ public final class SimulationSearch {
                 progress.accept(result());
             }
         } finally {
-            nextSeed.set(Long.MAX_VALUE); // Also when this thread was interrupted: the others end with their seeds.
+            nextSeed.set(Long.MAX_VALUE); // Also after an interrupt, so that the other threads stop after their current
+            // seeds.
         }
         Result result = result();
-        result.violation().ifPresent(this::shorten);
+        result.violation().ifPresent(this::shrink);
         return result();
     }
 
-    private void shorten(Violation found) {
+    private void shrink(Violation found) {
         try {
-            runs.check(found.seed());
-        } catch (TestKitFailure shorter) {
+            target.check(found.seed());
+        } catch (TestKitFailure shrunk) {
             synchronized (lock) {
-                violation = new Violation(found.seed(), shorter);
+                violation = new Violation(found.seed(), shrunk);
             }
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
-            found.failure().addSuppressed(e); // What ends a run in such a way has no story.
+            found.failure().addSuppressed(e); // A run that fails in this way cannot be shrunk.
         }
     }
 
@@ -222,7 +228,7 @@ public final class SimulationSearch {
             long end = plan.firstSeed() + plan.seedCount();
             for (long seed = nextSeed.getAndIncrement(); seed < end && seed > 0; seed = nextSeed.getAndIncrement()) {
                 search(seed);
-                if (System.nanoTime() - beganAtNanos >= plan.limit().toNanos()) {
+                if (System.nanoTime() - startNanos >= plan.limit().toNanos()) {
                     return;
                 }
             }
@@ -233,7 +239,7 @@ public final class SimulationSearch {
 
     private void search(long seed) {
         try {
-            RaftSimulation.Report report = runs.run(seed);
+            RaftSimulation.Report report = target.run(seed);
             synchronized (lock) {
                 add(report);
             }
@@ -267,7 +273,7 @@ public final class SimulationSearch {
             copy.add(coverage);
             return new Result(
                     seedCount,
-                    Duration.ofNanos(System.nanoTime() - beganAtNanos),
+                    Duration.ofNanos(System.nanoTime() - startNanos),
                     Duration.ofNanos(virtualNanos),
                     stepCount,
                     operationCount,

@@ -10,33 +10,32 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.internal.behavior.InterceptedBehavior;
 
 /**
- * Replicas whose state is made another than the others': each of them forgets one event, as if its memory had gone bad. Nothing in
- * the log tells.
+ * Injects state divergence: a chosen replica skips one event, as after a memory error. The log shows no trace of it.
  */
 final class StateCorruptor {
-    private final Set<NodeId> toForget = new TreeSet<>();
-    private final Set<NodeId> spoiled = new TreeSet<>();
+    private final Set<NodeId> pending = new TreeSet<>();
+    private final Set<NodeId> corrupted = new TreeSet<>();
 
-    /** The replica of {@code node} forgets the next event that it applies and that changes its state. */
-    void spoil(NodeId node) {
-        toForget.add(node);
+    /** Makes the replica of {@code node} skip the next event that would change its state. */
+    void corrupt(NodeId node) {
+        pending.add(node);
     }
 
-    /** The nodes whose state was ever spoiled. */
-    Set<NodeId> spoiled() {
-        return Set.copyOf(spoiled);
+    /** Returns the nodes whose state has ever been corrupted. */
+    Set<NodeId> corrupted() {
+        return Set.copyOf(corrupted);
     }
 
-    /** What is left of {@code after}, the state that {@code node} has just come to from {@code before}. */
-    <State> State keep(NodeId node, State before, State after) {
-        if (!Objects.equals(before, after) && toForget.remove(node)) {
-            spoiled.add(node);
+    /** Returns {@code after}, or {@code before} if {@code node} is to skip this event. */
+    <State> State applyOrSkip(NodeId node, State before, State after) {
+        if (!Objects.equals(before, after) && pending.remove(node)) {
+            corrupted.add(node);
             return before;
         }
         return after;
     }
 
-    /** Has the replica of {@code node} forget what it is to forget. */
+    /** Returns the hook that applies the corruption to the replica of {@code node}. */
     <Command, Event, State> InterceptedBehavior.Interceptor<Command, Event, State> on(NodeId node) {
         return new InterceptedBehavior.Interceptor<>() {
             @Override
@@ -47,7 +46,7 @@ final class StateCorruptor {
 
             @Override
             public State event(State state, Event event, EventHandler<State, Event> handler) {
-                return keep(node, state, handler.apply(state, event));
+                return applyOrSkip(node, state, handler.apply(state, event));
             }
         };
     }

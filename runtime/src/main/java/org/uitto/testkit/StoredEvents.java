@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.apache.pekko.persistence.PersistentRepr;
 
-/** What is durable for one persistence id. */
+/** The durable events of one persistence id. */
 final class StoredEvents {
     private final TreeMap<Long, PersistentRepr> bySequenceNr = new TreeMap<>();
     private long highestSequenceNr;
@@ -17,7 +17,7 @@ final class StoredEvents {
         return copy;
     }
 
-    /** The highest sequence number ever stored; deleting does not lower it. 0 if there was none. */
+    /** Returns the highest sequence number ever stored, which deletion does not lower; 0 if there was none. */
     long highestSequenceNr() {
         return highestSequenceNr;
     }
@@ -39,7 +39,7 @@ final class StoredEvents {
         bySequenceNr.headMap(sequenceNr, true).clear();
     }
 
-    /** The events from {@code first} to {@code last}, both inclusive. */
+    /** Returns the events from {@code first} to {@code last}, both inclusive. */
     Collection<PersistentRepr> range(long first, long last) {
         return last < first
                 ? List.of()

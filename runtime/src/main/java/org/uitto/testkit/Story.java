@@ -5,35 +5,35 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What happened in a run of a {@link ReplicatedTestKit}, as far as it concerns the people in it: who asked whom for what,
- * who led, what broke. A sequence diagram, as text by {@link #text()} and as a picture by {@link #svg()}.
+ * The sequence diagram of a run of a {@link ReplicatedTestKit}: the clients' commands and replies, leader changes and
+ * faults. It renders as {@linkplain #text() text} or as {@linkplain #svg() SVG}.
  */
 public final class Story {
-    private static final int LONGEST = 400;
+    private static final int MAX_STEPS = 400;
 
     private final List<String> lanes = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
     private int clientCount;
     private int leftOut;
 
-    /** What a step is about. */
+    /** The kind of a step. */
     public enum Kind {
-        /** Somebody tells somebody something. */
+        /** A message from one lane to another. */
         MESSAGE,
-        /** Something happens to somebody. */
+        /** An event on one lane. */
         NOTE,
-        /** Something breaks, or is mended. */
+        /** A fault is injected or healed. */
         FAULT,
-        /** Somebody begins to lead. */
+        /** A node becomes leader or steps down. */
         LEADERSHIP
     }
 
     /**
-     * One line of a story.
+     * One row of the diagram.
      *
-     * @param nanos when, on the run's clock
-     * @param lane whom it is about, or who speaks; empty if it is about all
-     * @param to who is spoken to, if it is a message
+     * @param nanos its virtual time
+     * @param lane the client or node that it is about, or the sender of a message; empty if it is about all
+     * @param to the receiver, if it is a message
      */
     public record Step(long nanos, Kind kind, Optional<String> lane, Optional<String> to, String text) {}
 
@@ -45,17 +45,17 @@ public final class Story {
         lanes.add(clientCount++, name);
     }
 
-    /** Whom it is about: clients, then nodes. */
+    /** Returns the names of the lanes: first the clients, then the nodes. */
     public List<String> lanes() {
         return List.copyOf(lanes);
     }
 
-    /** What happened, in order; of a long story only the end. */
+    /** Returns the steps in order; for a long run, only the last ones. */
     public List<Step> steps() {
         return List.copyOf(steps);
     }
 
-    /** How many steps are left out at the beginning. */
+    /** Returns the number of steps omitted at the start. */
     public int leftOut() {
         return leftOut;
     }
@@ -68,24 +68,24 @@ public final class Story {
         add(new Step(nanos, kind, Optional.of(lane), Optional.empty(), text));
     }
 
-    void toAll(long nanos, String text) {
+    void noteForAll(long nanos, String text) {
         add(new Step(nanos, Kind.FAULT, Optional.empty(), Optional.empty(), text));
     }
 
     private void add(Step step) {
-        if (steps.size() == LONGEST) {
+        if (steps.size() == MAX_STEPS) {
             steps.remove(0);
             leftOut++;
         }
         steps.add(step);
     }
 
-    /** The diagram as text, for a fixed-width font: a column for each lane, a line for each step. */
+    /** Returns the diagram as text for a fixed-width font, with a column for each lane and a line for each step. */
     public String text() {
         return new TextDiagram(this).toString();
     }
 
-    /** The diagram as an SVG document. */
+    /** Returns the diagram as an SVG document. */
     public String svg() {
         return new SvgDiagram(this).toString();
     }

@@ -3,7 +3,7 @@ package org.uitto.testkit;
 import java.util.List;
 import java.util.Locale;
 
-/** Draws a story as a picture. */
+/** Renders a {@link Story} as SVG. */
 final class SvgDiagram {
     private static final int LEFT = 110;
     private static final int TOP = 50;
@@ -24,7 +24,7 @@ final class SvgDiagram {
             """;
 
     private final List<String> lanes;
-    private final StringBuilder drawn = new StringBuilder();
+    private final StringBuilder svg = new StringBuilder();
     private int row;
 
     SvgDiagram(Story story) {
@@ -79,13 +79,13 @@ final class SvgDiagram {
         return escaped.toString();
     }
 
-    @SuppressWarnings("AnnotateFormatMethod") // Its annotation would be a dependency.
+    @SuppressWarnings("AnnotateFormatMethod") // The annotation would add a dependency.
     private void add(String format, Object... arguments) {
-        drawn.append(String.format(Locale.ROOT, format, arguments)).append('\n');
+        svg.append(String.format(Locale.ROOT, format, arguments)).append('\n');
     }
 
     @Override
     public String toString() {
-        return drawn.toString();
+        return svg.toString();
     }
 }

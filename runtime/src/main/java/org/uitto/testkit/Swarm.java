@@ -69,7 +69,7 @@ record Swarm(
 
     private static SessionBounds sessions(SeededRandom random) {
         return random.chance(0.8)
-                ? SessionBounds.ROOMY
+                ? SessionBounds.GENEROUS
                 : new SessionBounds(Duration.ofMillis(random.between(50, 2_000)), (int) random.between(1, 4));
     }
 

@@ -90,9 +90,9 @@ final class TestKitRun<Command, Event, State> {
                 system,
                 nodes.subList(0, plan.nodeCount()),
                 nodes.subList(plan.nodeCount(), nodes.size()),
-                SimulatedCluster.timedBy(Duration.ofMillis(250), Duration.ofMillis(500)),
+                SimulatedCluster.withElectionTimeout(Duration.ofMillis(250), Duration.ofMillis(500)),
                 shape.chance(0.5) ? shape.between(200, 5_000) : Long.MAX_VALUE,
-                SimulatedCluster.SessionBounds.ROOMY,
+                SimulatedCluster.SessionBounds.GENEROUS,
                 this::watching);
         this.clientele = new SimulatedClients<>(cluster, values, story);
         this.faults = new FaultInjector(cluster, this::start, story, false, coverage);
@@ -266,7 +266,7 @@ final class TestKitRun<Command, Event, State> {
         play(script);
         faults.healAll();
         replicas.awaitAgreement(RECOVERY);
-        if (settings.script().isEmpty() && !spoiled.spoiled().isEmpty()) {
+        if (settings.script().isEmpty() && !spoiled.corrupted().isEmpty()) {
             throw new IllegalStateException(
                     "States are spoiled in script(...): only then do the replicas of a run compare theirs");
         }
@@ -371,7 +371,7 @@ final class TestKitRun<Command, Event, State> {
         public State event(State state, Event event, EventHandler<State, Event> handler) {
             State applied = reportingAssertions(() ->
                     settings.checksHandlers() ? examiner.event(state, event, handler) : handler.apply(state, event));
-            State after = spoiled.keep(node, state, applied);
+            State after = spoiled.applyOrSkip(node, state, applied);
             String text = "applies " + ValueFormatter.text(event) + ": " + ValueFormatter.text(after);
             story.note(world.nowNanos(), Story.Kind.NOTE, node.value(), text);
             return after;

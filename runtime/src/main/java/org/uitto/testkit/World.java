@@ -181,7 +181,7 @@ public final class World {
         for (Throwable each = cause; each != null; each = each.getCause()) {
             Throwable known = each;
             if (known instanceof SimulatedFault
-                    || known instanceof SimulatedDamage
+                    || known instanceof SimulatedCorruption
                     || expected.stream().anyMatch(kind -> kind.test(known))) {
                 return;
             }
@@ -325,7 +325,7 @@ public final class World {
             }
             timed.removeAllOf(dead);
             for (SimulatedSystem system : systems) {
-                system.bury(dead);
+                system.removeActorsOf(dead);
             }
         }
     }

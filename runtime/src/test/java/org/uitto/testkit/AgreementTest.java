@@ -207,7 +207,7 @@ class AgreementTest extends ScriptedGroup {
         cluster.update(back, EARLIER);
         List<String> words = new ArrayList<>();
 
-        cluster.startStranger(back, new RegisterStore(), words::add);
+        cluster.startWithForeignData(back, new RegisterStore(), words::add);
         await("its end", () -> !words.isEmpty());
         assertTrue(words.get(0).contains("have upgraded to protocol version 3"), words.get(0));
         assertTrue(words.get(0).contains("this node supports only version 2"), words.get(0));
@@ -236,7 +236,7 @@ class AgreementTest extends ScriptedGroup {
         cluster.update(away, EARLIER);
         List<String> words = new ArrayList<>();
 
-        cluster.startStranger(away, new RegisterStore(), words::add);
+        cluster.startWithForeignData(away, new RegisterStore(), words::add);
 
         await("its end", () -> !words.isEmpty());
         assertTrue(words.get(0).contains("have upgraded to protocol version 3"), words.get(0));

@@ -49,7 +49,7 @@ class DivergentSnapshotTest extends ScriptedGroup {
         absent = follower();
         world.node(absent).kill();
         divergent = follower();
-        states.spoil(divergent);
+        states.corrupt(divergent);
         done(new RegisterModel.Put("key", "new"));
         world.runFor(LONG);
         cluster.tellReplica(

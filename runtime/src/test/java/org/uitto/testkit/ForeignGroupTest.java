@@ -26,7 +26,7 @@ class ForeignGroupTest extends MovingGroup {
         kill(spares());
         wipe(ALL);
         world.runFor(Duration.ofSeconds(1));
-        cluster.beginAnew();
+        cluster.abandonGroup();
         ALL.forEach(this::start);
         cluster.startClient(new NodeId("later-client"), proxy::set);
         await("a leader of the new group", this::hasLeader);
@@ -35,7 +35,7 @@ class ForeignGroupTest extends MovingGroup {
     }
 
     private void startLeftover(NodeId node) {
-        cluster.startStranger(node, new RegisterStore(), halts::add);
+        cluster.startWithForeignData(node, new RegisterStore(), halts::add);
     }
 
     private boolean reportsConflict(NodeId node) {

@@ -89,7 +89,7 @@ class LeaseSimulationTest {
                     world,
                     system,
                     MEMBERS,
-                    SimulatedCluster.timedBy(Duration.ofMillis(250), Duration.ofMillis(500)),
+                    SimulatedCluster.withElectionTimeout(Duration.ofMillis(250), Duration.ofMillis(500)),
                     2_000,
                     node -> RoleObserver.NONE);
             MEMBERS.forEach(node -> {

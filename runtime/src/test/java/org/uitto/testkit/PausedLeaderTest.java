@@ -29,7 +29,7 @@ class PausedLeaderTest extends ScriptedGroup {
     /** The next leader is there long before the one that stands still would miss the others. */
     @Override
     RaftSettings settings() {
-        return SimulatedCluster.timedBy(Duration.ofSeconds(1), Duration.ofSeconds(8))
+        return SimulatedCluster.withElectionTimeout(Duration.ofSeconds(1), Duration.ofSeconds(8))
                 .withLease(Duration.ofMillis(950));
     }
 

@@ -51,7 +51,7 @@ abstract class ScriptedGroup {
             spares(),
             settings(),
             2_000,
-            SimulatedCluster.SessionBounds.ROOMY,
+            SimulatedCluster.SessionBounds.GENEROUS,
             this::watching);
     final Set<NodeId> everNewcomers = new TreeSet<>();
     /** At which indexes each node has taken snapshots that its log was then compacted behind. */
@@ -69,7 +69,7 @@ abstract class ScriptedGroup {
 
     /** What the nodes go by. */
     RaftSettings settings() {
-        return SimulatedCluster.timedBy(Duration.ofMillis(250), Duration.ofMillis(500));
+        return SimulatedCluster.withElectionTimeout(Duration.ofMillis(250), Duration.ofMillis(500));
     }
 
     /** {@code node} has decided this, and nothing of it is done yet. */

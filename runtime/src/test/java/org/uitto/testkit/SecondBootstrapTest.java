@@ -62,8 +62,8 @@ class SecondBootstrapTest extends MovingGroup {
         startAndChange(TO_N3_N4_N5.removing(N3));
         wipe(ALL);
         kill(spares());
-        cluster.beginAnew();
-        cluster.startStranger(N4, new RegisterStore(), halt -> fail(halt));
+        cluster.abandonGroup();
+        cluster.startWithForeignData(N4, new RegisterStore(), halt -> fail(halt));
         world.runFor(Duration.ofSeconds(1));
         ALL.forEach(this::start);
         assertNoLogOn(ALL);

@@ -39,7 +39,7 @@ class SessionsAfterWrongClockTest extends ScriptedGroup {
 
         ALL.forEach(node -> world.node(node)
                 .clock()
-                .jump(SimulatedCluster.SessionBounds.ROOMY.expiry().toNanos()));
+                .jump(SimulatedCluster.SessionBounds.GENEROUS.expiry().toNanos()));
         world.runFor(LONG);
         openSession(leader());
 

@@ -63,7 +63,7 @@ class SetBackDiskTest extends ScriptedGroup {
             former.put(node, world.disks().of(node).copy());
             world.disks().of(node).wipe();
         }
-        cluster.beginAnew();
+        cluster.abandonGroup();
         ALL.forEach(this::start);
         cluster.startClient(new NodeId("later-client"), proxy::set); // The first one refuses an unrelated group.
         await("a leader of the new group", this::hasLeader);
@@ -73,7 +73,7 @@ class SetBackDiskTest extends ScriptedGroup {
         world.node(victim).kill();
         world.disks().of(victim).putBack(Objects.requireNonNull(former.get(victim)));
         List<String> ends = new ArrayList<>();
-        cluster.startStranger(victim, new RegisterStore(), ends::add);
+        cluster.startWithForeignData(victim, new RegisterStore(), ends::add);
         await("a report of " + victim, () -> status(victim).group().trouble().isPresent());
 
         String trouble = status(victim).group().trouble().orElseThrow();

@@ -198,7 +198,7 @@ class SimulatedDiskTest {
         world.runFor(SECOND);
 
         assertEquals(numbers(1, 6), acknowledged);
-        assertThrows(SimulatedDamage.class, () -> disk().readable(PERSISTENCE_ID));
+        assertThrows(SimulatedCorruption.class, () -> disk().readable(PERSISTENCE_ID));
         assertTrue(disk().endMisdirection());
         assertFalse(disk().endMisdirection());
     }

@@ -39,9 +39,9 @@ class SpoiledStateTest extends ScriptedGroup {
     }
 
     private void spoil(NodeId node) {
-        states.spoil(node);
+        states.corrupt(node);
         done(new RegisterModel.Put("spoiled", "on " + node));
-        await(node + " to have forgotten it", () -> states.spoiled().contains(node));
+        await(node + " to have forgotten it", () -> states.corrupted().contains(node));
     }
 
     @Test
@@ -79,7 +79,7 @@ class SpoiledStateTest extends ScriptedGroup {
     void isFoundUnderLoad() {
         startGroup();
         NodeId follower = follower();
-        states.spoil(follower);
+        states.corrupt(follower);
         for (int round = 0; round < 20; round++) {
             put(10);
             if (round == 10) {
@@ -89,7 +89,7 @@ class SpoiledStateTest extends ScriptedGroup {
             }
         }
 
-        assertEquals(Set.of(follower), states.spoiled());
+        assertEquals(Set.of(follower), states.corrupted());
         assertTrue(holdsWithin(FOUND_WITHIN, this::areAlike), () -> "Not mended: " + statuses);
         assertHas(10);
     }

@@ -17,7 +17,7 @@ class StoryTest {
         story.message(2_500_000, "c1", "n1", "Add[amount=5]");
         story.note(3_000_000, Story.Kind.FAULT, "n2", "crashes");
         story.message(4_000_000, "n1", "c1", "Value[<5> & more]");
-        story.toAll(5_000_000, "the network is whole again");
+        story.noteForAll(5_000_000, "the network is whole again");
         return story;
     }
 

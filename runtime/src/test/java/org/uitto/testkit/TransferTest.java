@@ -37,7 +37,7 @@ class TransferTest extends ScriptedGroup {
             world.runFor(Duration.ofMillis(10));
         }
         told.clear();
-        cluster.handOver(from, target, java.util.Objects.requireNonNull(outcomes.get()));
+        cluster.transferLeadership(from, target, java.util.Objects.requireNonNull(outcomes.get()));
         await("an outcome", () -> !told.isEmpty());
         return told.get(0);
     }
@@ -170,8 +170,8 @@ class TransferTest extends ScriptedGroup {
     private void askAgainAndAgain(NodeId target, AtomicBoolean goesOn) {
         world.after(Duration.ofMillis(150), () -> {
             if (goesOn.get()) {
-                ALL.forEach(node ->
-                        cluster.handOver(node, Optional.of(target), java.util.Objects.requireNonNull(outcomes.get())));
+                ALL.forEach(node -> cluster.transferLeadership(
+                        node, Optional.of(target), java.util.Objects.requireNonNull(outcomes.get())));
                 askAgainAndAgain(target, goesOn);
             }
         });

@@ -3,14 +3,14 @@ package org.uitto.testkit;
 import java.util.Optional;
 import org.uitto.damage.DamagedEvents;
 
-/** A simulated disk has found events to be other than they were written. */
-final class SimulatedDamage extends RuntimeException implements DamagedEvents {
+/** Signals that a simulated disk has found corrupt events. */
+final class SimulatedCorruption extends RuntimeException implements DamagedEvents {
     private static final long serialVersionUID = 1L;
 
     private final String persistenceId;
 
-    SimulatedDamage(String persistenceId) {
-        super("The events of " + persistenceId + " are damaged");
+    SimulatedCorruption(String persistenceId) {
+        super("The events of " + persistenceId + " are corrupt");
         this.persistenceId = persistenceId;
     }
 

@@ -1,6 +1,7 @@
 package org.uitto.log;
 
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Consecutive entries of one term.
@@ -8,6 +9,7 @@ import java.util.List;
  * @param first the position of the first of them
  * @param payloads their contents; at least one
  */
+@InternalApi
 public record EntryBatch(LogPosition first, Payloads payloads) {
     public EntryBatch {
         if (first.index() < 1 || first.term() < 1) {

@@ -1,6 +1,9 @@
 package org.uitto.log;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /** The type of a log entry. Its code is part of the storage format and never changes. */
+@InternalApi
 public enum EntryKind {
     /**
      * Written by a new leader so that it can commit earlier entries (paper §8), or to carry {@link EntryMetadata}.

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Optional tagged metadata: the body of a {@link EntryKind#NO_OP} entry, and the data that follows the state in a
@@ -15,6 +16,7 @@ import java.util.TreeMap;
  * <p>Layout: for each item, in tag order, its tag (1 byte), the length of its content (4 bytes) and its content. Empty
  * metadata takes no bytes. Immutable.
  */
+@InternalApi
 public final class EntryMetadata {
     /** The identity of the group that the log belongs to. */
     public static final int GROUP_IDENTITY = 1;

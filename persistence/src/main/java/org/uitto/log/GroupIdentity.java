@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.zip.CRC32C;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A random id that distinguishes a group from every other, even from one with the same name and nodes. All logs of the
@@ -11,6 +12,7 @@ import java.util.zip.CRC32C;
  *
  * @param value generated when the group bootstraps; never 0
  */
+@InternalApi
 public record GroupIdentity(long value) {
     public GroupIdentity {
         if (value == 0) {

@@ -2,6 +2,7 @@ package org.uitto.log;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The contents of consecutive entries as one byte range. They are proposed, sent and stored in this form, and not
@@ -12,6 +13,7 @@ import java.util.Arrays;
  *
  * <p>Immutable, provided that the underlying array is not modified.
  */
+@InternalApi
 public final class Payloads {
     private static final int HEADER_BYTES = Integer.BYTES + 1;
 

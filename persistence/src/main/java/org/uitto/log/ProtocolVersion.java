@@ -1,10 +1,13 @@
 package org.uitto.log;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * The versions of the storage and wire formats. A group upgrades on an operator's request, see
  * {@link Configuration#version()}. Until then its nodes write and send nothing that would prevent a rollback to an
  * earlier release.
  */
+@InternalApi
 public final class ProtocolVersion {
     /** Uitto 0.1, which has no notion of versions. Every group starts with it. */
     public static final int FIRST = 1;

@@ -2,8 +2,10 @@ package org.uitto.log;
 
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
+import org.apache.pekko.annotation.InternalApi;
 
 /** Computes the length and CRC-32C of a stream of bytes. Not thread-safe. */
+@InternalApi
 public final class SnapshotChecksum {
     /** The CRC-32C polynomial, bit-reversed: the highest bit is the coefficient of 1, the next that of x. */
     private static final int POLYNOMIAL = 0x82F63B78;

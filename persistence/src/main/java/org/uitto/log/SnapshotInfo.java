@@ -2,6 +2,7 @@ package org.uitto.log;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Describes a snapshot of a replicated state (paper §7). Two snapshots of the same group at the same position hold the
@@ -12,6 +13,7 @@ import java.util.List;
  * @param lengthBytes the size of the serialized state
  * @param checksum the CRC-32C of its bytes
  */
+@InternalApi
 public record SnapshotInfo(LogPosition position, Configuration configuration, long lengthBytes, long checksum) {
     public SnapshotInfo {
         if (position.index() < 1 || lengthBytes < 0) {

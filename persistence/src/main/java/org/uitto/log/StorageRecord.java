@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A node's persistent record of its own and its peers' storage ids, with which lost disks are detected.
@@ -15,6 +16,7 @@ import java.util.TreeMap;
  * @param peers the first storage id that each peer has announced; later ones do not replace it
  * @param group the group identity; empty until an entry with it is known to be committed
  */
+@InternalApi
 public record StorageRecord(
         StorageId own, Admission admission, SortedMap<NodeId, StorageId> peers, Optional<GroupIdentity> group) {
     /** Whether a node's votes and acknowledgements count, and why. */

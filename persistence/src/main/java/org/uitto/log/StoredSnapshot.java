@@ -1,5 +1,7 @@
 package org.uitto.log;
 
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * A snapshot as one node stores it. A node has two slots and alternates between them, so the current snapshot is never
  * overwritten.
@@ -7,6 +9,7 @@ package org.uitto.log;
  * @param slot 0 or 1
  * @param partBytes the size of each stored part except the last; at least 1
  */
+@InternalApi
 public record StoredSnapshot(SnapshotInfo info, int slot, int partBytes) {
     public StoredSnapshot {
         if (slot < 0 || slot > 1 || partBytes < 1) {

@@ -1,6 +1,7 @@
 package org.uitto.log;
 
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The two scalars that must survive a crash: currentTerm and votedFor (paper Figure 2).
@@ -9,6 +10,7 @@ import java.util.Optional;
  * @param votedFor the candidate that received this node's vote in {@code term}; changes at most once in a term, from
  *     empty to a node
  */
+@InternalApi
 public record TermAndVote(long term, Optional<NodeId> votedFor) {
     /** The term and vote of a new node. */
     public static final TermAndVote INITIAL = new TermAndVote(0, Optional.empty());

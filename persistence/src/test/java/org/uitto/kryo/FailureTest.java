@@ -148,7 +148,7 @@ final class FailureTest extends CodecTest {
 
     @Test
     void refusesAValueOfTheWrongClass() {
-        assertSays(unreadable(1004, "0581" + "0602" + "00" + "00" + "00"), "Messages$Order refused");
+        assertSays(unreadable(1004, "0581" + "0602" + "00" + "00" + "00"), "Messages$Order rejected");
     }
 
     @Test

@@ -292,17 +292,17 @@ public sealed interface RoleState {
      *
      * @param target the intended leader
      * @param untilNanos when the transfer times out, on the leader's monotonic clock
-     * @param proposalsHeld whether the proposer has acknowledged the transfer and stopped proposing
+     * @param nothingComes whether the proposer has acknowledged the transfer and stopped proposing
      */
-    record Transfer(NodeId target, long untilNanos, boolean proposalsHeld) {
+    record Transfer(NodeId target, long untilNanos, boolean nothingComes) {
         /**
-         * Returns {@link #proposalsHeld()}.
+         * Returns {@link #nothingComes()}.
          *
-         * @deprecated use {@link #proposalsHeld()}
+         * @deprecated use {@link #nothingComes()}
          */
         @Deprecated
         public boolean nothingComes() {
-            return proposalsHeld;
+            return nothingComes;
         }
 
         Transfer withProposalsHeld() {

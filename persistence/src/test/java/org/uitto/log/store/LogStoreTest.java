@@ -366,7 +366,7 @@ class LogStoreTest {
                         new LogMutations(List.of(appended(new LogPosition(1, 2), 2, 2)))));
         script.lose(1);
 
-        assertFailsToRecover("it begins behind 1/2, but no snapshot reaches further than index 0");
+        assertFailsToRecover("it starts after 1/2, but no snapshot reaches further than index 0");
     }
 
     @Test

@@ -107,8 +107,8 @@ class PageBlocksTest {
                 new Step(MEMBERSHIP, "members remove counter a", after(PageBlocksTest::loseB, 1)),
                 new Step(MONITORING, "<pattern>", PageBlocksTest::logLikeThis),
                 new Step(JOURNALS, "journal-h2.conf", PageBlocksTest::giveBAnotherJournal),
-                new Step(RUNBOOK, "has no say", block -> isSaidBy("b", block)),
-                new Step(RUNBOOK, "has a say", block -> {
+                new Step(RUNBOOK, "does not vote in group", block -> isSaidBy("b", block)),
+                new Step(RUNBOOK, "was admitted to group", block -> {
                     isSaidBy("b", block);
                     assertTrue(checkout.saidBy("b").contains(" b/counter "), "the node and the group are in each line");
                 }),

@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
  *   0  magic, "UITTOSNP"               8 bytes
  *   8  format version, 1               4
  *  12  checksum of the bytes before    4   these 16 bytes are the same in every version
- *  16  id of the store                16   as the file identity says it, which also names the owner
+ *  16  id of the store                16   as in the file identity, which also names the owner
  *  32  sequence number                 8
  *  40  timestamp, ms since the epoch   8
  *  48  save number                     8
@@ -24,12 +24,12 @@ import java.util.zip.CRC32C;
  *  72  checksum of the bytes before    4
  *  76  persistence id                      2 bytes for each char
  *      descriptor                          serializer and manifest, see {@link SnapshotCodec}
- *      body                                what the serializer made
+ *      body                                the serialized snapshot
  *      checksum of all bytes before    4
  * </pre>
  *
- * Checksums are CRC-32C. The file ends there: bytes that are missing or more are damage. Lengths are believed only once
- * their checksum is right and the file is as long as they say, so a damaged file makes nobody allocate more than its size.
+ * Checksums are CRC-32C. Missing or trailing bytes count as corruption. Lengths are trusted only after their checksum
+ * and the file size have been verified, so a corrupt file cannot cause an allocation larger than the file.
  */
 final class SnapshotFormat {
     static final int VERSION = 1;

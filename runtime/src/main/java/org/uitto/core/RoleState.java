@@ -292,17 +292,17 @@ public sealed interface RoleState {
      *
      * @param target the intended leader
      * @param untilNanos when the transfer times out, on the leader's monotonic clock
-     * @param nothingComes whether the proposer has acknowledged the transfer and stopped proposing
+     * @param proposalsHeld whether the proposer has acknowledged the transfer and stopped proposing
      */
-    record Transfer(NodeId target, long untilNanos, boolean nothingComes) {
+    record Transfer(NodeId target, long untilNanos, boolean proposalsHeld) {
         /**
-         * Returns {@link #nothingComes()}.
+         * Returns {@link #proposalsHeld()}.
          *
-         * @deprecated use {@link #nothingComes()}
+         * @deprecated use {@link #proposalsHeld()}
          */
         @Deprecated
         public boolean nothingComes() {
-            return nothingComes;
+            return proposalsHeld;
         }
 
         Transfer withProposalsHeld() {

@@ -108,7 +108,7 @@ record TransferRules(NodeView node, Leader leader, long nowNanos) {
     Transition sendTimeoutNowIfReady(Transition transition) {
         long lastIndex = node.log().last().index();
         return leader.transfer()
-                .filter(Transfer::nothingComes)
+                .filter(Transfer::proposalsHeld)
                 .map(Transfer::target)
                 .filter(target -> leader.commitIndex() == lastIndex && hasWholeLog(target))
                 .map(target -> transition.sendNow(target, new TimeoutNow(leader.term(), node.self())))

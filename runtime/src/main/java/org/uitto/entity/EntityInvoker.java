@@ -85,7 +85,7 @@ final class EntityInvoker<Command> {
             return entity;
         }
 
-        /** Has the timers recomputed even if the command persists no event. */
+        /** Recomputes the timers even if the command persists no event. */
         void recomputeTimers() {
             isChanged = true;
         }

@@ -39,7 +39,7 @@ public final class CriticalActorWatcher {
         }
     }
 
-    private record Watch(ActorRef<?> actor, Runnable onEnd) implements NoSerializationVerificationNeeded {}
+    private record Watch(ActorRef<?> actor, Runnable onTerminated) implements NoSerializationVerificationNeeded {}
 
     private record WatchedTerminated(Watch watch) implements NoSerializationVerificationNeeded {}
 
@@ -95,7 +95,7 @@ public final class CriticalActorWatcher {
                     return Behaviors.same();
                 })
                 .onMessage(WatchedTerminated.class, terminated -> {
-                    terminated.watch().onEnd().run();
+                    terminated.watch().onTerminated().run();
                     return Behaviors.same();
                 })
                 .onSignal(PostStop.class, stopped -> {

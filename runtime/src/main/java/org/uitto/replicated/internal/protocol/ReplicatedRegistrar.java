@@ -115,9 +115,9 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
                 GetReadIndex.class,
                 GET_READ_INDEX,
                 new FunctionSerializer<>(
-                        (output, question) -> {
-                            refs.writeRef(output, question.proxy());
-                            output.writeVarLong(question.ticket(), true);
+                        (output, query) -> {
+                            refs.writeRef(output, query.proxy());
+                            output.writeVarLong(query.ticket(), true);
                         },
                         input -> new GetReadIndex(refs.readRef(input), input.readVarLong(true))));
         registrations.register(
@@ -158,9 +158,9 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
                 GetReplicaStatus.class,
                 GET_REPLICA_STATUS,
                 new FunctionSerializer<>(
-                        (output, question) -> {
-                            refs.writeRef(output, question.replyTo());
-                            output.writeBoolean(question.withDigest());
+                        (output, query) -> {
+                            refs.writeRef(output, query.replyTo());
+                            output.writeBoolean(query.withDigest());
                         },
                         input -> new GetReplicaStatus(refs.readRef(input), input.readBoolean())));
         registrations.register(
@@ -228,9 +228,9 @@ public final class ReplicatedRegistrar implements KryoRegistrar {
                 GetEvents.class,
                 GET_EVENTS,
                 new FunctionSerializer<>(
-                        (output, question) -> {
-                            new NotedNumber(question.firstIndex(), question.wantsOrigin() ? 1 : 0).write(output);
-                            refs.writeRef(output, question.replyTo());
+                        (output, query) -> {
+                            new NotedNumber(query.firstIndex(), query.wantsOrigin() ? 1 : 0).write(output);
+                            refs.writeRef(output, query.replyTo());
                         },
                         input -> {
                             NotedNumber first = NotedNumber.read(input);

@@ -29,14 +29,14 @@ public final class CommandRouter {
     private record Held(Object message, long sinceNanos) {}
 
     /** The destinations. If there are several, {@code indexOf} selects one for each command. */
-    private record Routes(List<ActorRef<Object>> actors, ToIntFunction<Object> placeOf) {
+    private record Routes(List<ActorRef<Object>> actors, ToIntFunction<Object> indexOf) {
         void send(Object message) {
             if (actors.size() == 1) {
                 actors.get(0).tell(message);
             } else if (message instanceof StreamedCommands run) {
                 sendParts(run);
             } else {
-                actors.get(placeOf.applyAsInt(message)).tell(message);
+                actors.get(indexOf.applyAsInt(message)).tell(message);
             }
         }
 
@@ -44,9 +44,9 @@ public final class CommandRouter {
             List<Object> commands = run.commands();
             int first = 0;
             while (first < commands.size()) {
-                int index = placeOf.applyAsInt(commands.get(first));
+                int index = indexOf.applyAsInt(commands.get(first));
                 int end = first + 1;
-                while (end < commands.size() && placeOf.applyAsInt(commands.get(end)) == index) {
+                while (end < commands.size() && indexOf.applyAsInt(commands.get(end)) == index) {
                     end++;
                 }
                 actors.get(index)

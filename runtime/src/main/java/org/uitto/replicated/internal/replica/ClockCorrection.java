@@ -61,7 +61,7 @@ final class ClockCorrection<Command> {
             context.getLog()
                     .warn(
                             "The time of group {} is {} ms ahead of the clock of its leader {}; its timers are rescheduled. A clock is or was wrong: check the time synchronization (NTP).",
-                            setup.comparing().group(),
+                            setup.consistencyCheck().group(),
                             setbackMillis,
                             setup.self());
             term = leadership.term();

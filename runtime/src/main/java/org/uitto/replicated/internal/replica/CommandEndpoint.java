@@ -63,7 +63,7 @@ final class CommandEndpoint<Command, Event, State> {
             ValueLimits limits) {
         this.setup = setup;
         this.raft = raft;
-        this.batches = new CommandBatchHandler<>(codec, setup.comparing().group(), setup.self(), tracing);
+        this.batches = new CommandBatchHandler<>(codec, setup.consistencyCheck().group(), setup.self(), tracing);
         this.replies = replies;
         this.mustHoldCommands = mustHoldCommands;
         this.limits = limits;

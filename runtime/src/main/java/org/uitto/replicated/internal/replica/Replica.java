@@ -87,23 +87,22 @@ import org.uitto.role.internal.RaftNotice.TransferBegun;
 import org.uitto.tls.internal.operator.OperatorAccess;
 
 /**
- * Runs a replicated behavior on one node: applies what is committed and, while its node leads, handles commands. Its child
- * "raft" takes part in the group.
+ * The state machine actor of one node: applies committed entries to a replicated behavior and, while the node is the
+ * leader, handles commands. Its child "raft" runs the Raft protocol.
  */
 public final class Replica<Command, Event, State> extends AbstractBehavior<ReplicaInput>
         implements RaftNotice.Handler<Behavior<ReplicaInput>> {
     private final ReplicaSetup setup;
-    private final Runnable leaves;
+    private final Runnable onSelfStop;
     private final ReplicatedBehavior<Command, Event, State> behavior;
     private final ValueCodec codec;
-    private final ReplyBatcher answers;
+    private final ReplyBatcher replies;
     private final ValueLimits limits;
     private final ActorRef<RaftInput> raft;
     private final AdminRequestHandler requests;
-    private final OutdatedLeaderTransfer givingWay;
-    private final CommandEndpoint<Command, Event, State> door;
+    private final OutdatedLeaderTransfer outdatedLeader;
+    private final CommandEndpoint<Command, Event, State> commands;
 
-    // Committed.
     private final CommittedState<Event, State> applied;
     private final ReplicaLineage lineage;
     private final ReadEndpoint<Command, Event, State> reads;
@@ -121,14 +120,14 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
             TimerScheduler<ReplicaInput> scheduler,
             ReplicaSetup setup,
             ReplicatedBehavior<Command, Event, State> own,
-            Runnable leaves) {
+            Runnable onSelfStop) {
         super(context);
         this.setup = setup;
-        this.leaves = leaves;
+        this.onSelfStop = onSelfStop;
         this.behavior = GuardedBehavior.of(own, StateGuard.sampling(context.getSystem()));
         this.codec = new ValueCodec(context.getSystem());
         this.applied = new CommittedState<>(
-                Inside.emptyState(behavior), Inside.eventHandler(behavior), codec, this::tellOmission);
+                Inside.emptyState(behavior), Inside.eventHandler(behavior), codec, this::logOmission);
         if (behavior instanceof HostingBehavior host) {
             connect(host);
         }
@@ -137,36 +136,36 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         this.signals = new SignalDispatcher<>(Inside.signalHandler(behavior), timers, applied, context.getLog());
 
         Runnable overloaded =
-                OverloadCounters.of(context, setup.comparing().group().value());
+                OverloadCounters.of(context, setup.consistencyCheck().group().value());
         this.limits = new ValueLimits(setup.settings(), LargeMessages.get(context.getSystem()));
-        this.answers = newReplyBatcher(overloaded);
+        this.replies = newReplyBatcher(overloaded);
 
         ActorRef<RaftNotice> notices = context.messageAdapter(RaftNotice.class, FromRaft::new);
         ActorRef<GroupStatus> raftStatus = context.messageAdapter(GroupStatus.class, FromRaftStatus::new);
         this.raft = context.spawn(setup.raft().apply(notices), PeerTransport.RAFT, setup.raftProps());
 
         CommandTracing tracing = CommandTracing.of(context.getSystem());
-        this.door = new CommandEndpoint<>(setup, raft, codec, answers, this::holdsCommands, tracing, limits);
+        this.commands = new CommandEndpoint<>(setup, raft, codec, replies, this::holdsCommands, tracing, limits);
         this.clockCorrection = newClockCorrection(context, scheduler);
 
-        this.lineage = new ReplicaLineage(applied, setup.version(), this::giveLineage);
-        this.events = new EventEndpoint(context, raft, applied, setup.keeping(), setup.clock(), lineage);
+        this.lineage = new ReplicaLineage(applied, setup.version(), this::passLineageToBehavior);
+        this.events = new EventEndpoint(context, raft, applied, setup.retention(), setup.clock(), lineage);
         this.snapshots = new Snapshotter(
                 setup.self(), setup.settings(), applied, context, events::whenRetained, raft::tell, setup.clock());
 
         this.requests =
                 new AdminRequestHandler(setup.self(), context.getSelf(), raft, OperatorAccess.get(context.getSystem()));
-        this.givingWay = new OutdatedLeaderTransfer(setup.self(), applied, raft, context);
+        this.outdatedLeader = new OutdatedLeaderTransfer(setup.self(), applied, raft, context);
         this.repair = newStateRepair(context);
         this.reads = newReadEndpoint(overloaded);
 
-        Runnable askRaft = () -> raft.tell(new GetStatus(raftStatus));
-        this.statuses = new StatusReporter<>(context, askRaft, applied, snapshots, repair, givingWay);
-        this.comparison = new StateComparison(setup.self(), comparisonSetup(own, askRaft), applied, context);
+        Runnable requestRaftStatus = () -> raft.tell(new GetStatus(raftStatus));
+        this.statuses = new StatusReporter<>(context, requestRaftStatus, applied, snapshots, repair, outdatedLeader);
+        this.comparison = new StateComparison(setup.self(), comparisonSetup(own, requestRaftStatus), applied, context);
 
         ActorRef<ReplicaInput> self = context.getSelf();
         setup.version().whenAtLeast(ProtocolVersion.SECOND, () -> self.tell(new ChunkingEnabled()));
-        context.watch(raft); // Without it this replica is of no use: let it end too.
+        context.watch(raft); // The replica cannot work without its Raft actor, so it stops with it.
     }
 
     /** Gives the host of entities the clock and the protocol version of this replica. */
@@ -182,7 +181,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     private ReplyBatcher newReplyBatcher(Runnable overloaded) {
         return new ReplyBatcher(
                 setup.settings().maxReplyBytes(),
-                gathered -> new CommandResults(gathered, applied.index()),
+                results -> new CommandResults(results, applied.index()),
                 overloaded,
                 limits);
     }
@@ -190,8 +189,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     private StateRepair newStateRepair(ActorContext<ReplicaInput> context) {
         return new StateRepair(
                 new ComparisonMessage.Participant(
-                        setup.self(), setup.comparing().contact()),
-                setup.comparing(),
+                        setup.self(), setup.consistencyCheck().contact()),
+                setup.consistencyCheck(),
                 snapshots,
                 context,
                 raft::tell);
@@ -208,8 +207,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                         setup.clock(),
                         overloaded),
                 applied,
-                door,
-                setup.isLeftOut(),
+                commands,
+                setup.isNonMember(),
                 repair,
                 raft);
     }
@@ -219,42 +218,42 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         return new ClockCorrection<>(
                 setup,
                 behavior instanceof HostingBehavior host ? host : null,
-                door,
+                commands,
                 this::holdsCommands,
                 context,
                 scheduler);
     }
 
-    private ComparisonSetup comparisonSetup(ReplicatedBehavior<Command, Event, State> own, Runnable askRaft) {
+    private ComparisonSetup comparisonSetup(ReplicatedBehavior<Command, Event, State> own, Runnable requestRaftStatus) {
         return new ComparisonSetup(
-                setup.comparing(),
+                setup.consistencyCheck(),
                 new CodeChecksum(own, applied.state())::checksum,
-                askRaft,
-                door::proposeInternal,
+                requestRaftStatus,
+                commands::proposeInternal,
                 this::onComparison,
                 repair.verification());
     }
 
-    /** The actor that runs {@code behavior}, made anew for each start. */
+    /** Creates the actor that runs {@code behavior}. Each start needs a new behavior instance. */
     public static <Command, Event, State> Behavior<ReplicaInput> create(
             ReplicaSetup setup, ReplicatedBehavior<Command, Event, State> behavior) {
         return create(setup, behavior, () -> {});
     }
 
     /**
-     * The same.
+     * Creates the actor that runs {@code behavior}.
      *
-     * @param leaves is run when the behavior has asked for the replica's end, see {@link EffectFactory#stop()}
+     * @param onSelfStop runs when the behavior requests that the replica stop; see {@link EffectFactory#stop()}
      */
     public static <Command, Event, State> Behavior<ReplicaInput> create(
-            ReplicaSetup setup, ReplicatedBehavior<Command, Event, State> behavior, Runnable leaves) {
+            ReplicaSetup setup, ReplicatedBehavior<Command, Event, State> behavior, Runnable onSelfStop) {
         return Behaviors.setup(context -> Behaviors.withTimers(scheduler -> {
             try {
-                return new Replica<>(context, scheduler, setup, behavior, leaves);
-            } catch (Throwable thrown) { // Pekko would end the process for a LinkageError of emptyState().
+                return new Replica<>(context, scheduler, setup, behavior, onSelfStop);
+            } catch (Throwable thrown) { // Pekko would exit the JVM for a LinkageError from emptyState().
                 Throwable e = UserFailures.contain(thrown);
                 throw new IllegalStateException(
-                        "The replica of " + setup.comparing().group().value() + " cannot start: " + e, e);
+                        "The replica of " + setup.consistencyCheck().group().value() + " cannot start: " + e, e);
             }
         }));
     }
@@ -263,33 +262,33 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     public Receive<ReplicaInput> createReceive() {
         return newReceiveBuilder()
                 .onMessage(FromRaft.class, message -> message.notice().accept(this))
-                .onMessage(CommandBatch.class, stays(door::handle))
-                .onMessage(OpenSession.class, stays(door::openSession))
-                .onMessage(GetReadIndex.class, stays(door::requestReadIndex))
-                .onMessage(GetLeader.class, stays(door::onLeaderQuery))
-                .onMessage(ReadBatch.class, stays(reads::handle))
-                .onMessage(ChunkingEnabled.class, stays(agreed -> onPiecesAgreed()))
-                .onMessage(GetEvents.class, stays(events::request))
-                .onMessage(FromRaftStatus.class, stays(answer -> onRaftStatus(answer.status())))
-                .onMessage(GetReplicaStatus.class, stays(statuses::handle))
-                .onMessage(GetStateError.class, stays(statuses::replyWithStateError))
-                .onMessage(StateDigested.class, stays(StateDigested::tell))
-                .onMessage(TakeSnapshot.class, stays(request -> snapshots.request(request.replyTo())))
-                .onMessage(SnapshotPrepared.class, stays(snapshots::onPrepared))
-                .onMessage(RequestTransfer.class, stays(requests::transferLeadership))
-                .onMessage(FromTransfer.class, stays(answer -> requests.onTransferReply(answer, door.leader())))
-                .onMessage(ChangeMembers.class, stays(requests::changeMembers))
-                .onMessage(Comparison.class, stays(message -> onComparison(message.message())))
-                .onMessage(RetryOutdatedTransfer.class, stays(this::onGiveWay))
-                .onMessage(TimerFired.class, stays(this::onTimerRings))
-                .onMessage(ReplicaInput.ContinueClockCorrection.class, stays(tick -> onClockCorrection()))
+                .onMessage(CommandBatch.class, handling(commands::handle))
+                .onMessage(OpenSession.class, handling(commands::openSession))
+                .onMessage(GetReadIndex.class, handling(commands::requestReadIndex))
+                .onMessage(GetLeader.class, handling(commands::onLeaderQuery))
+                .onMessage(ReadBatch.class, handling(reads::handle))
+                .onMessage(ChunkingEnabled.class, handling(agreed -> onChunkingEnabled()))
+                .onMessage(GetEvents.class, handling(events::request))
+                .onMessage(FromRaftStatus.class, handling(reply -> onRaftStatus(reply.status())))
+                .onMessage(GetReplicaStatus.class, handling(statuses::handle))
+                .onMessage(GetStateError.class, handling(statuses::replyWithStateError))
+                .onMessage(StateDigested.class, handling(StateDigested::tell))
+                .onMessage(TakeSnapshot.class, handling(request -> snapshots.request(request.replyTo())))
+                .onMessage(SnapshotPrepared.class, handling(snapshots::onPrepared))
+                .onMessage(RequestTransfer.class, handling(requests::transferLeadership))
+                .onMessage(FromTransfer.class, handling(reply -> requests.onTransferReply(reply, commands.leader())))
+                .onMessage(ChangeMembers.class, handling(requests::changeMembers))
+                .onMessage(Comparison.class, handling(message -> onComparison(message.message())))
+                .onMessage(RetryOutdatedTransfer.class, handling(this::onRetryOutdatedTransfer))
+                .onMessage(TimerFired.class, handling(this::onTimerFired))
+                .onMessage(ReplicaInput.ContinueClockCorrection.class, handling(tick -> onClockCorrection()))
                 .onMessage(StopReplica.class, stop -> onStop())
-                .onSignal(PostStop.class, stays(stopped -> snapshots.stop()))
+                .onSignal(PostStop.class, handling(stopped -> snapshots.stop()))
                 .build();
     }
 
-    /** What a message does that never ends this replica. */
-    private <M> org.apache.pekko.japi.function.Function<M, Behavior<ReplicaInput>> stays(Consumer<M> handler) {
+    /** Adapts a handler that never stops this replica. */
+    private <M> org.apache.pekko.japi.function.Function<M, Behavior<ReplicaInput>> handling(Consumer<M> handler) {
         return message -> {
             handler.accept(message);
             return this;
@@ -300,8 +299,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         return signals.awaitsInheritedEntries() || repair.holdsRequests();
     }
 
-    private void onPiecesAgreed() {
-        door.enableChunking();
+    private void onChunkingEnabled() {
+        commands.enableChunking();
         snapshots.allowAnySize();
     }
 
@@ -333,14 +332,14 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     @Override
     public Behavior<ReplicaInput> onTransferBegun(TransferBegun begun) {
-        door.onTransferStarted();
+        commands.onTransferStarted();
         return this;
     }
 
     @Override
     public Behavior<ReplicaInput> onTransferAbandoned(TransferAbandoned abandoned) {
-        door.onTransferAborted();
-        answerHandOvers(TransferOutcome.Result.ABANDONED);
+        commands.onTransferAborted();
+        completeTransfers(TransferOutcome.Result.ABANDONED);
         return this;
     }
 
@@ -354,15 +353,15 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     @Override
     public Behavior<ReplicaInput> onCommitted(Committed committed) {
         if (applied.isBroken()) {
-            return this; // It was under way when Raft was told to end.
+            return this; // The notice was in flight when Raft was told to stop.
         }
         boolean wasHolding = signals.awaitsInheritedEntries();
         LogPosition last = LogPosition.ZERO;
         for (EntryBatch batch : committed.batches()) {
             try {
-                applied.apply(batch, door.leadership());
+                applied.apply(batch, commands.leadership());
             } catch (Throwable e) {
-                return unusable("The committed entries " + batch, "applied", UserFailures.contain(e));
+                return halt("The committed entries " + batch, "applied", UserFailures.contain(e));
             }
             last = batch.last();
         }
@@ -371,19 +370,21 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         snapshots.applied(EntryBatch.lengthBytesOf(committed.batches()));
         comparison.applied();
         clockCorrection.check();
-        Behavior<ReplicaInput> next = released();
+        Behavior<ReplicaInput> next = runReadyEffects();
         if (wasHolding && !signals.awaitsInheritedEntries()) {
-            door.handleHeld();
+            commands.handleHeld();
         }
         return next;
     }
 
     private void updateLineage() {
-        lineage.update(door.term(), door.leadership() != null || door.leader().isPresent());
-        door.updateLineage(lineage.confirmed());
+        lineage.update(
+                commands.term(),
+                commands.leadership() != null || commands.leader().isPresent());
+        commands.updateLineage(lineage.confirmed());
     }
 
-    private void giveLineage(Lineage latest) {
+    private void passLineageToBehavior(Lineage latest) {
         try {
             if (behavior instanceof LineageAware aware) {
                 aware.onLineage(latest);
@@ -399,13 +400,13 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         reads.onStateChanged();
     }
 
-    /** Says once of each thing that this node's classes have no place for it. */
-    private void tellOmission(Omission omission) {
+    /** Logs data that this node's classes cannot represent, once for each omission. */
+    private void logOmission(Omission omission) {
         getContext()
                 .getLog()
                 .warn(
-                        "Node {} leaves out {}: a newer version of the application has written it{}. The log keeps it, and this node"
-                                + " gets it from there as soon as it runs that version. Update it.",
+                        "Node {} skips {}, which a newer version of the application has written{}. The log keeps the data, and this node"
+                                + " recovers it once it runs that version. Update it.",
                         setup.self(),
                         omission.text(),
                         applied.skipped()
@@ -414,41 +415,43 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                                 .orElse(""));
     }
 
-    private void onTimerRings(TimerFired timer) {
-        Leadership<Command, Event, State> leading = door.leadership();
-        if (leading == null) {
-            return; // It runs on the next leader.
-        } else if (door.isTransferring() || leading.isFull() || repair.holdsRequests()) {
+    private void onTimerFired(TimerFired timer) {
+        Leadership<Command, Event, State> leadership = commands.leadership();
+        if (leadership == null) {
+            return; // The timer continues on the next leader.
+        } else if (commands.isTransferring() || leadership.isFull() || repair.holdsRequests()) {
             timers.postpone(timer.key());
             return;
         }
         clockCorrection.check();
-        timers.fire(timer.key(), leading.speculativeState())
-                .ifPresent(command ->
-                        leading.handleInternal(command, getContext().getSystem().ignoreRef()));
-        door.flushToRaft(leading);
-        answers.send();
+        timers.fire(timer.key(), leadership.speculativeState())
+                .ifPresent(command -> leadership.handleInternal(
+                        command, getContext().getSystem().ignoreRef()));
+        commands.flushToRaft(leadership);
+        replies.send();
     }
 
     private void onClockCorrection() {
         clockCorrection.step();
-        Optional.ofNullable(door.leadership()).ifPresent(door::flushToRaft);
-        answers.send();
+        Optional.ofNullable(commands.leadership()).ifPresent(commands::flushToRaft);
+        replies.send();
     }
 
-    private void onGiveWay(RetryOutdatedTransfer reminder) {
-        if (reminder.term() == door.term() && door.leader().isEmpty()) {
-            givingWay.onLeading(door.term());
+    private void onRetryOutdatedTransfer(RetryOutdatedTransfer reminder) {
+        if (reminder.term() == commands.term() && commands.leader().isEmpty()) {
+            outdatedLeader.onLeading(commands.term());
         }
     }
 
-    /** Takes the state over from a snapshot, of this node when it starts or of the leader when it had fallen behind. */
+    /**
+     * Restores the state from a snapshot: this node's own at startup, or the leader's if this node has fallen behind.
+     */
     @Override
     public Behavior<ReplicaInput> onSnapshotRestored(SnapshotRestored restored) {
         try {
             applied.restore(restored.position(), restored.bytes());
         } catch (Throwable e) {
-            return unusable(
+            return halt(
                     "The snapshot of the state after index " + restored.index(), "restored", UserFailures.contain(e));
         }
         events.onRestored();
@@ -459,7 +462,7 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         return this;
     }
 
-    /** Takes the state of the majority over, as it is after all that this replica has applied. */
+    /** Replaces a diverged state with the majority's snapshot, and reapplies the entries that follow it. */
     @Override
     public Behavior<ReplicaInput> onStateReplaced(StateReplaced replaced) {
         State before = applied.state();
@@ -473,8 +476,8 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
                 last = batch.last();
             }
         } catch (Throwable e) {
-            return unusable(
-                    "The state of the majority after index " + restored.index(), "taken over", UserFailures.contain(e));
+            return halt(
+                    "The state of the majority after index " + restored.index(), "installed", UserFailures.contain(e));
         }
         snapshots.onRestored(restored.index(), restored.bytes().lengthBytes());
         boolean wasEqual = applied.index() == beforeIndex && isEqual(before, applied.state());
@@ -500,14 +503,14 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     private void onComparison(ComparisonMessage message) {
         message.dispatch(comparison, repair);
         if (!holdsCommands()) {
-            door.handleHeld();
+            commands.handleHeld();
         }
         reads.onStateChanged();
     }
 
-    /** What is committed can't be taken into the state here: this replica must not pretend to have the state. */
-    private Behavior<ReplicaInput> unusable(String what, String done, Throwable cause) {
-        String reason = what + " can't be " + done + " on this node: "
+    /** Halts the replica, because committed data cannot be applied here and it must not serve an incorrect state. */
+    private Behavior<ReplicaInput> halt(String subject, String action, Throwable cause) {
+        String reason = subject + " cannot be " + action + " on this node: "
                 + (cause instanceof CodecException ? cause.getMessage() : cause)
                 + ". Is a class missing or not registered here, or does the event handler depend on more than its"
                 + " arguments?";
@@ -521,35 +524,35 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     @Override
     public Behavior<ReplicaInput> onReadsReady(ReadsReady ready) {
-        Leadership<Command, Event, State> leading = door.leadership();
-        if (leading != null) {
+        Leadership<Command, Event, State> leadership = commands.leadership();
+        if (leadership != null) {
             for (long ticket : ready.tickets()) {
                 if (ticket > 0) {
-                    leading.confirmed(ticket);
+                    leadership.confirmed(ticket);
                 } else {
-                    leading.leaseConfirmed(ticket).ifPresent(reads::onConfirmed);
+                    leadership.leaseConfirmed(ticket).ifPresent(reads::onConfirmed);
                 }
             }
         }
-        return released();
+        return runReadyEffects();
     }
 
-    private Behavior<ReplicaInput> released() {
-        Leadership<Command, Event, State> leading = door.leadership();
-        if (leading == null) {
+    private Behavior<ReplicaInput> runReadyEffects() {
+        Leadership<Command, Event, State> leadership = commands.leadership();
+        if (leadership == null) {
             return this;
         }
-        leading.runReadyEffects();
-        answers.send();
-        if (leading.stopRequested()) {
+        leadership.runReadyEffects();
+        replies.send();
+        if (leadership.stopRequested()) {
             getContext()
                     .getLog()
                     .warn(
-                            "Node {} ends its replica of {}, as an effect with stop() or thenStop() asks. The group has one node less"
-                                    + " until Raft.start brings the replica back.",
+                            "Node {} stops its replica of {}, as requested by an effect with stop() or thenStop(). The group has one node fewer"
+                                    + " until Raft.start restarts the replica.",
                             setup.self(),
-                            setup.comparing().group().value());
-            leaves.run();
+                            setup.consistencyCheck().group().value());
+            onSelfStop.run();
             return onStop();
         }
         return this;
@@ -557,34 +560,34 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
 
     @Override
     public Behavior<ReplicaInput> onLeadershipGained(LeadershipGained gained) {
-        SpeculativeState<State> ahead;
+        SpeculativeState<State> speculative;
         try {
-            ahead = applied.speculate(gained.uncommitted());
+            speculative = applied.speculate(gained.uncommitted());
         } catch (Throwable e) {
-            return unusable("The entries " + gained.uncommitted(), "applied", UserFailures.contain(e));
+            return halt("The entries " + gained.uncommitted(), "applied", UserFailures.contain(e));
         }
         long term = gained.term();
-        door.onElected(term);
+        commands.onElected(term);
         if (applied.skipped().isBehind()) {
-            givingWay.onLeading(term);
-            return this; // Nobody is told that this node leads: its answers would be wrong.
+            outdatedLeader.onLeading(term);
+            return this; // Proxies are not notified of this leader, because its replies would be wrong.
         }
         LeadershipSetup parts = new LeadershipSetup(
                 codec,
                 setup.settings(),
                 applied.sessions(),
                 applied::index,
-                answers,
+                replies,
                 setup.clock(),
                 getContext().getLog(),
                 limits);
-        lineage.giveToBehavior(ahead.lineage());
-        door.onLeaderReady(new Leadership<>(term, ahead, behavior, parts));
+        lineage.giveToBehavior(speculative.lineage());
+        commands.onLeaderReady(new Leadership<>(term, speculative, behavior, parts));
         updateLineage();
         signals.leadershipGained(term, gained.lastIndexOfEarlierTerms());
         comparison.leadershipGained(term);
         repair.onLeadershipChanged(true);
-        answerHandOvers(TransferOutcome.Result.ABANDONED); // It is this node again.
+        completeTransfers(TransferOutcome.Result.ABANDONED); // This node was re-elected.
         return this;
     }
 
@@ -592,11 +595,11 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
     public Behavior<ReplicaInput> onLeaderChanged(LeaderChanged changed) {
         endLeadership();
         applied.setLeader(changed.leader());
-        door.onLeaderChanged(changed.term(), changed.leader());
+        commands.onLeaderChanged(changed.term(), changed.leader());
         reads.onStateChanged();
         updateLineage();
         if (changed.leader().isPresent()) {
-            answerHandOvers(TransferOutcome.Result.TRANSFERRED);
+            completeTransfers(TransferOutcome.Result.TRANSFERRED);
         }
         return this;
     }
@@ -606,13 +609,13 @@ public final class Replica<Command, Event, State> extends AbstractBehavior<Repli
         return Behaviors.stopped();
     }
 
-    private void answerHandOvers(TransferOutcome.Result result) {
-        requests.onTransferEnded(
-                new TransferOutcome(result, door.leadership() == null ? door.leader() : Optional.of(setup.self())));
+    private void completeTransfers(TransferOutcome.Result result) {
+        requests.onTransferEnded(new TransferOutcome(
+                result, commands.leadership() == null ? commands.leader() : Optional.of(setup.self())));
     }
 
     private void endLeadership() {
-        Leadership<Command, Event, State> ended = door.close(reads::refuse);
+        Leadership<Command, Event, State> ended = commands.close(reads::refuse);
         updateLineage();
         if (ended != null) {
             signals.leadershipLost(ended.term());

@@ -18,18 +18,18 @@ import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftNotice;
 
 /**
- * What a replica is given.
+ * The parameters of a replica.
  *
  * @param self this node
- * @param contactOf the contact of a node of the group
- * @param contacts those of the group's members
- * @param raft the actor that takes part in the group on behalf of the state machine it is given
- * @param raftProps how to run that actor
- * @param clock milliseconds since 1970
- * @param comparing how it compares its state with the others'
- * @param keeping whether events outlive the log
+ * @param contactOf returns the address of a node of the group
+ * @param contacts supplies the addresses of the group's members
+ * @param raft creates the Raft actor for the state machine that it is given
+ * @param raftProps the props of the Raft actor
+ * @param clock milliseconds since the epoch
+ * @param consistencyCheck the setup of the state comparison with other replicas
+ * @param retention the retention of events beyond log compaction
  * @param version the protocol version that the group has agreed on; must observe {@code raft}
- * @param isLeftOut whether this node is no member, or none any more: then its state says nothing
+ * @param isNonMember whether this node is not, or no longer, a member, so that its state is stale
  */
 public record ReplicaSetup(
         NodeId self,
@@ -39,10 +39,10 @@ public record ReplicaSetup(
         Function<ActorRef<RaftNotice>, Behavior<RaftInput>> raft,
         Props raftProps,
         LongSupplier clock,
-        ConsistencyCheckSetup comparing,
-        EventRetention keeping,
+        ConsistencyCheckSetup consistencyCheck,
+        EventRetention retention,
         AgreedVersion version,
-        BooleanSupplier isLeftOut) {
+        BooleanSupplier isNonMember) {
     /** Creates the setup for a member of a group that stays at the first protocol version. */
     public ReplicaSetup(
             NodeId self,
@@ -52,8 +52,8 @@ public record ReplicaSetup(
             Function<ActorRef<RaftNotice>, Behavior<RaftInput>> raft,
             Props raftProps,
             LongSupplier clock,
-            ConsistencyCheckSetup comparing,
-            EventRetention keeping) {
+            ConsistencyCheckSetup consistencyCheck,
+            EventRetention retention) {
         this(
                 self,
                 settings,
@@ -62,8 +62,8 @@ public record ReplicaSetup(
                 raft,
                 raftProps,
                 clock,
-                comparing,
-                keeping,
+                consistencyCheck,
+                retention,
                 new AgreedVersion(),
                 () -> false);
     }

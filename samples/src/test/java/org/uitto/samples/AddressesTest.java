@@ -44,12 +44,12 @@ class AddressesTest {
     /** Checks that the nodes reach each other: the cluster stays available when a, and later b, is killed. */
     private static void assertSurvivesKillsInTurn(LocalCluster cluster) {
         cluster.startAll();
-        LocalCluster.NODES.forEach(node -> ReadyPage.await(cluster, node));
+        LocalCluster.NODES.forEach(node -> ReadinessProbe.await(cluster, node));
         add(cluster, 5);
         cluster.kill("a");
         add(cluster, 10);
         cluster.start("a");
-        ReadyPage.await(cluster, "a");
+        ReadinessProbe.await(cluster, "a");
         cluster.kill("b");
         add(cluster, 15);
     }

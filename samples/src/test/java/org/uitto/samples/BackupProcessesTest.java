@@ -143,7 +143,7 @@ class BackupProcessesTest {
         ReplicaStatus old;
         try (LocalCluster cluster = LocalCluster.create(SampleActor.HOARD, OPTIONS)) {
             cluster.startAll();
-            ActorSystem<Void> client = PatientClient.of(cluster);
+            ActorSystem<Void> client = LongTimeoutClient.of(cluster);
             fill(client);
             Load load = new Load();
             byte[] little = new byte[100];
@@ -193,7 +193,7 @@ class BackupProcessesTest {
         try (LocalCluster next = LocalCluster.create(SampleActor.HOARD, OPTIONS.at(() -> NEXT_NODES))) {
             run("restore", later.toString(), "--config", next.configOf("n1").toString());
             next.startAll();
-            ActorSystem<Void> client = PatientClient.of(next);
+            ActorSystem<Void> client = LongTimeoutClient.of(next);
             for (String node : NEXT_NODES) {
                 awaitSettled(client, next, node, 5, old.appliedIndex());
                 assertEquals(old.stateDigest(), status(client, next, node).stateDigest(), node);

@@ -109,7 +109,7 @@ class BalanceProcessesTest {
         LocalCluster.Options options = new LocalCluster.Options("uitto.entities.groups = 4", List.of());
         try (LocalCluster cluster = LocalCluster.create(SampleActor.ACCOUNTS, options.withJoining(List.of("d", "e")))) {
             cluster.startAll();
-            ActorSystem<Void> client = PatientClient.of(cluster);
+            ActorSystem<Void> client = LongTimeoutClient.of(cluster);
             try {
                 ClusterSharding sharding = ClusterSharding.get(client);
                 for (int i = 0; i < ACCOUNTS; i++) {

@@ -61,7 +61,7 @@ class JournalCommandTest {
 
     /** Waits until {@code node} has entries: the other two nodes can commit an addition without it. */
     private static void awaitEntries(LocalCluster cluster, String node) throws InterruptedException, TimeoutException {
-        ActorSystem<Void> client = PatientClient.of(cluster);
+        ActorSystem<Void> client = LongTimeoutClient.of(cluster);
         try {
             new NodeStatuses(client, cluster)
                     .await(

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Timeout;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 
-/** Nodes come, go and are started anew while clients go on; nodes and disks are real. */
+/** Nodes join, leave and restart under load. Uses real nodes and disks. */
 @Tag("long")
 @Timeout(600)
 class MembersProcessesTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int IN_FLIGHT = 256;
 
     private static LocalCluster clusterWith(String... joining) {
@@ -45,7 +45,7 @@ class MembersProcessesTest {
     }
 
     private static String leader(LocalCluster cluster) {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (System.nanoTime() - deadlineNanos < 0) {
             Optional<String> leader = run(cluster, "status", "--json")
                     .out()
@@ -58,7 +58,7 @@ class MembersProcessesTest {
                 return leader.get();
             }
         }
-        return fail("Nobody leads.\n" + cluster.lastOutput());
+        return fail("There is no leader.\n" + cluster.lastOutput());
     }
 
     private static JsonNode json(String line) {
@@ -69,16 +69,16 @@ class MembersProcessesTest {
         }
     }
 
-    /** Nothing that was acknowledged is lost, and nothing else was counted. */
+    /** Checks that no acknowledged addition is lost and none was counted twice. */
     private static void check(SteadyLoad load) {
-        load.end();
+        load.stop();
         long sum = load.sum();
-        assertEquals(0, load.unknown(), load::inWords);
-        assertEquals(load.acknowledged(), sum, load::inWords);
+        assertEquals(0, load.unknown(), load::summary);
+        assertEquals(load.acknowledged(), sum, load::summary);
     }
 
     @Test
-    void membersComeAndGoWhileAClientGoesOn() {
+    void addsAndRemovesMembersUnderLoad() {
         try (LocalCluster cluster = clusterWith("d")) {
             cluster.startAll();
             try (SteadyLoad load = new SteadyLoad(cluster, IN_FLIGHT)) {
@@ -95,79 +95,79 @@ class MembersProcessesTest {
                 cluster.stopAndWait(leader);
                 load.awaitProgress();
 
-                CommandRun status = awaitDone(cluster, "status"); // Those that have left are not missed.
+                CommandRun status = awaitSuccess(cluster, "status"); // Removed members do not make the status fail.
                 assertTrue(
                         status.out()
                                 .contains("No node responds at " + cluster.contact(leader) + ", and no group has a"
                                         + " member there"),
                         status.out());
-                CommandRun list = awaitDone(cluster, "members", "list", "counter");
+                CommandRun list = awaitSuccess(cluster, "members", "list", "counter");
                 assertEquals(3, list.out().lines().count(), list.out());
                 check(load);
-                System.out.println("Members that come and go: " + load.inWords());
+                System.out.println("Adding and removing members: " + load.summary());
             }
         }
     }
 
     @Test
-    void allNodesAreReplacedWhileAClientThatKnewTheOldOnesGoesOn() {
+    void aClientKeepsWorkingWhileAllNodesAreReplaced() {
         try (LocalCluster cluster = clusterWith("d", "e", "f")) {
             cluster.startAll();
             try (SteadyLoad load = new SteadyLoad(cluster, IN_FLIGHT)) {
                 List<String> leaving = List.of("a", "b", "c");
-                List<String> coming = List.of("d", "e", "f");
+                List<String> joining = List.of("d", "e", "f");
                 for (int i = 0; i < 3; i++) {
-                    cluster.start(coming.get(i));
+                    cluster.start(joining.get(i));
                     change(
                             cluster,
                             "replace",
                             "counter",
-                            leaving.get(i) + "=" + coming.get(i) + "=" + cluster.contact(coming.get(i)));
+                            leaving.get(i) + "=" + joining.get(i) + "=" + cluster.contact(joining.get(i)));
                     cluster.stopAndWait(leaving.get(i));
                     load.awaitProgress();
                 }
 
                 check(load);
-                System.out.println("A replacement of all nodes: " + load.inWords());
+                System.out.println("A replacement of all nodes: " + load.summary());
             }
         }
     }
 
     @Test
-    void aRollingRestartCostsClientsAMomentEach() {
+    void aRollingRestartLosesNoCommand() {
         try (LocalCluster cluster = clusterWith()) {
             cluster.startAll();
             try (SteadyLoad load = new SteadyLoad(cluster, IN_FLIGHT);
                     SteadyLoad lone = new SteadyLoad(cluster, 1)) {
                 for (String node : LocalCluster.NODES) {
-                    awaitAllWell(cluster);
+                    awaitHealthy(cluster);
                     cluster.stopAndWait(node);
                     cluster.start(node);
                 }
-                awaitAllWell(cluster);
+                awaitHealthy(cluster);
                 load.awaitProgress();
                 lone.awaitProgress();
 
-                load.end();
-                lone.end();
+                load.stop();
+                lone.stop();
                 long sum = load.sum();
                 long acknowledged = load.acknowledged() + lone.acknowledged();
-                System.out.println("A rolling restart, " + IN_FLIGHT + " in flight: " + load.inWords());
-                System.out.println("A rolling restart, 1 in flight: " + lone.inWords());
-                assertEquals(0, load.unknown() + lone.unknown(), "of unknown outcome");
-                assertEquals(acknowledged, sum, "each counts once");
+                System.out.println("A rolling restart, " + IN_FLIGHT + " in flight: " + load.summary());
+                System.out.println("A rolling restart, 1 in flight: " + lone.summary());
+                assertEquals(0, load.unknown() + lone.unknown(), "commands with an unknown outcome");
+                assertEquals(acknowledged, sum, "each addition is counted once");
             }
         }
     }
 
-    /** Each node answers, and is up to date: any of them can be spared. */
-    private static void awaitAllWell(LocalCluster cluster) {
-        awaitDone(cluster, "status");
+    /** Waits until every node responds and is up to date, so that any one may be stopped. */
+    private static void awaitHealthy(LocalCluster cluster) {
+        awaitSuccess(cluster, "status");
     }
 
-    /** Runs a command that changes nothing until it ends well. */
-    private static CommandRun awaitDone(LocalCluster cluster, String... arguments) {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+    /** Retries a read-only command until it succeeds. */
+    private static CommandRun awaitSuccess(LocalCluster cluster, String... arguments) {
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         CommandRun run = run(cluster, arguments);
         while (run.exitCode() != 0) {
             if (System.nanoTime() - deadlineNanos > 0) {

@@ -13,11 +13,11 @@ import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.samples.docs.OneNode;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** A cluster of one node with a counter, for commands that are to be answered soon on a busy machine too. */
+/** An in-process single-node cluster with a counter. It replies quickly even on a busy machine. */
 record NodeInThisProcess(ActorSystem<Void> system, Path client) implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    /** One with its files in {@code folder}, whose leader is there. */
+    /** Starts a node with its files in {@code folder} and waits until it is the leader. */
     static NodeInThisProcess start(Path folder) throws IOException {
         Config settings = OneNode.settings(folder);
         Path client = Files.writeString(
@@ -27,7 +27,7 @@ record NodeInThisProcess(ActorSystem<Void> system, Path client) implements AutoC
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "uitto", settings);
         NodeInThisProcess node = new NodeInThisProcess(system, client);
         SampleActor.COUNTER.start(system);
-        long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
         for (CommandRun run = node.status(); run.exitCode() != 0; run = node.status()) {
             assertTrue(System.nanoTime() < untilNanos, run::toString);
         }

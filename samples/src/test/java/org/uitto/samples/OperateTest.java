@@ -30,31 +30,31 @@ import org.uitto.samples.docs.Block;
 import org.uitto.tools.cli.OperatorCommand;
 import picocli.CommandLine;
 
-/** The operator's own command line, and the script that starts it. */
+/** The operator CLI and its launcher script. */
 class OperateTest {
     private static final Path SCRIPT = Path.of("..", "config", "uitto").toAbsolutePath();
 
     @TempDir
     private Path folder;
 
-    private record Said(int exitCode, String text) {}
+    private record CommandResult(int exitCode, String text) {}
 
-    private Said uitto(Path script, String jar, String... command) throws Exception {
+    private CommandResult uitto(Path script, String jar, String... command) throws Exception {
         return uitto(System.getProperty("java.home"), script, jar, command);
     }
 
-    private Said uitto(String javaHome, Path script, String jar, String... command) throws Exception {
+    private CommandResult uitto(String javaHome, Path script, String jar, String... command) throws Exception {
         ProcessBuilder builder = new ProcessBuilder(Stream.concat(Stream.of(script.toString()), Stream.of(command))
                         .toList())
                 .redirectErrorStream(true);
         builder.environment().putAll(Map.of("UITTO_JAR", jar, "XDG_CACHE_HOME", folder.toString()));
         builder.environment().put("JAVA_HOME", javaHome);
         Process process = builder.start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Said(process.waitFor(), said);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new CommandResult(process.waitFor(), output);
     }
 
-    /** A jar that names the class path of this process. */
+    /** Creates a jar whose manifest has the class path of this process. */
     private String jar() throws Exception {
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
@@ -72,7 +72,7 @@ class OperateTest {
     }
 
     @Test
-    void hasTheCommandsThatDoForEveryCluster() {
+    void hasOnlyApplicationIndependentCommands() {
         CommandLine line = new OperatorCommand().parser();
 
         assertEquals(
@@ -97,11 +97,11 @@ class OperateTest {
     }
 
     @Test
-    void theScriptHandsOnWhatItIsToldAndWhatComesBack() throws Exception {
+    void theScriptPassesOnArgumentsOutputAndExitCode() throws Exception {
         String jar = jar();
 
-        Said help = uitto(SCRIPT, jar, "--help");
-        Said refused = uitto(SCRIPT, jar, "status", "--config", "no such file.conf");
+        CommandResult help = uitto(SCRIPT, jar, "--help");
+        CommandResult refused = uitto(SCRIPT, jar, "status", "--config", "no such file.conf");
 
         assertEquals(0, help.exitCode(), help::text);
         assertTrue(help.text().contains("your application's"), help::text);
@@ -111,7 +111,7 @@ class OperateTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"config/uitto", "uitto-samples"})
-    void theLinesOfThePageHaveBashCompleteCommands(String command) throws Exception {
+    void theDocumentedCommandsInstallBashCompletion(String command) throws Exception {
         Path jar = Path.of(jar());
         Files.createDirectories(folder.resolve("samples/target"));
         Files.move(jar, folder.resolve("samples/target/uitto-samples.jar"));
@@ -130,14 +130,17 @@ class OperateTest {
         builder.environment().put("JAVA_HOME", java.toString());
         builder.environment().merge("PATH", java.resolve("bin") + File.pathSeparator, (path, own) -> own + path);
         Process process = builder.start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
-        assertEquals(0, process.waitFor(), said);
-        assertTrue(said.startsWith("complete -o default -F _complete_uitto"), said);
+        assertEquals(0, process.waitFor(), output);
+        assertTrue(output.startsWith("complete -o default -F _complete_uitto"), output);
     }
 
-    /** A JVM that notes how it is called, and archives classes as {@code archiving} does: a line for the shell. */
-    private String pretendedJava(String archiving) throws IOException {
+    /**
+     * Creates a fake JVM that records its first argument and runs the shell command {@code archiving} instead of
+     * writing a class data sharing (CDS) archive.
+     */
+    private String fakeJava(String archiving) throws IOException {
         Path java = Files.createDirectories(folder.resolve("jdk/bin")).resolve("java");
         Files.writeString(java, """
                 #!/bin/sh
@@ -153,40 +156,41 @@ class OperateTest {
         String jar = jar();
         for (int i = 0; i < 2; i++) {
             assertEquals(
-                    new Said(0, "all is well\n"), uitto(javaHome, SCRIPT, jar, "status", "--config", "client.conf"));
+                    new CommandResult(0, "all is well\n"),
+                    uitto(javaHome, SCRIPT, jar, "status", "--config", "client.conf"));
         }
         return Files.readString(folder.resolve("calls")).replaceAll("(?m)=.*", "");
     }
 
     @Test
-    void theFirstStatusHasTheJvmLearnForTheNext() throws Exception {
+    void theFirstStatusCreatesACdsArchiveForLaterRuns() throws Exception {
         assertEquals("""
                 -XX:+UseSerialGC
                 -XX:ArchiveClassesAtExit
                 -XX:SharedArchiveFile
-                """, callsOf(pretendedJava("echo learnt > \"$archive\"")));
+                """, callsOf(fakeJava("echo learnt > \"$archive\"")));
     }
 
     @Test
-    void aStatusIsNoWorseWhereTheJvmCannotLearn() throws Exception {
+    void statusWorksWhenTheCdsArchiveCannotBeWritten() throws Exception {
         assertEquals("""
                 -XX:+UseSerialGC
                 -XX:ArchiveClassesAtExit
                 -XX:+UseSerialGC
-                """, callsOf(pretendedJava("echo half > \"$archive\"; echo disk full; exit 1")));
+                """, callsOf(fakeJava("echo half > \"$archive\"; echo disk full; exit 1")));
         try (Stream<Path> kept = Files.list(folder.resolve("uitto"))) {
             assertEquals(List.of(0L), kept.map(file -> file.toFile().length()).toList());
         }
     }
 
     @Test
-    void withoutItsJarTheScriptSaysWhereItLooks() throws Exception {
+    void theScriptReportsAMissingJar() throws Exception {
         Path alone = Files.copy(SCRIPT, folder.resolve("uitto"), StandardCopyOption.COPY_ATTRIBUTES);
 
-        Said said = uitto(alone, "", "status");
+        CommandResult output = uitto(alone, "", "status");
 
-        assertEquals(3, said.exitCode());
-        assertTrue(said.text().contains("UITTO_JAR"), said::text);
+        assertEquals(3, output.exitCode());
+        assertTrue(output.text().contains("UITTO_JAR"), output::text);
         assertEquals(List.of("uitto"), List.of(folder.toFile().list()));
     }
 }

@@ -31,21 +31,21 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.tools.commandline.ExitCode;
 
-/** What operators ask of a cluster, whose nodes run in processes of their own. */
+/** Operator commands against a cluster of node processes. */
 @Tag("thorough")
 @Timeout(600)
 class OperationsTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    /** Followers are so patient that a busy machine seldom causes elections. */
-    private static final LocalCluster.Options UNHURRIED =
+    /** Long election timeouts, so that a busy machine rarely causes an election. */
+    private static final LocalCluster.Options LONG_ELECTION_TIMEOUTS =
             new LocalCluster.Options("uitto.raft.election-timeout { min = 3 s, max = 5 s }", List.of());
 
     private static LocalCluster cluster;
 
     @BeforeAll
     static void start() {
-        cluster = LocalCluster.create(SampleActor.COUNTER, UNHURRIED);
+        cluster = LocalCluster.create(SampleActor.COUNTER, LONG_ELECTION_TIMEOUTS);
     }
 
     @AfterAll
@@ -54,7 +54,7 @@ class OperationsTest {
     }
 
     @BeforeEach
-    void awaitAllWell() {
+    void awaitHealthy() {
         cluster.startAll();
         await(() -> run("status").exitCode() == 0);
     }
@@ -65,13 +65,16 @@ class OperationsTest {
         return CommandRun.of(command.toArray(String[]::new));
     }
 
-    /** Runs a command again until it ends as {@code expected}: on a busy machine a node may answer late, or lead no more. */
+    /**
+     * Retries a command until its result matches {@code expected}: on a busy machine a node may reply late or lose
+     * leadership.
+     */
     private static CommandRun runUntil(Predicate<CommandRun> expected, String... arguments) {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         CommandRun run = run(arguments);
         while (!expected.test(run)) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                fail(List.of(arguments) + " said at last: " + run + "\n" + cluster.lastOutput());
+                fail("Last result of " + List.of(arguments) + ": " + run + "\n" + cluster.lastOutput());
             }
             run = run(arguments);
         }
@@ -87,10 +90,10 @@ class OperationsTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                fail("It did not come to pass.\n" + cluster.lastOutput());
+                fail("Timed out waiting for the condition.\n" + cluster.lastOutput());
             }
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         }
@@ -110,7 +113,7 @@ class OperationsTest {
                 .toList();
     }
 
-    /** The replicas as they are once somebody leads whom all follow. */
+    /** Waits until all replicas agree on the leader and the term, and returns their statuses. */
     private static List<JsonNode> settled() {
         List<List<JsonNode>> seen = new ArrayList<>();
         await(() -> {
@@ -133,7 +136,7 @@ class OperationsTest {
 
     @Tag("thorough")
     @Test
-    void eachNodeSaysWhetherItIsReadyToWhoeverAsks() {
+    void eachNodeReportsItsReadinessOverHttp() {
         for (String node : List.of("a", "b", "c")) {
             await(() -> ready(node).equals("ready\n"));
         }
@@ -150,7 +153,7 @@ class OperationsTest {
                     .send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString())
                     .body();
         } catch (IOException e) {
-            return ""; // The pages come after the node.
+            return ""; // The HTTP server starts after the node.
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
@@ -170,7 +173,7 @@ class OperationsTest {
     }
 
     @Test
-    void programsGetALineOfJsonForEachReplica() {
+    void jsonStatusHasALineForEachReplica() {
         List<JsonNode> replicas = settled();
 
         String leader = replicas.get(0).get("leader").asText();
@@ -190,7 +193,7 @@ class OperationsTest {
 
     @Tag("thorough")
     @Test
-    void aGroupThatNobodyHasIsAskedForInVain() {
+    void commandsFailForAnUnknownGroup() {
         CommandRun status = run("status", "none-such");
         assertEquals(1, status.exitCode());
         assertEquals("No replica of none-such responds. The groups are [counter].", status.lastLine());
@@ -220,7 +223,7 @@ class OperationsTest {
     }
 
     @Test
-    void membersAreListedWithTheirContacts() {
+    void membersAreListedWithTheirAddresses() {
         CommandRun run = runUntil(
                 list -> list.out().matches("(?s).*counter +" + leader() + " [^\n]+ leads\n.*"), "members", "list");
         String leader = run.out().replaceFirst("(?s).*counter +([abc]) [^\n]+ leads\n.*", "$1");
@@ -239,16 +242,16 @@ class OperationsTest {
     }
 
     @Test
-    void aChangeOfMembersThatCantBeIsRefusedInWords() {
+    void rejectsAnInvalidMembershipChangeWithTheReason() {
         CommandRun unknown = runUntil(OperationsTest::isRefused, "members", "remove", "counter", "z");
         assertEquals(1, unknown.exitCode());
         assertEquals(
                 "Refused, and nothing has changed: [z] are not members of the group, whose configuration is [a, b, c].",
                 unknown.err().strip());
 
-        CommandRun nobody = runUntil(OperationsTest::isRefused, "members", "remove", "counter", "a", "b", "c");
-        assertEquals(1, nobody.exitCode());
-        assertTrue(nobody.err().contains("The change would leave no voters."), nobody.err());
+        CommandRun noVoters = runUntil(OperationsTest::isRefused, "members", "remove", "counter", "a", "b", "c");
+        assertEquals(1, noVoters.exitCode());
+        assertTrue(noVoters.err().contains("The change would leave no voters."), noVoters.err());
 
         CommandRun noGroup = run("members", "remove", "none-such", "a", "--wait", "1");
         assertEquals(4, noGroup.exitCode());
@@ -257,7 +260,7 @@ class OperationsTest {
 
     @Tag("thorough")
     @Test
-    void aNodeIsNotAddedWhereAnotherIsNorUnderAnotherName() {
+    void rejectsANewMemberAtTheAddressOfAnother() {
         settled();
         String port = cluster.contact("b").replaceAll(".*:", "");
 
@@ -283,12 +286,12 @@ class OperationsTest {
 
     @Tag("thorough")
     @Test
-    void aMemberThatIsNotThereIsWaitedForAndCanBeTakenBack() {
+    void promotionOfAnUnreachableLearnerWaitsAndCanBeUndone() {
         settled();
         Predicate<CommandRun> isAnswered = run -> run.exitCode() != ExitCode.NO_LEADER;
         CommandRun waiting =
                 runUntil(isAnswered, "members", "add", "counter", "d=127.0.0.1:1", "--learner", "--wait", "60");
-        assertEquals(0, waiting.exitCode(), "A learner is waited for by nobody: " + waiting.err());
+        assertEquals(0, waiting.exitCode(), "Adding a learner does not wait for it: " + waiting.err());
 
         CommandRun promoted = runUntil(isAnswered, "members", "promote", "counter", "d", "--wait", "2");
         assertEquals(1, promoted.exitCode());
@@ -304,7 +307,7 @@ class OperationsTest {
 
     @Tag("thorough")
     @Test
-    void aNodeThatIsAwayIsNamed() {
+    void reportsAnUnresponsiveNode() {
         cluster.kill("c");
 
         CommandRun snapshot = run("snapshot", "counter", "--timeout", "10");
@@ -322,26 +325,26 @@ class OperationsTest {
     }
 
     @Test
-    void leadershipIsHandedToTheNodeThatIsNamed() {
+    void transfersLeadershipToTheNamedNode() {
         String target = leader().equals("a") ? "b" : "a";
 
         await(() -> {
             run("transfer", "counter", target);
-            return leader().equals(target); // On a busy machine it may not be quick enough for the first attempt.
+            return leader().equals(target); // On a busy machine the first attempt may time out.
         });
 
         CommandRun again = runUntil(OperationsTest::isDone, "transfer", "counter", target);
         assertEquals(0, again.exitCode());
         assertEquals(target + " leads counter.", again.lastLine());
-        CommandRun toNobody = run("transfer", "counter", "nobody");
-        assertEquals(1, toNobody.exitCode());
+        CommandRun toUnknownNode = run("transfer", "counter", "nobody");
+        assertEquals(1, toUnknownNode.exitCode());
         assertTrue(
-                toNobody.err().startsWith(target + " still leads counter: nobody is not another member"),
-                toNobody.err());
+                toUnknownNode.err().startsWith(target + " still leads counter: nobody is not another member"),
+                toUnknownNode.err());
     }
 
     @Test
-    void aSnapshotIsTakenWhenItIsAskedFor() {
+    void takesASnapshotOnRequest() {
         runUntil(OperationsTest::isDone, "counter", "add", "5");
 
         CommandRun run = runUntil(OperationsTest::isDone, "snapshot", "counter", "b", "--timeout", "60");
@@ -357,7 +360,7 @@ class OperationsTest {
 
     @Tag("thorough")
     @Test
-    void aWatchThatLastsReachesANodeThatWasStoppedAndStartedAgain() throws InterruptedException {
+    void aWatchReconnectsToARestartedNode() throws InterruptedException {
         StringWriter out = new StringWriter();
         Thread watch = new Thread(() -> Main.commandLine()
                 .setOut(new PrintWriter(out, true))
@@ -380,7 +383,7 @@ class OperationsTest {
 
         await(() -> incarnationOfC(out) > before);
         watch.interrupt();
-        watch.join(PATIENCE.toMillis());
+        watch.join(TIMEOUT.toMillis());
         assertFalse(watch.isAlive());
     }
 

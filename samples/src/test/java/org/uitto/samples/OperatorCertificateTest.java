@@ -63,7 +63,7 @@ import org.uitto.tools.server.LoopbackPorts;
 @Tag("thorough")
 @Timeout(600)
 class OperatorCertificateTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final GroupId COUNTER = new GroupId("counter");
     private static final String NEEDS = "need an operator's certificate";
 
@@ -139,12 +139,12 @@ class OperatorCertificateTest {
     }
 
     private Path backup(ActorSystem<?> system) {
-        Wanted wanted = new Wanted(List.of(), folder.resolve("backup"), Optional.empty(), PATIENCE);
+        Wanted wanted = new Wanted(List.of(), folder.resolve("backup"), Optional.empty(), TIMEOUT);
         return joined(operations(system).backups().make(wanted)).file();
     }
 
     private static MembershipOutcome change(ActorSystem<?> system, MembershipChange change) {
-        return joined(operations(system).changeMembers(COUNTER.value(), change, PATIENCE));
+        return joined(operations(system).changeMembers(COUNTER.value(), change, TIMEOUT));
     }
 
     private static RecoveryOutcome recover(ActorSystem<?> system) {
@@ -153,7 +153,7 @@ class OperatorCertificateTest {
                     .recovery()
                     .plan(COUNTER.value(), List.of(new NodeId("b")), Duration.ofSeconds(1)));
             if (plan.obstacle().isEmpty()) {
-                return joined(operations(system).recovery().carryOut(plan, PATIENCE));
+                return joined(operations(system).recovery().carryOut(plan, TIMEOUT));
             }
         }
     }
@@ -164,7 +164,7 @@ class OperatorCertificateTest {
         return Patterns.askWithReplyTo(
                         Adapter.toClassic(from).actorSelection("pekko://uitto@" + first + "/system/" + actor),
                         replyTo -> request.apply(Adapter.toTyped(replyTo)),
-                        PATIENCE)
+                        TIMEOUT)
                 .thenApply(reply::cast)
                 .toCompletableFuture();
     }
@@ -239,7 +239,7 @@ class OperatorCertificateTest {
     }
 
     @Test
-    void aProofCountsOnlyForItsTextItsKeyAndATrustedAuthority() throws Exception {
+    void aProofRequiresMatchingTextKeyAndTrustedCa() throws Exception {
         assertEquals(
                 0,
                 Certificates.make(Certificates.PASSWORD, folder, "operator.eve").exitCode());

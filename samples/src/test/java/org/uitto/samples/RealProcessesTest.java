@@ -25,13 +25,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 
-/** Nodes in processes of their own, with real disks and sockets. */
+/** Nodes in separate processes, with real disks and sockets. */
 @Timeout(600)
 class RealProcessesTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    /** What a node says behind its name once it has a say; on a busy machine another may lead by then. */
-    private static final String TAKES_PART = ": (leader|follower of [abc])";
+    /**
+     * What follows a node's name in its output once it is a voter. On a busy machine the leader may have changed by
+     * then.
+     */
+    private static final String VOTER_ROLE = ": (leader|follower of [abc])";
 
     @Tag("thorough")
     @Test
@@ -83,12 +86,12 @@ class RealProcessesTest {
 
     @Tag("thorough")
     @Test
-    void aLeaderThatIsStoppedHandsLeadershipOver() throws IOException {
+    void aStoppingLeaderTransfersLeadership() throws IOException {
         try (LocalCluster cluster = LocalCluster.create(SampleActor.COUNTER)) {
             cluster.startAll();
             assertEquals("5", counter(cluster, "add", "5"));
 
-            // On a busy machine the others may not be quick enough for the first attempt.
+            // On a busy machine the first transfer may time out.
             boolean handedOver = false;
             for (int attempt = 1; attempt <= 3 && !handedOver; attempt++) {
                 handedOver = handsOver(cluster);
@@ -99,7 +102,7 @@ class RealProcessesTest {
         }
     }
 
-    /** Stops the leader. It is started again if it has just gone: then it never said that it follows another. */
+    /** Stops the leader and returns whether it became a follower before it exited. If it did not, it is restarted. */
     private static boolean handsOver(LocalCluster cluster) throws IOException {
         String leader = leaderAsSeenBy(cluster, "a");
         awaitOutput(cluster, leader, "(?s).*node " + leader + ": leader");
@@ -114,7 +117,7 @@ class RealProcessesTest {
 
     @Tag("thorough")
     @Test
-    void aClientReachesNodesThatWereStoppedAndStartedAgain() {
+    void aClientReconnectsToRestartedNodes() {
         try (LocalCluster cluster = LocalCluster.create(SampleActor.COUNTER)) {
             cluster.startAll();
             try (CountingClient client = new CountingClient(cluster)) {
@@ -130,7 +133,7 @@ class RealProcessesTest {
 
     @Tag("thorough")
     @Test
-    void aNodeWhoseDiskIsLostComesBackByItself() throws IOException {
+    void aNodeRejoinsAutomaticallyAfterDiskLoss() throws IOException {
         try (LocalCluster cluster = LocalCluster.create(SampleActor.COUNTER)) {
             cluster.startAll();
             assertEquals("5", counter(cluster, "add", "5"));
@@ -148,7 +151,7 @@ class RealProcessesTest {
             awaitOutput(
                     cluster,
                     victim,
-                    "(?s).*ready at .*ready at .*node " + victim + ": newcomer.*node " + victim + TAKES_PART);
+                    "(?s).*ready at .*ready at .*node " + victim + ": newcomer.*node " + victim + VOTER_ROLE);
             cluster.kill(followers.get(1)); // Now nothing is committed without the victim.
 
             assertEquals("7", counter(cluster, "add", "1"));
@@ -158,7 +161,7 @@ class RealProcessesTest {
 
     @Tag("thorough")
     @Test
-    void aNodeThatIsSetBackToAnOldCopyOfItsDataForgetsNothing(@TempDir Path folder) throws IOException {
+    void aRolledBackDiskLosesNoAcknowledgedWrite(@TempDir Path folder) throws IOException {
         try (LocalCluster cluster = LocalCluster.create(SampleActor.COUNTER)) {
             cluster.startAll();
             assertEquals("5", counter(cluster, "add", "5"));
@@ -172,11 +175,11 @@ class RealProcessesTest {
             Path copy = folder.resolve("yesterday");
             copyAll(cluster.dataOf(victim), copy);
             cluster.start(victim);
-            awaitOutput(cluster, victim, "(?s).*ready at .*ready at .*node " + victim + TAKES_PART);
+            awaitOutput(cluster, victim, "(?s).*ready at .*ready at .*node " + victim + VOTER_ROLE);
             cluster.kill(followers.get(1));
             assertEquals("6", counter(cluster, "add", "1")); // The victim has acknowledged it.
             cluster.start(followers.get(1));
-            awaitOutput(cluster, followers.get(1), "(?s).*ready at .*ready at .*" + TAKES_PART);
+            awaitOutput(cluster, followers.get(1), "(?s).*ready at .*ready at .*" + VOTER_ROLE);
 
             cluster.kill(victim);
             deleteAll(cluster.dataOf(victim));
@@ -187,7 +190,7 @@ class RealProcessesTest {
                     cluster,
                     victim,
                     "(?s).*ready at .*ready at .*ready at .*node " + victim + ": newcomer.*node " + victim
-                            + TAKES_PART);
+                            + VOTER_ROLE);
             cluster.kill(followers.get(1)); // Now nothing is committed without the victim.
             assertEquals("7", counter(cluster, "add", "1"));
             assertEquals("7", counter(cluster, "get"));
@@ -202,14 +205,14 @@ class RealProcessesTest {
         }
     }
 
-    /** Who leads, as far as {@code node} has said. */
+    /** Returns the leader that {@code node} reported last. */
     private static String leaderAsSeenBy(LocalCluster cluster, String node) throws IOException {
         awaitOutput(cluster, node, "(?s).*node " + node + ": (leader|follower of [abc]), term");
-        Matcher said = Pattern.compile("node " + node + ": (leader|follower of ([abc]))")
+        Matcher matcher = Pattern.compile("node " + node + ": (leader|follower of ([abc]))")
                 .matcher(Files.readString(cluster.outputOf(node)));
         String leader = node;
-        while (said.find()) {
-            leader = said.group(2) == null ? node : said.group(2);
+        while (matcher.find()) {
+            leader = matcher.group(2) == null ? node : matcher.group(2);
         }
         return leader;
     }
@@ -304,7 +307,7 @@ class RealProcessesTest {
 
     @Tag("thorough")
     @Test
-    void measuresInLinesOfJson() throws IOException {
+    void benchPrintsJsonLines() throws IOException {
         CommandRun run =
                 CommandRun.of("bench", "--in-flight", "4", "--seconds", "1", "--warmup", "0", "--reads", "--json");
 
@@ -323,7 +326,7 @@ class RealProcessesTest {
 
     @Tag("long")
     @Test
-    void measuresWritesBesideSnapshotsOfAState() throws IOException {
+    void benchMeasuresWritesDuringSnapshots() throws IOException {
         CommandRun run = CommandRun.of("bench", "--state", "3", "--in-flight", "8", "--seconds", "1", "--json");
 
         assertEquals(0, run.exitCode(), run.out() + run.err());
@@ -346,7 +349,7 @@ class RealProcessesTest {
 
     @Tag("long")
     @Test
-    void measuresALoneCommandBesideItsParts() throws IOException {
+    void benchBreaksDownTheLatencyOfASingleCommand() throws IOException {
         CommandRun run = CommandRun.of("bench", "--lone", "--warmup", "1", "--seconds", "1", "--json");
 
         assertEquals(0, run.exitCode(), run.out() + run.err());
@@ -369,7 +372,7 @@ class RealProcessesTest {
         assertTrue(figures.get("writes_per_second_after").asLong() > 0, run.out());
     }
 
-    /** What {@code counter} prints, however long it takes the nodes to get ready. */
+    /** Returns the output of {@code counter}, waiting for the nodes to become ready. */
     private static String counter(LocalCluster cluster, String... arguments) throws IOException {
         return run(
                 cluster,
@@ -378,28 +381,29 @@ class RealProcessesTest {
 
     private static CommandRun ask(LocalCluster cluster, String... arguments) {
         Stream<String> where = Stream.of(
-                "--config", cluster.clientConfig().toString(), "--timeout", String.valueOf(PATIENCE.toSeconds()));
+                "--config", cluster.clientConfig().toString(), "--timeout", String.valueOf(TIMEOUT.toSeconds()));
         return CommandRun.of(Stream.concat(Stream.of(arguments), where).toArray(String[]::new));
     }
 
-    /** What a command prints that asks the cluster, however long it takes the nodes to get ready. */
+    /** Returns the output of a client command, waiting for the nodes to become ready. */
     private static String run(LocalCluster cluster, String... arguments) throws IOException {
         CommandRun run = ask(cluster, arguments);
         assertEquals(0, run.exitCode(), run.err() + cluster.lastOutput());
         return run.out().strip();
     }
 
-    /** Waits until {@code node} has said something, from the beginning of a line on, that is as {@code pattern} says. */
+    /** Waits until the output of {@code node} matches {@code pattern} from the start of a line. */
     private static void awaitOutput(LocalCluster cluster, String node, String pattern) throws IOException {
         Pattern expected = Pattern.compile("(?m)^(?:" + pattern + ")");
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         boolean runs = cluster.isRunning(node);
         while (!expected.matcher(Files.readString(cluster.outputOf(node))).find()) {
             if (System.nanoTime() - deadlineNanos > 0 || !runs) {
-                fail("Node " + node + " did not say: " + pattern + "\n" + cluster.lastOutput());
+                fail("Node " + node + " did not print: " + pattern + "\n" + cluster.lastOutput());
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-            runs = cluster.isRunning(node); // What it said before it ended is there then.
+            runs = cluster.isRunning(
+                    node); // Checked before reading, so that the last output of an exited node is seen.
         }
     }
 }

@@ -41,7 +41,7 @@ import org.uitto.tools.commandline.ActorSystems;
 @Tag("thorough")
 @Timeout(600)
 class RecoverProcessesTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Pattern WRITTEN = Pattern.compile("written at (\\S+Z)");
 
     /** When a write was sent, and when it was acknowledged. */
@@ -51,7 +51,7 @@ class RecoverProcessesTest {
         return AskPattern.<KeyedStore.Command, R>ask(
                         Raft.get(client).ref(KeyedStore.Command.class, KeyedStore.NAME),
                         command::apply,
-                        PATIENCE,
+                        TIMEOUT,
                         client.scheduler())
                 .toCompletableFuture()
                 .join();
@@ -65,7 +65,7 @@ class RecoverProcessesTest {
     }
 
     @Test
-    void whatIsMissingIsWhatThePreviewNamed() throws Exception {
+    void losesExactlyTheWritesThatThePreviewReports() throws Exception {
         Map<String, Acknowledged> acknowledged = new ConcurrentHashMap<>();
         try (LocalCluster cluster =
                 LocalCluster.create(SampleActor.KV, new LocalCluster.Options(InducedFaults.SETTINGS, List.of()))) {
@@ -81,7 +81,7 @@ class RecoverProcessesTest {
             List<Thread> writers = List.of(new Thread(writing), new Thread(writing));
             writers.forEach(Thread::start);
             awaitTrue(() -> acknowledged.size() > 200, cluster);
-            // Not paused: it would find all that was sent meanwhile in its sockets, and miss nothing.
+            // Cut off, not paused: a paused node would find all messages in its socket buffers and miss nothing.
             List.of("b", "c").forEach(node -> cluster.sendLine(node, InducedFaults.cut(cluster.contact("a"))));
             awaitTrue(() -> lagOf("a", client, cluster) > 200, cluster);
             int before = acknowledged.size();
@@ -89,24 +89,25 @@ class RecoverProcessesTest {
             isLost.set(true);
             cluster.kill("b");
             cluster.kill("c");
-            for (String lost :
-                    List.of("b", "c")) { // As an orchestrator does it: in their places are nodes with empty disks.
+            for (String lost : List.of("b", "c")) { // Replaces the nodes with empty ones, as an orchestrator does.
                 Files.move(cluster.dataOf(lost), cluster.dataOf("lost-" + lost));
                 cluster.start(lost);
             }
             for (Thread writer : writers) {
-                writer.join(PATIENCE.toMillis());
+                writer.join(TIMEOUT.toMillis());
             }
 
-            List<CommandRun> looks = new ArrayList<>();
-            awaitTrue( // The one that is left may be slow to answer at first.
+            List<CommandRun> previews = new ArrayList<>();
+            awaitTrue( // The survivor may be slow to reply at first.
                     () -> {
-                        looks.add(run(cluster, "recover", "kv", "--lost", "b,c"));
-                        return looks.get(looks.size() - 1).exitCode() == 0;
+                        previews.add(run(cluster, "recover", "kv", "--lost", "b,c"));
+                        return previews.get(previews.size() - 1).exitCode() == 0;
                     },
                     cluster);
-            CommandRun preview = looks.get(looks.size() - 1);
-            Instant last = WRITTEN.matcher(preview.out()) // Of what is certainly kept, and then of what is there too.
+            CommandRun preview = previews.get(previews.size() - 1);
+            Instant last = WRITTEN.matcher(
+                            preview.out()) // The preview has a time for the committed entries and one for the rest of
+                    // the log.
                     .results()
                     .map(found -> Instant.parse(found.group(1)))
                     .max(Comparator.naturalOrder())
@@ -115,30 +116,32 @@ class RecoverProcessesTest {
             assertEquals(0, recovery.exitCode(), recovery.out() + recovery.err());
 
             ActorSystems.stop(client);
-            ActorSystem<Void> patient = PatientClient.of(cluster);
+            ActorSystem<Void> reader = LongTimeoutClient.of(cluster);
             Map<String, Acknowledged> missing = new TreeMap<>(acknowledged);
             String after = "";
             for (boolean more = true; more; ) {
                 String from = after;
-                KeyedStore.Keys keys = ask(patient, replyTo -> new KeyedStore.ListKeys(from, replyTo));
+                KeyedStore.Keys keys = ask(reader, replyTo -> new KeyedStore.ListKeys(from, replyTo));
                 for (String key : keys.keys()) {
                     Acknowledged write = missing.remove(key);
                     assertTrue(
-                            write == null || !write.sent().isAfter(last), () -> key + " was named as lost: " + write);
+                            write == null || !write.sent().isAfter(last),
+                            () -> key + " survived, but the preview reported it as lost: " + write);
                     after = key;
                 }
                 more = keys.more();
             }
             assertFalse(missing.isEmpty(), "the others had acknowledged more");
             missing.forEach((key, write) -> assertFalse(
-                    write.answered().isBefore(last), () -> key + " was named as kept: " + write + ", " + last));
-            System.out.println(
-                    "Of " + acknowledged.size() + " acknowledged writes " + missing.size() + " are lost, as named.");
-            ActorSystems.stop(patient);
+                    write.answered().isBefore(last),
+                    () -> key + " is lost, but the preview reported it as kept: " + write + ", " + last));
+            System.out.println("Of " + acknowledged.size() + " acknowledged writes " + missing.size()
+                    + " are lost, as the preview reported.");
+            ActorSystems.stop(reader);
         }
     }
 
-    /** How many entries {@code node} lacks that b has applied; 0 if either does not say. */
+    /** Returns how many entries applied by b are missing on {@code node}, or 0 if either does not reply. */
     private static long lagOf(String node, ActorSystem<?> client, LocalCluster cluster) {
         Function<String, ReplicaStatus> statusOf = asked -> Raft.get(client)
                 .operations()
@@ -153,10 +156,10 @@ class RecoverProcessesTest {
         }
     }
 
-    /** Writes one key after the other until the cluster is lost; before that somebody else may come to lead. */
+    /** Writes keys sequentially until the cluster is lost. Earlier failures, such as leader changes, are ignored. */
     private static void write(
             ActorSystem<?> client, AtomicInteger next, Map<String, Acknowledged> acknowledged, AtomicBoolean isLost) {
-        for (boolean goesOn = true; goesOn; ) {
+        for (boolean isRunning = true; isRunning; ) {
             String key = "k%06d".formatted(next.incrementAndGet());
             Instant sent = Instant.now().truncatedTo(ChronoUnit.MILLIS);
             try {
@@ -164,13 +167,13 @@ class RecoverProcessesTest {
                         client, replyTo -> new KeyedStore.Put(key, "value", replyTo));
                 acknowledged.put(key, new Acknowledged(sent, Instant.now()));
             } catch (RuntimeException e) {
-                goesOn = !isLost.get();
+                isRunning = !isLost.get();
             }
         }
     }
 
     private static void awaitTrue(BooleanSupplier condition, LocalCluster cluster) throws InterruptedException {
-        long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertTrue(System.nanoTime() < untilNanos, cluster::lastOutput);
             TimeUnit.MILLISECONDS.sleep(20);

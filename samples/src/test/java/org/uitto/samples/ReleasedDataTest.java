@@ -33,17 +33,18 @@ import org.uitto.samples.kv.KeyedStore;
 import org.uitto.tools.commandline.ActorSystems;
 
 /**
- * What three nodes of version 0.1 have stored, at commit f7334c7, opens whole, with the settings that they had: a snapshot of a
- * counter and of a keyed store, with entries behind each. The nodes are at other addresses than those that wrote it.
+ * The data of three nodes of release 0.1 (commit f7334c7) opens completely with their original settings: a snapshot of
+ * a counter and one of a keyed store, each followed by log entries. The nodes run at different addresses from those
+ * that wrote the data.
  */
 @Timeout(300)
 class ReleasedDataTest {
     private static final String ARCHIVE = "release/version-0.1-f7334c7.zip";
-    private static final String PATIENCE_SECONDS = "120";
+    private static final String TIMEOUT_SECONDS = "120";
 
     @Test
     @Tag("thorough")
-    void whatVersion01HasStoredIsThere() throws Exception {
+    void opensDataStoredByVersion01() throws Exception {
         try (LocalCluster cluster =
                 LocalCluster.create(List.of(SampleActor.COUNTER, SampleActor.KV), LocalCluster.Options.NONE)) {
             unpack(cluster);
@@ -63,10 +64,10 @@ class ReleasedDataTest {
         }
     }
 
-    /** What a leader of this version writes down about the new addresses is nothing that the older nodes can't read. */
+    /** The entries in which a current leader records the new addresses must be readable by nodes of 0.1. */
     @Tag("thorough")
     @Test
-    void nodesOfVersion01FollowALeaderThatWritesNewAddressesDown() throws Exception {
+    void nodesOfVersion01FollowALeaderThatRecordsNewAddresses() throws Exception {
         String jar = ReleasedJar.path();
         try (LocalCluster cluster =
                 LocalCluster.create(List.of(SampleActor.COUNTER, SampleActor.KV), LocalCluster.Options.NONE)) {
@@ -99,7 +100,7 @@ class ReleasedDataTest {
         }
     }
 
-    /** Puts data and settings in the place of the cluster's own; only ports and folders are those of this run. */
+    /** Replaces the cluster's data and settings with the archived ones, adjusting only ports and folders. */
     private static void unpack(LocalCluster cluster) throws IOException {
         Path folder = cluster.clientConfig().resolveSibling("");
         try (InputStream archive =
@@ -143,7 +144,7 @@ class ReleasedDataTest {
     private static CommandRun run(LocalCluster cluster, String... command) {
         return CommandRun.of(Stream.concat(
                         Stream.of(command),
-                        Stream.of("--config", cluster.clientConfig().toString(), "--timeout", PATIENCE_SECONDS))
+                        Stream.of("--config", cluster.clientConfig().toString(), "--timeout", TIMEOUT_SECONDS))
                 .toArray(String[]::new));
     }
 
@@ -162,9 +163,9 @@ class ReleasedDataTest {
         return IntStream.rangeClosed(1, count).mapToObj(number -> "%s-%03d".formatted(name, number));
     }
 
-    /** Every value, not only those that a command has shown. */
+    /** Checks every value, not only those that a command has printed. */
     private static void checkValues(LocalCluster cluster) throws Exception {
-        ActorSystem<Void> client = PatientClient.of(cluster);
+        ActorSystem<Void> client = LongTimeoutClient.of(cluster);
         try {
             ActorRef<KeyedStore.Command> store = Raft.get(client).ref(KeyedStore.Command.class, KeyedStore.NAME);
             for (String key : expectedKeys()) {

@@ -16,13 +16,13 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.Placement;
 import org.uitto.laboratory.cluster.SampleActor;
 
-/** Whoever updates nodes one after the other, and looks at nothing but {@code /ready}, loses no quorum. */
+/** A rolling restart that waits only for {@code /ready} never loses the quorum. */
 @Tag("long")
 @Timeout(600)
 class RollingRestartTest {
     private static final int IN_FLIGHT = 8;
 
-    /** Long, so that a machine that is busy with starting nodes loses no leader to that. */
+    /** Long, so that the load of starting nodes does not cause an election. */
     private static final Duration LONGEST_ELECTION_TIMEOUT = Duration.ofSeconds(10);
 
     private static final LocalCluster.Options OPTIONS = new LocalCluster.Options(
@@ -41,38 +41,38 @@ class RollingRestartTest {
             });
 
     @Test
-    void noCommandFailsAndNobodyMissesALeader() throws IOException {
+    void noCommandFailsAndNoFollowerTimesOut() throws IOException {
         try (LocalCluster cluster = LocalCluster.create(SampleActor.COUNTER, OPTIONS)) {
             cluster.startAll();
             try (SteadyLoad load = new SteadyLoad(cluster, IN_FLIGHT)) {
                 for (String node : LocalCluster.NODES) {
-                    ReadyPage.await(cluster, node);
+                    ReadinessProbe.await(cluster, node);
                 }
                 for (String node : LocalCluster.NODES) {
                     cluster.stopAndWait(node);
                     cluster.start(node);
-                    ReadyPage.await(cluster, node);
+                    ReadinessProbe.await(cluster, node);
                 }
                 load.awaitProgress();
 
-                load.end();
-                System.out.println("A rolling update, " + IN_FLIGHT + " in flight: " + load.inWords());
-                String news = news(cluster);
-                assertEquals("none yet", load.lastFailure(), news);
-                assertEquals(load.acknowledged(), load.sum(), "each counts once");
-                assertTrue(news.contains(" leads group counter from now on"), news);
-                assertFalse(news.contains(" misses "), news);
-                assertTrue(load.longestPause().compareTo(LONGEST_ELECTION_TIMEOUT) < 0, () -> load.inWords() + news);
+                load.stop();
+                System.out.println("A rolling update, " + IN_FLIGHT + " in flight: " + load.summary());
+                String logs = logs(cluster);
+                assertEquals("none yet", load.lastFailure(), logs);
+                assertEquals(load.acknowledged(), load.sum(), "each addition is counted once");
+                assertTrue(logs.contains(" leads group counter from now on"), logs);
+                assertFalse(logs.contains(" misses "), logs);
+                assertTrue(load.longestPause().compareTo(LONGEST_ELECTION_TIMEOUT) < 0, () -> load.summary() + logs);
             }
         }
     }
 
-    /** What the nodes have said of their leaders. */
-    private static String news(LocalCluster cluster) throws IOException {
-        StringBuilder news = new StringBuilder();
+    /** Returns the output of all nodes. */
+    private static String logs(LocalCluster cluster) throws IOException {
+        StringBuilder logs = new StringBuilder();
         for (String node : LocalCluster.NODES) {
-            news.append('\n').append(Files.readString(cluster.outputOf(node)));
+            logs.append('\n').append(Files.readString(cluster.outputOf(node)));
         }
-        return news.toString();
+        return logs.toString();
     }
 }

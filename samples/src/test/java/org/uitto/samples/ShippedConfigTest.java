@@ -20,11 +20,11 @@ import org.uitto.Raft;
 import org.uitto.log.NodeId;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** The files in {@code config/} run as they stand. */
+/** The files in {@code config/} work unchanged. */
 class ShippedConfigTest {
     private static final Path FOLDER = Path.of("../config");
 
-    /** Listens anywhere, whatever the file says: the ports in the files may be taken where this test runs. */
+    /** Binds to any free port, because the configured ports may be in use on the test machine. */
     private static final Config ANY_PORT = ConfigFactory.parseString("pekko.remote.artery.bind.port = 0");
 
     @ParameterizedTest
@@ -54,7 +54,7 @@ class ShippedConfigTest {
     }
 
     @Test
-    void hasTheSameFramesOnNodesAndClients() {
+    void nodesAndClientsHaveTheSameMaximumFrameSize() {
         String path = "pekko.remote.artery.advanced.maximum-frame-size";
 
         assertEquals(
@@ -80,7 +80,7 @@ class ShippedConfigTest {
         for (String line : Files.readAllLines(FOLDER.resolve(file))) {
             String text = line.strip();
             boolean isSetting = text.contains(" = ") && !text.startsWith("#");
-            assertTrue(!isSetting || explained, file + ": nothing explains: " + text);
+            assertTrue(!isSetting || explained, file + ": setting without a comment: " + text);
             explained = !text.isEmpty() && (explained || text.startsWith("#"));
         }
     }

@@ -16,27 +16,27 @@ import org.junit.jupiter.api.Timeout;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 
-/** Strangers who connect to a node as it is shipped, and keep silent. */
+/** Connections that never send anything to a node with the shipped configuration. */
 @Tag("long")
 @Timeout(600)
 class SilentConnectionsTest {
-    private static final int STRANGERS = 1_000;
+    private static final int CONNECTIONS = 1_000;
 
     @Test
-    void aNodeClosesAThousandOfThemAndGoesOn() throws IOException {
+    void closesAThousandSilentConnectionsAndKeepsServing() throws IOException {
         try (LocalCluster cluster = LocalCluster.create(SampleActor.COUNTER)) {
             cluster.startAll();
             assertEquals("5", add(cluster));
 
-            List<Socket> strangers = new ArrayList<>();
+            List<Socket> connections = new ArrayList<>();
             String contact = cluster.contact("a");
             int port = Integer.parseInt(contact.substring(contact.indexOf(':') + 1));
-            for (int i = 0; i < STRANGERS; i++) {
-                strangers.add(new Socket(InetAddress.getLoopbackAddress(), port));
+            for (int i = 0; i < CONNECTIONS; i++) {
+                connections.add(new Socket(InetAddress.getLoopbackAddress(), port));
             }
             assertEquals("10", add(cluster));
-            for (Socket stranger : strangers) {
-                assertTrue(isClosed(stranger), "a connection that said nothing is still open");
+            for (Socket connection : connections) {
+                assertTrue(isClosed(connection), "a silent connection is still open");
             }
 
             assertEquals("15", add(cluster));

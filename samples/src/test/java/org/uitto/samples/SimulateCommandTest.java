@@ -22,7 +22,7 @@ import org.uitto.testkit.LinearizabilityChecker;
 import org.uitto.testkit.Operation;
 import org.uitto.testkit.SequentialModel;
 
-/** What {@code simulate} prints and writes. */
+/** The output and the files of {@code simulate}. */
 class SimulateCommandTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -31,7 +31,7 @@ class SimulateCommandTest {
 
     @Tag("thorough")
     @Test
-    void saysWhatItHasCovered() {
+    void reportsItsCoverage() {
         CommandRun run = CommandRun.of("simulate", "--seeds", "6", "--threads", "2");
 
         assertEquals(0, run.exitCode(), run.err());
@@ -41,7 +41,7 @@ class SimulateCommandTest {
     }
 
     @Test
-    void runsOneSeedTheSameEachTime() throws IOException {
+    void isDeterministicForASeed() throws IOException {
         JsonNode first =
                 JSON.readTree(CommandRun.of("simulate", "--seed", "5", "--json").out());
         JsonNode second = JSON.readTree(CommandRun.of("simulate", "--seed", "5", "--json", "--threads", "1")
@@ -102,7 +102,7 @@ class SimulateCommandTest {
     }
 
     @Test
-    void writesAHistoryThatAnotherCheckerCanJudge() throws IOException {
+    void writesAHistoryForExternalCheckers() throws IOException {
         Path file = folder.resolve("history.jsonl");
 
         CommandRun run = CommandRun.of("simulate", "--seed", "2", "--history", file.toString(), "--operations", "800");
@@ -134,7 +134,7 @@ class SimulateCommandTest {
     }
 
     @Test
-    void refusesAnOptionThatMakesNoSense() {
+    void rejectsInvalidOptions() {
         for (String options : List.of(
                 "--seeds 0",
                 "--minutes -1",
@@ -182,7 +182,7 @@ class SimulateCommandTest {
         };
     }
 
-    /** A keyed store as the format describes it; "absent" is what was never written. */
+    /** A model of the keyed store in terms of the history format. "absent" stands for a missing key. */
     private static final class KeyedStore implements SequentialModel<String, JsonNode, String> {
         @Override
         public String initial() {

@@ -16,9 +16,12 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.counter.Counter;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** A client that adds to the counter of a cluster without a break, and knows what must be there and how long it had to wait. */
+/**
+ * A client that continuously increments a cluster's counter and records the outcomes and the longest pause between
+ * replies.
+ */
 final class SteadyLoad implements AutoCloseable, ClosedLoop.Listener<Counter.Value> {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final LocalCluster cluster;
     private final ActorSystem<Void> system;
@@ -32,12 +35,12 @@ final class SteadyLoad implements AutoCloseable, ClosedLoop.Listener<Counter.Val
     private long longestPauseNanos;
     private String lastFailure = "none yet";
 
-    /** Begins, once the cluster has answered for the first time. */
+    /** Starts the load after the cluster's first reply. */
     SteadyLoad(LocalCluster cluster, int inFlight) {
         this.cluster = cluster;
-        this.system = PatientClient.of(cluster);
+        this.system = LongTimeoutClient.of(cluster);
         this.counter = Raft.get(system).ref(Counter.Command.class, Counter.NAME);
-        this.loop = new ClosedLoop<>(system, counter, replyTo -> new Counter.Add(1, replyTo), PATIENCE, this);
+        this.loop = new ClosedLoop<>(system, counter, replyTo -> new Counter.Add(1, replyTo), TIMEOUT, this);
         sum();
         lastReplyNanos = System.nanoTime();
         loop.start(inFlight);
@@ -76,31 +79,30 @@ final class SteadyLoad implements AutoCloseable, ClosedLoop.Listener<Counter.Val
         return Duration.ofNanos(longestPauseNanos);
     }
 
-    /** Waits until a good many more have been acknowledged, of those that were sent later than now. */
+    /** Waits for 200 more acknowledgements. */
     void awaitProgress() {
         long target = acknowledged() + 200;
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (acknowledged() < target) {
             assertTrue(
                     System.nanoTime() - deadlineNanos < 0,
-                    () -> "the client does not go on; its last failure: " + lastFailure() + "\n"
-                            + cluster.lastOutput());
+                    () -> "the client makes no progress; last failure: " + lastFailure() + "\n" + cluster.lastOutput());
             LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
         }
     }
 
-    /** Sends no more, and waits for the answers. */
-    void end() {
-        loop.stop().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    /** Stops sending and waits for the outstanding replies. */
+    void stop() {
+        loop.stop().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }
 
-    /** What the counter is, however long it takes somebody to lead. */
+    /** Reads the counter, retrying until there is a leader. */
     long sum() {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {
                 return AskPattern.<Counter.Command, Counter.Value>ask(
-                                counter, Counter.Get::new, PATIENCE, system.scheduler())
+                                counter, Counter.Get::new, TIMEOUT, system.scheduler())
                         .toCompletableFuture()
                         .join()
                         .value();
@@ -112,8 +114,8 @@ final class SteadyLoad implements AutoCloseable, ClosedLoop.Listener<Counter.Val
         }
     }
 
-    /** What has happened, in a line. */
-    synchronized String inWords() {
+    /** Returns a one-line summary. */
+    synchronized String summary() {
         return acknowledged + " acknowledged, " + unknown + " unknown, longest pause "
                 + Duration.ofNanos(longestPauseNanos).toMillis() + " ms";
     }

@@ -24,11 +24,14 @@ import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.samples.Certificates.Outcome;
 import org.uitto.tools.commandline.ExitCode;
 
-/** Nodes that talk over TLS as {@code config/tls.conf} and {@code config/make-certificates} have it, and strangers. */
+/**
+ * Nodes that use TLS as set up by {@code config/tls.conf} and {@code config/make-certificates}, and peers without a
+ * valid certificate.
+ */
 @Tag("thorough")
 @Timeout(600)
 class TlsTest {
-    private static final String PATIENCE_SECONDS = "180";
+    private static final String TIMEOUT_SECONDS = "180";
 
     @TempDir
     Path folder = Path.of("");
@@ -42,7 +45,7 @@ class TlsTest {
         return made;
     }
 
-    /** The line that an operator adds, and where this test has its stores. */
+    /** Returns the include line that an operator adds, and the paths of this test's stores. */
     private static String settings(String keyStore, Path authority) {
         return """
                 include required(file("%s"))
@@ -71,58 +74,60 @@ class TlsTest {
                         Stream.of("counter"),
                         Stream.of(arguments),
                         Stream.of("--config", config.toString(), "--timeout", timeoutSeconds))
-                .flatMap(words -> words)
+                .flatMap(expected -> expected)
                 .toArray(String[]::new));
     }
 
     private static void assertCounts(String expected, LocalCluster cluster, Path config, String... arguments) {
-        CommandRun run = counter(config, PATIENCE_SECONDS, arguments);
+        CommandRun run = counter(config, TIMEOUT_SECONDS, arguments);
         assertEquals(0, run.exitCode(), run.err() + cluster.lastOutput());
         assertEquals(expected, run.out().strip());
     }
 
     private static void assertRefused(LocalCluster cluster, Path config, String reason) {
-        String words = cluster.contact("a") + ": " + reason;
-        String said = "";
-        for (int seconds = 8; seconds <= 64 && !said.contains(words); seconds *= 2) { // A busy node may refuse later.
+        String expected = cluster.contact("a") + ": " + reason;
+        String output = "";
+        for (int seconds = 8;
+                seconds <= 64 && !output.contains(expected);
+                seconds *= 2) { // A busy node may refuse later.
             CommandRun run = counter(config, String.valueOf(seconds), "add", "100");
             assertEquals(ExitCode.NO_LEADER, run.exitCode(), run.err());
-            said = run.err();
+            output = run.err();
         }
-        assertTrue(said.contains(words), said);
+        assertTrue(output.contains(expected), output);
     }
 
-    private static void greetWithoutCertificate(String contact) throws IOException, InterruptedException {
-        // Whoever is refused hears of that behind the greeting only, so something is to be read.
+    private static void connectWithoutCertificate(String contact) throws IOException, InterruptedException {
+        // A client learns of the rejection only after its handshake, so it must stay to read.
         Certificates.run("", List.of("sh", "-c", "sleep 1 | openssl s_client -connect " + contact));
     }
 
-    /** Node a says why it refused someone, if not at once. */
-    private static void awaitSaid(LocalCluster cluster, String reason) throws IOException {
+    /** Waits until node a logs why it rejected a connection. */
+    private static void awaitLogged(LocalCluster cluster, String reason) throws IOException {
         long untilNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-        while (!isSaid(cluster, reason)) {
+        while (!isLogged(cluster, reason)) {
             assertTrue(System.nanoTime() - untilNanos < 0, () -> reason + cluster.lastOutput());
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
         }
     }
 
-    private static boolean isSaid(LocalCluster cluster, String reason) throws IOException {
+    private static boolean isLogged(LocalCluster cluster, String reason) throws IOException {
         return Files.readString(cluster.outputOf("a"))
                 .contains("An inbound TLS connection to this node failed: " + reason);
     }
 
-    /** Of a program that speaks as nodes do among each other, and would end them. */
-    private static void assertNotHeard(LocalCluster cluster, String settings) {
-        try (Stranger stranger = new Stranger(settings)) {
+    /** Asserts that a foreign actor system, which tries to stop the nodes, gets no reply. */
+    private static void assertGetsNoReply(LocalCluster cluster, String settings) {
+        try (ForeignActorSystem foreign = new ForeignActorSystem(settings)) {
             for (String node : LocalCluster.NODES) {
-                stranger.tell(cluster.contact(node), "/user", PoisonPill.getInstance());
+                foreign.tell(cluster.contact(node), "/user", PoisonPill.getInstance());
             }
-            assertFalse(stranger.isHeard(cluster.contact("a"), Duration.ofSeconds(3)));
+            assertFalse(foreign.getsReply(cluster.contact("a"), Duration.ofSeconds(3)));
         }
     }
 
     @Test
-    void whoHasACertificateOfTheAuthorityIsServedAndNobodyElse() throws IOException, InterruptedException {
+    void servesOnlyClientsWithACertificateFromItsCa() throws IOException, InterruptedException {
         Path ours = certificates("ours", "node", "client");
         Path theirs = certificates("theirs", "client");
         String nodes = settings("\"" + ours.resolve("node.p12") + "\"", ours);
@@ -134,29 +139,29 @@ class TlsTest {
 
             assertRefused(cluster, cluster.clientConfig(), "it uses TLS, and this process plain TCP");
             assertRefused(cluster, client(cluster, "stranger", theirs), "its certificate is not signed by a CA");
-            Path believer = Files.writeString(
+            Path untrustedClient = Files.writeString(
                     folder.resolve("believer.conf"),
                     Files.readString(client(cluster, "client", ours))
                             .replace(
                                     ours.resolve("client.p12").toString(),
                                     theirs.resolve("client.p12").toString()));
-            assertRefused(cluster, believer, "it does not accept the certificate of this process");
-            for (int i = 0; i < 10 && !isSaid(cluster, "it presented no certificate"); i++) {
-                greetWithoutCertificate(cluster.contact("a"));
+            assertRefused(cluster, untrustedClient, "it does not accept the certificate of this process");
+            for (int i = 0; i < 10 && !isLogged(cluster, "it presented no certificate"); i++) {
+                connectWithoutCertificate(cluster.contact("a"));
             }
-            assertNotHeard(cluster, "");
-            assertNotHeard(cluster, settings("\"" + theirs.resolve("client.p12") + "\"", theirs));
+            assertGetsNoReply(cluster, "");
+            assertGetsNoReply(cluster, settings("\"" + theirs.resolve("client.p12") + "\"", theirs));
 
-            awaitSaid(cluster, "it uses plain TCP, not TLS");
-            awaitSaid(cluster, "it does not accept the certificate of this process");
-            awaitSaid(cluster, "its certificate is not signed by a CA in " + ours.resolve("trust.p12"));
-            awaitSaid(cluster, "it presented no certificate");
+            awaitLogged(cluster, "it uses plain TCP, not TLS");
+            awaitLogged(cluster, "it does not accept the certificate of this process");
+            awaitLogged(cluster, "its certificate is not signed by a CA in " + ours.resolve("trust.p12"));
+            awaitLogged(cluster, "it presented no certificate");
             assertCounts("5", cluster, client, "get");
         }
     }
 
     @Test
-    void aNodeWithACertificateOfAnotherAuthorityDoesNotJoin() throws IOException, InterruptedException {
+    void aNodeWithACertificateFromAnotherCaCannotJoin() throws IOException, InterruptedException {
         Path ours = certificates("ours", "a", "b", "c", "client");
         Path theirs = certificates("theirs", "c");
         Path own = ours.resolve("c.p12");
@@ -168,11 +173,11 @@ class TlsTest {
             cluster.startAll();
             Path client = client(cluster, "client", ours);
 
-            // A group begins with all its members: without the third there is no leader.
+            // Bootstrapping a group needs all its members: without the third there is no leader.
             assertNotEquals(0, counter(client, "8", "add", "5").exitCode());
             for (String node : LocalCluster.NODES) {
-                String said = Files.readString(cluster.outputOf(node));
-                assertFalse(said.contains(": leader") || said.contains(": follower"), said);
+                String output = Files.readString(cluster.outputOf(node));
+                assertFalse(output.contains(": leader") || output.contains(": follower"), output);
             }
 
             cluster.kill("c");

@@ -16,20 +16,20 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.tools.terminal.PretendedTerminal;
 
-/** {@code top} on a terminal, and where there is none. */
+/** {@code top} with and without a terminal. */
 @Tag("thorough")
 @Timeout(600)
 class TopTest {
     private static final String TOP =
             PretendedTerminal.JAVA + "org.uitto.samples.Operate top --timeout 60 --config \"$CLIENT\"";
-    private static final String ANOTHER_PAGE = "\u001b[?1049h";
-    private static final String PAGE_BEFORE = "\u001b[?1049l";
+    private static final String ENTER_ALTERNATE_SCREEN = "\u001b[?1049h";
+    private static final String LEAVE_ALTERNATE_SCREEN = "\u001b[?1049l";
 
     @TempDir
     private Path folder;
 
     @Test
-    void fillsATerminalUntilItsUserQuitsAndElsePrintsOnce() throws IOException, InterruptedException {
+    void runsFullScreenOnATerminalAndPrintsOnceOtherwise() throws IOException, InterruptedException {
         try (NodeInThisProcess node = NodeInThisProcess.start(folder)) {
             String command = TOP + " > printed; stty -g > before; " + TOP + "; echo code $?; stty -g > after";
             ProcessBuilder builder = PretendedTerminal.running(command, folder);
@@ -43,8 +43,8 @@ class TopTest {
             }
 
             assertEquals(0, process.waitFor(), shown);
-            assertTrue(shown.indexOf(ANOTHER_PAGE) < shown.indexOf("1 of 1 nodes respond"), shown);
-            assertTrue(shown.indexOf(PAGE_BEFORE) < shown.indexOf("code 0"), shown);
+            assertTrue(shown.indexOf(ENTER_ALTERNATE_SCREEN) < shown.indexOf("1 of 1 nodes respond"), shown);
+            assertTrue(shown.indexOf(LEAVE_ALTERNATE_SCREEN) < shown.indexOf("code 0"), shown);
             assertEquals(Files.readString(folder.resolve("before")), Files.readString(folder.resolve("after")));
             String printed = Files.readString(folder.resolve("printed"));
             assertTrue(printed.contains("1 of 1 nodes respond, 1 group, "), printed);
@@ -57,7 +57,7 @@ class TopTest {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         while (!bytes.toString(StandardCharsets.UTF_8).contains(end)) {
             int next = shown.read();
-            assertTrue(next >= 0, () -> "It ended with: " + bytes.toString(StandardCharsets.UTF_8));
+            assertTrue(next >= 0, () -> "The output ended with: " + bytes.toString(StandardCharsets.UTF_8));
             bytes.write(next);
         }
         return bytes.toString(StandardCharsets.UTF_8);

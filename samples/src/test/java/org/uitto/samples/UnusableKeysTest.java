@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.uitto.samples.Certificates.Outcome;
 import org.uitto.tools.commandline.ExitCode;
 
-/** Keys with which nobody could talk to anyone are refused at the start, on nodes and clients, with the setting to mend. */
+/** Nodes and clients reject unusable TLS keys at startup and name the setting to fix. */
 @Timeout(120)
 class UnusableKeysTest {
     private static final String ENGINE = "pekko.remote.artery.ssl.config-ssl-engine.";
@@ -61,7 +61,7 @@ class UnusableKeysTest {
                     protocol             | TLSv9             | TLSv9
                     enabled-algorithms   | [NONE]            | NONE
                     """)
-    void aClientSaysWhichSettingIsToBeMended(String setting, String value, String reason) throws IOException {
+    void aClientNamesTheInvalidSetting(String setting, String value, String reason) throws IOException {
         String right = value.startsWith("$") ? "\"" + folder.resolve("trust.p12") + "\"" : value;
         String text = right.startsWith("[") || right.startsWith("\"") ? right : "\"" + right + "\"";
 
@@ -78,7 +78,7 @@ class UnusableKeysTest {
 
     @ParameterizedTest
     @CsvSource({"key-store, there-is-none.p12", "key-store-password, another"})
-    void aNodeIsNeverReadyWithoutThem(String setting, String value) throws IOException {
+    void aNodeDoesNotStartWithUnusableKeys(String setting, String value) throws IOException {
         CommandRun run = CommandRun.of(
                 "node", "--config", config("node-a", setting + " = " + value).toString());
 

@@ -20,11 +20,14 @@ import org.junit.jupiter.api.Timeout;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 
-/** An operator says that there is no way back to version 0.1, as of commit f7334c7: not before all nodes are updated, and then it is so. */
+/**
+ * {@code upgrade} rules out a downgrade to release 0.1 (commit f7334c7). It is refused until all nodes are updated, and
+ * is final afterwards.
+ */
 @Tag("thorough")
 @Timeout(900)
 class UpgradeProcessesTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final String released = ReleasedJar.path();
 
@@ -36,11 +39,11 @@ class UpgradeProcessesTest {
     }
 
     private static CommandRun runUntil(LocalCluster cluster, Predicate<CommandRun> expected, String... command) {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         CommandRun run = run(cluster, command);
         while (!expected.test(run)) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                fail(List.of(command) + " said at last: " + run + "\n" + cluster.lastOutput());
+                fail("Last result of " + List.of(command) + ": " + run + "\n" + cluster.lastOutput());
             }
             LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
             run = run(cluster, command);
@@ -48,11 +51,11 @@ class UpgradeProcessesTest {
         return run;
     }
 
-    private static void awaitAllWell(LocalCluster cluster) {
+    private static void awaitHealthy(LocalCluster cluster) {
         runUntil(cluster, run -> run.exitCode() == 0, "status");
     }
 
-    /** What an operator's shell says that has the released jar. */
+    /** Runs a command from the released jar and returns its output. */
     private String releasedClient(LocalCluster cluster, String... command) {
         List<String> line = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home", ""), "bin", "java").toString(), "-jar", released));
@@ -60,19 +63,19 @@ class UpgradeProcessesTest {
         line.addAll(List.of("--config", cluster.clientConfig().toString(), "--timeout", "60"));
         try {
             Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
-            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertEquals(0, process.onExit().join().exitValue(), said);
-            return said.strip();
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertEquals(0, process.onExit().join().exitValue(), output);
+            return output.strip();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static void awaitEndOf(LocalCluster cluster, String node) {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+    private static void awaitExit(LocalCluster cluster, String node) {
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (cluster.isRunning(node)) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                fail("Node " + node + " has not ended.\n" + cluster.lastOutput());
+                fail("Node " + node + " has not exited.\n" + cluster.lastOutput());
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
@@ -85,11 +88,11 @@ class UpgradeProcessesTest {
     }
 
     @Test
-    void thereIsAWayBackUntilTheOperatorSaysThatThereIsNone() {
+    void aDowngradeIsPossibleOnlyBeforeUpgrade() {
         try (LocalCluster cluster = LocalCluster.create(SampleActor.COUNTER)) {
             cluster.runFrom("a", released);
             cluster.startAll();
-            awaitAllWell(cluster);
+            awaitHealthy(cluster);
             assertEquals(0, run(cluster, "counter", "add", "5").exitCode());
 
             CommandRun refused = run(cluster, "upgrade", "--yes");
@@ -98,28 +101,28 @@ class UpgradeProcessesTest {
                     "Refused, and nothing has changed: Nodes [a] do not support version 3 yet. Update them first.",
                     refused.err().strip());
             runFrom(cluster, "a", LocalCluster.OWN_CLASS_PATH);
-            awaitAllWell(cluster);
+            awaitHealthy(cluster);
             runFrom(cluster, "b", released);
-            awaitAllWell(cluster);
+            awaitHealthy(cluster);
             runFrom(cluster, "b", LocalCluster.OWN_CLASS_PATH);
-            awaitAllWell(cluster);
+            awaitHealthy(cluster);
 
             assertEquals(0, run(cluster, "upgrade").exitCode());
             CommandRun done = runUntil(cluster, run -> run.exitCode() == 0, "upgrade", "--yes");
             assertEquals("counter has agreed on version 3.", done.lastLine());
             assertTrue(run(cluster, "status", "--json").out().contains("\"agreed_version\":3"));
-            assertEquals("10", releasedClient(cluster, "counter", "add", "5"), "its clients go on");
+            assertEquals("10", releasedClient(cluster, "counter", "add", "5"), "clients of 0.1 keep working");
             releasedClient(cluster, "status");
             releasedClient(cluster, "members", "list");
 
             runFrom(cluster, "c", released);
-            awaitEndOf(cluster, "c");
+            awaitExit(cluster, "c");
             assertTrue(cluster.lastOutput().contains("update this node"), cluster.lastOutput());
             runUntil(cluster, run -> run.out().strip().equals("15"), "counter", "add", "5");
 
             cluster.runFrom("c", LocalCluster.OWN_CLASS_PATH);
             cluster.start("c");
-            awaitAllWell(cluster);
+            awaitHealthy(cluster);
             cluster.kill("a");
             assertEquals(
                     "15",

@@ -24,7 +24,7 @@ import org.uitto.samples.accounts.Account.Look;
 import org.uitto.samples.accounts.Account.State;
 import org.uitto.samples.docs.OneNode;
 
-/** Accounts as docs/guide/entities.md shows them, on a real node that is started again. */
+/** The accounts of docs/guide/entities.md, on a real node that is restarted. */
 @Timeout(180)
 class AccountsOnANodeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -48,7 +48,7 @@ class AccountsOnANodeTest {
     }
 
     @Test
-    void accountsAreThereAfterARestart() throws Exception {
+    void accountsSurviveARestart() throws Exception {
         Config settings = OneNode.settings(folder);
         ActorSystem<Void> system = start(settings);
         EntityRef<Account.Command> anna = ClusterSharding.get(system).entityRefFor(Account.KEY, "anna");

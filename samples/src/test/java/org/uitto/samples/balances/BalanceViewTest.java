@@ -43,7 +43,7 @@ import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus.Role;
-import org.uitto.samples.PatientClient;
+import org.uitto.samples.LongTimeoutClient;
 import org.uitto.samples.accounts.Account;
 import org.uitto.samples.accounts.Account.Deposit;
 import org.uitto.samples.accounts.Account.State;
@@ -51,11 +51,11 @@ import org.uitto.samples.accounts.Teller;
 import org.uitto.samples.journals.PostgresqlServer;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** The view in a real PostgreSQL, while those that lead and those that project are killed: no event is missing, none is there twice. */
+/** The view in a real PostgreSQL has every event exactly once, while leaders and the projection process are killed. */
 @Tag("thorough")
 @Timeout(600)
 class BalanceViewTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int ACCOUNTS = 50;
     private static final int KILLS = 2;
     private static final int TRANSFERS_BETWEEN = 100;
@@ -63,15 +63,15 @@ class BalanceViewTest {
     @TempDir
     private Path folder = Path.of("");
 
-    /** An account as the view has it, or as it is made of all events. */
+    /** An account as stored in the view, or as computed from all events. */
     private record Row(long balance, long events) {}
 
     private static <T> T joined(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return stage.toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static void await(BooleanSupplier condition, LocalCluster cluster) {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertTrue(System.nanoTime() - deadlineNanos < 0, cluster::lastOutput);
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
@@ -79,7 +79,7 @@ class BalanceViewTest {
     }
 
     @Test
-    void hasEachEventOnceWhoeverIsKilled() throws Exception {
+    void appliesEachEventOnceDespiteCrashes() throws Exception {
         Optional<Path> programs = PostgresqlServer.programs();
         assumeTrue(programs.isPresent(), "PostgreSQL is not installed. On Debian: apt-get install postgresql");
         LocalCluster.Options options = new LocalCluster.Options(
@@ -90,7 +90,7 @@ class BalanceViewTest {
             server.createDatabase("balances");
             String url = "jdbc:postgresql://" + server.address() + "/balances?user=uitto&password=of-this-test";
             cluster.startAll();
-            ActorSystem<Void> client = PatientClient.of(cluster);
+            ActorSystem<Void> client = LongTimeoutClient.of(cluster);
             Process projecting = ProjectingProcess.start(cluster.clientConfig(), url, folder.resolve("projecting"));
             try {
                 awaitAll(client, cluster);
@@ -98,18 +98,20 @@ class BalanceViewTest {
                 for (int i = 0; i < ACCOUNTS; i++) {
                     deposits.add(ClusterSharding.get(client)
                             .entityRefFor(Account.KEY, "account-" + i)
-                            .askWithStatus(replyTo -> new Deposit(1_000, replyTo), PATIENCE));
+                            .askWithStatus(replyTo -> new Deposit(1_000, replyTo), TIMEOUT));
                 }
                 for (CompletionStage<Long> deposit : deposits) {
                     assertEquals(1_000, joined(deposit));
                 }
                 Teller teller = new Teller(client);
-                LongAdder ended = new LongAdder();
+                LongAdder completed = new LongAdder();
                 ClosedLoop<Object, Done> load = new ClosedLoop<>(
-                        client, () -> teller.transfer(drawn(), drawn(), 1), new ClosedLoop.Listener<>() {
+                        client,
+                        () -> teller.transfer(randomAccount(), randomAccount(), 1),
+                        new ClosedLoop.Listener<>() {
                             @Override
                             public void onReply(long sentNanos, Done reply) {
-                                ended.increment();
+                                completed.increment();
                             }
 
                             @Override
@@ -117,17 +119,17 @@ class BalanceViewTest {
                         });
                 load.start(16);
                 for (int i = 0; i < KILLS; i++) {
-                    long before = ended.sum();
-                    await(() -> ended.sum() > before + TRANSFERS_BETWEEN, cluster);
+                    long before = completed.sum();
+                    await(() -> completed.sum() > before + TRANSFERS_BETWEEN, cluster);
                     String leader = leader(client, cluster);
                     cluster.kill(leader);
                     projecting.destroyForcibly().waitFor();
                     projecting = ProjectingProcess.start(cluster.clientConfig(), url, folder.resolve("projecting"));
-                    long since = ended.sum();
-                    await(() -> ended.sum() > since + TRANSFERS_BETWEEN, cluster);
+                    long since = completed.sum();
+                    await(() -> completed.sum() > since + TRANSFERS_BETWEEN, cluster);
                     cluster.start(leader);
                 }
-                load.stop().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                load.stop().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 awaitAll(client, cluster);
                 joined(teller.finishAll());
 
@@ -136,12 +138,12 @@ class BalanceViewTest {
                 for (Map.Entry<String, Row> account : expected.entrySet()) {
                     State state = joined(ClusterSharding.get(client)
                             .entityRefFor(Account.KEY, account.getKey())
-                            .<State>ask(Account.Look::new, PATIENCE));
+                            .<State>ask(Account.Look::new, TIMEOUT));
                     assertEquals(state.balance(), account.getValue().balance());
                 }
                 long count = expected.values().stream().mapToLong(Row::events).sum();
                 await(() -> sum(view(server)) >= count, cluster);
-                assertEquals(expected, view(server), this::said);
+                assertEquals(expected, view(server), this::projectionOutput);
                 System.out.println("Events in the view: " + count);
             } finally {
                 projecting.destroyForcibly().waitFor();
@@ -157,12 +159,12 @@ class BalanceViewTest {
                             node,
                             Account.KEY.group(),
                             Duration.ofMillis(200),
-                            PATIENCE,
+                            TIMEOUT,
                             replica -> replica.group().leader().isPresent());
         }
     }
 
-    private String said() {
+    private String projectionOutput() {
         try {
             return Files.readString(folder.resolve("projecting"));
         } catch (IOException e) {
@@ -170,7 +172,7 @@ class BalanceViewTest {
         }
     }
 
-    private static String drawn() {
+    private static String randomAccount() {
         return "account-" + ThreadLocalRandom.current().nextInt(ACCOUNTS);
     }
 

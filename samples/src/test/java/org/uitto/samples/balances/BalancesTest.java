@@ -20,7 +20,7 @@ import org.uitto.samples.journals.PostgresqlServer;
 
 class BalancesTest {
     @Test
-    void hasEachEventOnceAlsoIfACommandHasSeveral() throws Exception {
+    void deduplicatesEventsOfCommandsThatPersistSeveral() throws Exception {
         Optional<Path> programs = PostgresqlServer.programs();
         assumeTrue(programs.isPresent(), "PostgreSQL is not installed. On Debian: apt-get install postgresql");
         try (PostgresqlServer server = PostgresqlServer.start(programs.get())) {

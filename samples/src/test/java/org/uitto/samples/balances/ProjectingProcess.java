@@ -21,7 +21,7 @@ final class ProjectingProcess {
 
     private ProjectingProcess() {}
 
-    /** Starts one; it ends with this process at the latest. */
+    /** Starts the process. It exits when this process does, at the latest. */
     static Process start(Path clientConfig, String database, Path output) throws IOException {
         File file = output.toFile();
         return new ProcessBuilder(
@@ -56,7 +56,7 @@ final class ProjectingProcess {
             system.log().info("{} projects", each);
         }
         while (System.in.read() >= 0) {
-            // Nothing is said to it.
+            // The input is ignored.
         }
         Runtime.getRuntime().halt(0);
     }

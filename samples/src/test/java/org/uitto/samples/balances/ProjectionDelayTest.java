@@ -34,16 +34,19 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeStatuses;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.projection.EventProvider;
-import org.uitto.samples.PatientClient;
+import org.uitto.samples.LongTimeoutClient;
 import org.uitto.samples.accounts.Account;
 import org.uitto.samples.accounts.Account.Deposit;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** How long after a command was sent its event reaches a projection that runs in the same process, and so how long after its commit at most. */
+/**
+ * Measures the time from sending a command until its event reaches a projection in the same process. This is an upper
+ * bound on the delay after the commit.
+ */
 @Tag("long")
 @Timeout(300)
 class ProjectionDelayTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int WARM_UP = Integer.getInteger("uitto.delay.warm-up", 2_000);
     private static final int EVENTS = Integer.getInteger("uitto.delay.events", 4_000);
     private static final int IN_FLIGHT = Integer.getInteger("uitto.delay.in-flight", 16);
@@ -52,11 +55,11 @@ class ProjectionDelayTest {
     private final Histogram replies = new ConcurrentHistogram(3);
     private final Histogram handled = new ConcurrentHistogram(3);
     private final AtomicInteger next = new AtomicInteger();
-    private final Set<Integer> seen = ConcurrentHashMap.newKeySet(); // One may come twice.
+    private final Set<Integer> seen = ConcurrentHashMap.newKeySet(); // Delivery is at least once.
     private final CompletableFuture<Done> all = new CompletableFuture<>();
 
-    /** Notes when each event comes. Each is of another amount, by which it is known. */
-    private final class Clock extends Handler<EventEnvelope<EntityEvent>> {
+    /** Records the arrival time of each event. A unique amount identifies each event. */
+    private final class DelayRecorder extends Handler<EventEnvelope<EntityEvent>> {
         @Override
         public CompletionStage<Done> process(EventEnvelope<EntityEvent> envelope) {
             Account.Paid paid = (Account.Paid) ((EntityEvent.Happened) envelope.event()).event();
@@ -75,7 +78,7 @@ class ProjectionDelayTest {
         int number = next.getAndIncrement();
         sentNanos.set(number, System.nanoTime());
         return sharding.entityRefFor(Account.KEY, "account-" + number % 100)
-                .<Long>askWithStatus(replyTo -> new Deposit(number + 1, replyTo), PATIENCE)
+                .<Long>askWithStatus(replyTo -> new Deposit(number + 1, replyTo), TIMEOUT)
                 .thenApply(balance -> {
                     if (number >= WARM_UP) {
                         replies.recordValue(System.nanoTime() - sentNanos.get(number));
@@ -88,8 +91,8 @@ class ProjectionDelayTest {
     void eventsReachAProjectionSoonAfterTheirCommit() throws Exception {
         try (LocalCluster cluster = LocalCluster.create(SampleActor.ACCOUNTS)) {
             cluster.startAll();
-            ActorSystem<Void> client =
-                    PatientClient.of(cluster, ConfigFactory.parseString("pekko.projection.jdbc.dialect = h2-dialect"));
+            ActorSystem<Void> client = LongTimeoutClient.of(
+                    cluster, ConfigFactory.parseString("pekko.projection.jdbc.dialect = h2-dialect"));
             try {
                 for (String node : cluster.nodes()) {
                     new NodeStatuses(client, cluster)
@@ -97,7 +100,7 @@ class ProjectionDelayTest {
                                     node,
                                     Account.KEY.group(),
                                     Duration.ofMillis(100),
-                                    PATIENCE,
+                                    TIMEOUT,
                                     replica -> replica.group().leader().isPresent());
                 }
                 DataSource offsets = ProjectingProcess.connect("jdbc:h2:mem:delay");
@@ -109,7 +112,7 @@ class ProjectionDelayTest {
                                 ProjectionId.of("delay", "all"),
                                 EventProvider.eventsBySlices(client, Account.KEY, 0, 1023),
                                 () -> new Transaction(offsets),
-                                Clock::new,
+                                DelayRecorder::new,
                                 client)),
                         "delay",
                         Props.empty());
@@ -126,7 +129,7 @@ class ProjectionDelayTest {
                         });
                 load.start(IN_FLIGHT, WARM_UP + EVENTS);
 
-                all.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                all.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 assertEquals(WARM_UP + EVENTS, seen.size());
                 assertTrue(handled.getValueAtPercentile(50) < TimeUnit.SECONDS.toNanos(1));
                 System.out.println("From sending a command, ms: its reply " + percentiles(replies)

@@ -20,12 +20,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.uitto.tools.web.WebAddress;
 
-/** A browser's part of the chat's protocol, to be told what to say. */
+/** The browser's side of the chat protocol, driven by a test. */
 final class ChatClient implements AutoCloseable, WebSocket.Listener {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final LinkedBlockingQueue<JsonNode> heard = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<JsonNode> received = new LinkedBlockingQueue<>();
     private final List<JsonNode> all = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Integer> closed = new CompletableFuture<>();
     private final StringBuilder part = new StringBuilder();
@@ -34,7 +34,7 @@ final class ChatClient implements AutoCloseable, WebSocket.Listener {
 
     private ChatClient() {}
 
-    /** @param origin the page that it pretends to come from */
+    /** @param origin the value of the {@code Origin} header */
     static ChatClient connect(WebAddress address, String origin) {
         ChatClient client = new ChatClient();
         client.socket = HttpClient.newHttpClient()
@@ -45,7 +45,7 @@ final class ChatClient implements AutoCloseable, WebSocket.Listener {
         return client;
     }
 
-    /** Sends as fast as the connection takes it; what is sent behind its end is lost. */
+    /** Sends as fast as the connection allows. Text sent after the connection has closed is dropped. */
     void send(String text) {
         WebSocket open = socket;
         assertNotNull(open);
@@ -57,7 +57,7 @@ final class ChatClient implements AutoCloseable, WebSocket.Listener {
         sending = open.sendText(text, true);
     }
 
-    /** The next message of {@code type}; others before it are passed over. */
+    /** Returns the next message of {@code type}, skipping others. */
     JsonNode await(String type) {
         return awaitThat(type, message -> message.path("t").asText().equals(type));
     }
@@ -66,8 +66,8 @@ final class ChatClient implements AutoCloseable, WebSocket.Listener {
         List<JsonNode> others = new ArrayList<>();
         while (true) {
             try {
-                JsonNode next = heard.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
-                assertNotNull(next, what + " did not come, only " + others);
+                JsonNode next = received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                assertNotNull(next, "timed out waiting for " + what + "; received " + others);
                 if (condition.test(next)) {
                     return next;
                 }
@@ -78,7 +78,7 @@ final class ChatClient implements AutoCloseable, WebSocket.Listener {
         }
     }
 
-    /** The texts of the room that it was told of, {@code last} among them. */
+    /** Waits until {@code last} has arrived and returns all chat texts received. */
     List<String> texts(String last) {
         while (!texts().contains(last)) {
             awaitThat(last, message -> true);
@@ -94,7 +94,7 @@ final class ChatClient implements AutoCloseable, WebSocket.Listener {
     }
 
     int awaitClose() {
-        return closed.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+        return closed.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     }
 
     @Override
@@ -104,7 +104,7 @@ final class ChatClient implements AutoCloseable, WebSocket.Listener {
             try {
                 JsonNode message = JSON.readTree(part.toString());
                 all.add(message);
-                heard.add(message);
+                received.add(message);
             } catch (JsonProcessingException e) {
                 throw new IllegalStateException(part.toString(), e);
             }

@@ -43,7 +43,7 @@ import org.uitto.tools.web.WebAddress;
 import org.uitto.tools.web.WebServer;
 import org.uitto.tools.web.WebSettings;
 
-/** What a node of the chat takes from browsers, the hostile ones among them. One node, which is a majority by itself. */
+/** The chat server with well-behaved and hostile browsers, on a single-node cluster. */
 @Timeout(180)
 class ChatServerTest {
     private static final String SESSION = "session-of-this-test";
@@ -51,10 +51,10 @@ class ChatServerTest {
     @TempDir
     private static Path folder = Path.of("");
 
-    private static ActorSystem<Void> system = startNothing();
+    private static ActorSystem<Void> system = startPlaceholder();
     private static WebAddress address = new WebAddress("127.0.0.1", 1);
 
-    private static ActorSystem<Void> startNothing() {
+    private static ActorSystem<Void> startPlaceholder() {
         return ActorSystem.create(
                 Behaviors.empty(),
                 "nothing",
@@ -120,7 +120,7 @@ class ChatServerTest {
     }
 
     @Test
-    void takesEachMessageOnceAndInOrder() {
+    void acceptsEachMessageOnceAndInOrder() {
         try (ChatClient client = join("Aino")) {
             look(client, SESSION);
             client.send(post(SESSION, 1, "one"));
@@ -132,13 +132,13 @@ class ChatServerTest {
             assertEquals(2, client.await("out-of-turn").path("expected").asLong());
             client.send(post(SESSION, 2, "two"));
             client.await("posted");
-            List<String> said = client.texts("two");
-            assertEquals(List.of("one", "two"), said.subList(said.size() - 2, said.size()));
+            List<String> texts = client.texts("two");
+            assertEquals(List.of("one", "two"), texts.subList(texts.size() - 2, texts.size()));
         }
     }
 
     @Test
-    void handsMarkupOnAsText() {
+    void forwardsMarkupAsText() {
         String markup = "<img src=x onerror=alert(1)><script>alert(2)</script>";
         try (ChatClient client = join("<b>Aino</b>")) {
             look(client, "session-of-markup-");
@@ -149,7 +149,7 @@ class ChatServerTest {
     }
 
     @Test
-    void refusesNamesAndTextsThatAreNone() {
+    void rejectsInvalidNamesAndTexts() {
         try (ChatClient client = ChatClient.connect(address, address.url())) {
             client.send("{\"t\":\"hello\",\"name\":\"" + "x".repeat(33) + "\"}");
             assertEquals(
@@ -167,7 +167,7 @@ class ChatServerTest {
     }
 
     @Test
-    void endsAConnectionThatDoesNotSpeakAsAgreed() {
+    void closesAConnectionOnAMalformedMessage() {
         try (ChatClient client = ChatClient.connect(address, address.url())) {
             client.send("no json");
             assertEquals("malformed", client.await("goodbye").path("code").asText());
@@ -177,7 +177,7 @@ class ChatServerTest {
 
     @Tag("thorough")
     @Test
-    void endsAConnectionThatSendsTenMegabytesAndServesTheOthersMeanwhile() {
+    void closesAConnectionOnAnOversizedMessageAndServesOthers() {
         String tooMuch = "{\"t\":\"post\",\"text\":\"" + "x".repeat(10_000_000) + "\"}";
         try (ChatClient other = join("Lempi")) {
             look(other, "session-of-the-patient");
@@ -203,7 +203,7 @@ class ChatServerTest {
     }
 
     @Test
-    void holdsBackAFloodAndServesTheOthersMeanwhile() {
+    void rateLimitsAFloodAndServesOthers() {
         try (ChatClient hostile = join("Flood");
                 ChatClient other = join("Lempi")) {
             look(other, "session-of-the-other");
@@ -230,7 +230,7 @@ class ChatServerTest {
     }
 
     @Test
-    void givesUpOnAConnectionThatNeverReads() throws IOException {
+    void closesAConnectionThatNeverReads() throws IOException {
         try (ChatClient writer = join("Väinö")) {
             for (int i = 1; i <= 20; i++) {
                 writer.send(post("session-of-a-writer", i, "y".repeat(2000)));
@@ -240,14 +240,14 @@ class ChatServerTest {
         long before = Heap.usedBytes();
 
         try (ChatClient other = join("Lempi");
-                RawWebSocket deaf = RawWebSocket.connect(address, "/chat/socket")) {
-            deaf.send("{\"t\":\"hello\",\"name\":\"Deaf\"}");
+                RawWebSocket nonReader = RawWebSocket.connect(address, "/chat/socket")) {
+            nonReader.send("{\"t\":\"hello\",\"name\":\"Deaf\"}");
 
-            // It asks for far more than it will ever read. The node does not take what it can't answer, until it takes
-            // no more.
+            // The client requests far more than it reads. The node applies backpressure and finally closes the
+            // connection.
             assertThrows(IOException.class, () -> {
                 while (true) {
-                    deaf.send("{\"t\":\"history\",\"room\":\"lobby\",\"before\":1000000}");
+                    nonReader.send("{\"t\":\"history\",\"room\":\"lobby\",\"before\":1000000}");
                 }
             });
             other.send(post("session-beside-a-deaf", 1, "heard"));
@@ -259,7 +259,7 @@ class ChatServerTest {
     }
 
     @Test
-    void refusesPagesFromElsewhere() {
+    void rejectsAForeignOrigin() {
         CompletionException refused =
                 assertThrows(CompletionException.class, () -> ChatClient.connect(address, "http://evil.example"));
 
@@ -269,7 +269,7 @@ class ChatServerTest {
     }
 
     @Test
-    void servesThePageWithAPolicyAndOnlyUnderItsOwnName() throws Exception {
+    void setsAContentSecurityPolicyAndRejectsAForeignHost() throws Exception {
         HttpResponse<String> page = get("127.0.0.1");
 
         assertEquals(200, page.statusCode());
@@ -277,7 +277,8 @@ class ChatServerTest {
         String policy = page.headers().firstValue("Content-Security-Policy").orElseThrow();
         assertTrue(policy.startsWith("default-src 'self'; connect-src 'self' "), policy);
         assertFalse(
-                page.body().contains("http://") || page.body().contains("https://"), "it names something elsewhere");
+                page.body().contains("http://") || page.body().contains("https://"),
+                "the page refers to an external resource");
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), address.port());
                 InputStream in = socket.getInputStream()) {
             socket.getOutputStream()
@@ -294,7 +295,7 @@ class ChatServerTest {
     }
 
     @Test
-    void beginsAnewForWhoHasSeenAnotherRoom() {
+    void resetsABrowserWithADifferentHistory() {
         try (ChatClient client = join("Aino")) {
             client.send(post("session-of-another-room", 1, "here"));
             client.await("posted");
@@ -309,7 +310,7 @@ class ChatServerTest {
     }
 
     @Test
-    void opensARoomOnceForAll() {
+    void opensOneRoomPerTitleIgnoringCase() {
         try (ChatClient client = join("Aino")) {
             client.send("{\"t\":\"open\",\"title\":\"Sorting yard\"}");
             JsonNode opened = client.await("opened");

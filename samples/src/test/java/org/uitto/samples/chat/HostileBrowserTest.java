@@ -34,8 +34,8 @@ import org.uitto.tools.web.RawWebSocket;
 import org.uitto.tools.web.WebAddress;
 
 /**
- * What hostile browsers cost the others: three real nodes, of which one is attacked, a client that adds to a counter without a
- * break and a browser on the same node that posts four messages a second. Prints a table; {@code docs/operate/security.md} has it.
+ * Measures the impact of hostile browsers on other clients. One of three real nodes is attacked, while a client
+ * continuously increments a counter and a browser on the same node posts four messages per second. Prints a table.
  */
 @Timeout(900)
 @EnabledIfSystemProperty(
@@ -48,7 +48,7 @@ class HostileBrowserTest {
     private static final Pattern LIVE_BYTES = Pattern.compile("(?m)^Total +[0-9]+ +([0-9]+)$");
 
     private interface Attack {
-        /** Goes on until {@code over} says so; answers how often it struck. */
+        /** Runs until {@code over} is set and returns the number of attacks. */
         long until(AtomicBoolean over) throws IOException;
     }
 
@@ -61,31 +61,36 @@ class HostileBrowserTest {
     }
 
     @Test
-    void theOthersAreServedAsBefore() throws Exception {
+    void otherClientsAreStillServed() throws Exception {
         cluster.startAll();
         ActorSystem<Void> system = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
         try {
             ActorRef<Counter.Command> counter = Raft.get(system).ref(Counter.Command.class, Counter.NAME);
             ChatClient browser = join();
-            askOnceItIsLed(system, counter);
+            askWithRetries(system, counter);
             Poster poster = new Poster(browser);
             long liveBefore = liveBytes();
             phase("warm-up", system, counter, poster, over -> 0);
             phase("before", system, counter, poster, over -> 0);
             phase("10 MB in one message, one after the other", system, counter, poster, this::tenMegabytes);
             phase("10,000 messages at once, again and again", system, counter, poster, this::flood);
-            phase("50 that ask for much and never read", system, counter, poster, over -> deaf(over, 50, false));
-            phase("100 deaf onlookers of the cluster page", system, counter, poster, over -> deaf(over, 100, true));
+            phase("50 that ask for much and never read", system, counter, poster, over -> nonReaders(over, 50, false));
+            phase(
+                    "100 cluster page connections that never read",
+                    system,
+                    counter,
+                    poster,
+                    over -> nonReaders(over, 100, true));
             phase("after", system, counter, poster, over -> 0);
             browser.close();
-            assertTrue(liveBytes() - liveBefore < 100_000_000, "what the attacked node holds has grown");
+            assertTrue(liveBytes() - liveBefore < 100_000_000, "the live heap of the attacked node has grown");
         } finally {
             ActorSystems.stop(system);
             cluster.close();
         }
     }
 
-    /** Posts in its turn and knows how long each took. */
+    /** Posts messages sequentially and measures the latency of each. */
     private static final class Poster {
         private static final String SESSION = "session-of-the-other";
         private final ChatClient browser;
@@ -110,7 +115,7 @@ class HostileBrowserTest {
             try {
                 ChatClient client = ChatClient.connect(address(), address().url());
                 client.send("{\"t\":\"hello\",\"name\":\"Lempi\"}");
-                client.awaitThat("a leader of the lobby", message -> isLed(message));
+                client.awaitThat("a leader of the lobby", message -> hasLeader(message));
                 return client;
             } catch (RuntimeException e) {
                 if (System.nanoTime() - deadline > 0) {
@@ -120,12 +125,12 @@ class HostileBrowserTest {
         }
     }
 
-    private static boolean isLed(JsonNode message) {
+    private static boolean hasLeader(JsonNode message) {
         return message.path("room").asText().equals("lobby")
                 && !message.path("leader").asText().isEmpty();
     }
 
-    private static void askOnceItIsLed(ActorSystem<Void> system, ActorRef<Counter.Command> counter) {
+    private static void askWithRetries(ActorSystem<Void> system, ActorRef<Counter.Command> counter) {
         for (int attempt = 1; ; attempt++) {
             try {
                 ask(system, counter);
@@ -149,7 +154,7 @@ class HostileBrowserTest {
             String name, ActorSystem<Void> system, ActorRef<Counter.Command> counter, Poster poster, Attack attack)
             throws Exception {
         AtomicBoolean over = new AtomicBoolean();
-        AtomicLong strikes = new AtomicLong();
+        AtomicLong attacks = new AtomicLong();
         List<Long> asks = new ArrayList<>();
         List<Long> posts = new ArrayList<>();
         List<Thread> threads = List.of(
@@ -168,7 +173,7 @@ class HostileBrowserTest {
                 }),
                 new Thread(() -> {
                     try {
-                        strikes.set(attack.until(over));
+                        attacks.set(attack.until(over));
                     } catch (IOException e) {
                         throw new IllegalStateException(e);
                     }
@@ -183,7 +188,7 @@ class HostileBrowserTest {
                 Locale.ROOT,
                 "| %s | %,d | %s | %s | %.1f |%n",
                 name,
-                strikes.get(),
+                attacks.get(),
                 quantiles(asks),
                 quantiles(posts),
                 liveBytes() / 1e6);
@@ -199,7 +204,7 @@ class HostileBrowserTest {
                 nanos.get(nanos.size() * 99 / 100) / 1e6);
     }
 
-    /** What the attacked node holds, after a collection. */
+    /** Returns the live heap of the attacked node after a garbage collection. */
     private long liveBytes() throws IOException {
         Process jcmd = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
@@ -241,36 +246,37 @@ class HostileBrowserTest {
         return count;
     }
 
-    /** So many connections that take nothing; who asks and is given up comes again. */
-    private long deaf(AtomicBoolean over, int atATime, boolean onlookers) throws IOException {
-        List<RawWebSocket> deaf = new ArrayList<>();
+    /** Keeps {@code atATime} connections open that never read. A chat connection that the node closes is replaced. */
+    private long nonReaders(AtomicBoolean over, int atATime, boolean isClusterPage) throws IOException {
+        List<RawWebSocket> nonReaders = new ArrayList<>();
         long count = 0;
         while (!over.get()) {
-            for (RawWebSocket one : List.copyOf(deaf)) {
+            for (RawWebSocket one : List.copyOf(nonReaders)) {
                 try {
-                    if (!onlookers) {
+                    if (!isClusterPage) {
                         one.send("{\"t\":\"history\",\"room\":\"lobby\",\"before\":1000000}");
                     }
                 } catch (IOException e) {
                     one.close();
-                    deaf.remove(one);
+                    nonReaders.remove(one);
                 }
             }
-            if (deaf.size() < atATime) {
-                deaf.add(deafOne(onlookers));
+            if (nonReaders.size() < atATime) {
+                nonReaders.add(connectNonReader(isClusterPage));
                 count++;
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
-        for (RawWebSocket one : deaf) {
+        for (RawWebSocket one : nonReaders) {
             one.close();
         }
         return count;
     }
 
-    private RawWebSocket deafOne(boolean onlooker) throws IOException {
-        RawWebSocket one = RawWebSocket.connect(address(), onlooker ? "/cluster/socket?group=counter" : "/chat/socket");
-        if (!onlooker) {
+    private RawWebSocket connectNonReader(boolean isClusterPage) throws IOException {
+        RawWebSocket one =
+                RawWebSocket.connect(address(), isClusterPage ? "/cluster/socket?group=counter" : "/chat/socket");
+        if (!isClusterPage) {
             one.send("{\"t\":\"hello\",\"name\":\"Deaf\"}");
         }
         one.neverWait();

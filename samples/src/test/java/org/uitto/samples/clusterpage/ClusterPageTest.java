@@ -57,7 +57,7 @@ import org.uitto.tools.web.SameOriginFilter;
 import org.uitto.tools.web.WebAddress;
 import org.uitto.tools.web.WebServer;
 
-/** What a node tells the page of the cluster, and to whom. One node, which is a majority by itself. */
+/** The updates and the access control of the cluster page, on a single-node cluster. */
 @Timeout(300)
 class ClusterPageTest {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -110,15 +110,15 @@ class ClusterPageTest {
         }
     }
 
-    /** A browser that watches. */
+    /** The WebSocket listener of a simulated browser. */
     private static final class Listener implements WebSocket.Listener {
-        private final LinkedBlockingQueue<JsonNode> heard = new LinkedBlockingQueue<>();
+        private final LinkedBlockingQueue<JsonNode> received = new LinkedBlockingQueue<>();
         private final CompletableFuture<String> end = new CompletableFuture<>();
         private final StringBuilder part = new StringBuilder();
 
         JsonNode next() throws InterruptedException {
-            JsonNode next = heard.poll(60, TimeUnit.SECONDS);
-            assertNotNull(next, "no news");
+            JsonNode next = received.poll(60, TimeUnit.SECONDS);
+            assertNotNull(next, "no update received");
             return next;
         }
 
@@ -127,7 +127,7 @@ class ClusterPageTest {
             part.append(data);
             if (last) {
                 try {
-                    heard.add(JSON.readTree(part.toString()));
+                    received.add(JSON.readTree(part.toString()));
                 } catch (JsonProcessingException e) {
                     end.completeExceptionally(e);
                 }
@@ -157,31 +157,30 @@ class ClusterPageTest {
     }
 
     @Test
-    void tellsOfAllGroupsAndAllAboutTheOneThatIsWatched() throws InterruptedException {
+    void listsAllGroupsAndDetailsTheWatchedOne() throws InterruptedException {
         Listener listener = new Listener();
         WebSocket socket = watch("?group=counter", address.url(), listener);
-        JsonNode greeting = listener.next();
+        JsonNode first = listener.next();
         assertEquals(
                 "plain TCP: connections are unauthenticated",
-                greeting.path("connections").asText());
-        boolean leads = greeting.path("status").path("role").asText().equals("leader");
-        boolean knowsBoth = greeting.path("groups").findValuesAsText("name").equals(List.of("counter", "kv"));
-        boolean hasVoted =
-                greeting.path("happenings").findValuesAsText("votedFor").contains("a");
-        boolean hasSamples = !greeting.path("samples").isEmpty();
+                first.path("connections").asText());
+        boolean leads = first.path("status").path("role").asText().equals("leader");
+        boolean knowsBoth = first.path("groups").findValuesAsText("name").equals(List.of("counter", "kv"));
+        boolean hasVoted = first.path("happenings").findValuesAsText("votedFor").contains("a");
+        boolean hasSamples = !first.path("samples").isEmpty();
         while (!(leads && knowsBoth && hasVoted && hasSamples)) {
-            JsonNode news = listener.next();
-            assertEquals("counter", news.path("group").asText());
-            leads |= news.path("status").path("role").asText().equals("leader");
-            knowsBoth |= news.path("groups").findValuesAsText("name").equals(List.of("counter", "kv"));
-            hasVoted |= news.path("happenings").findValuesAsText("votedFor").contains("a");
-            hasSamples |= !news.path("samples").isEmpty();
+            JsonNode update = listener.next();
+            assertEquals("counter", update.path("group").asText());
+            leads |= update.path("status").path("role").asText().equals("leader");
+            knowsBoth |= update.path("groups").findValuesAsText("name").equals(List.of("counter", "kv"));
+            hasVoted |= update.path("happenings").findValuesAsText("votedFor").contains("a");
+            hasSamples |= !update.path("samples").isEmpty();
         }
         socket.abort();
     }
 
     @Test
-    void showsItselfToItsOwnPagesOnly() {
+    void rejectsAForeignOrigin() {
         CompletionException refused = assertThrows(
                 CompletionException.class, () -> watch("?group=counter", "http://evil.example", new Listener()));
 
@@ -190,7 +189,7 @@ class ClusterPageTest {
     }
 
     @Test
-    void putsOutWhoSaysSomething() {
+    void closesAConnectionThatSendsAMessage() {
         Listener listener = new Listener();
         WebSocket socket = watch("", address.url(), listener);
         socket.sendText("hello?", true).join();
@@ -200,31 +199,31 @@ class ClusterPageTest {
 
     @Tag("thorough")
     @Test
-    void givesUpOnOnlookersThatNeverRead() throws Exception {
+    void dropsBrowsersThatNeverRead() throws Exception {
         ActorSystem<Void> node = Objects.requireNonNull(system);
         ActorRef<Counter.Command> counter = Raft.get(node).ref(Counter.Command.class, Counter.NAME);
         long value = add(node, counter);
         long before = Heap.usedBytes();
-        List<RawWebSocket> deaf = new ArrayList<>();
+        List<RawWebSocket> nonReaders = new ArrayList<>();
         try {
-            String answer = answerToNoOnlooker();
-            while (answer.equals("Expected WebSocket Upgrade request")) { // There is room for one more.
-                deaf.add(RawWebSocket.connect(address, "/cluster/socket?group=counter"));
-                if (deaf.size() % 10 == 0) { // Not each time: all are to be there before the first is given up.
+            String answer = plainHttpResponse();
+            while (answer.equals("Expected WebSocket Upgrade request")) { // The connection limit is not reached yet.
+                nonReaders.add(RawWebSocket.connect(address, "/cluster/socket?group=counter"));
+                if (nonReaders.size() % 10 == 0) { // Not every time: all must be connected before the first is dropped.
                     assertEquals(++value, add(node, counter));
                 }
-                answer = answerToNoOnlooker();
+                answer = plainHttpResponse();
             }
             assertEquals("This node has reached its limit of 100 browsers. Close a page, or retry later.", answer);
 
-            while (!onlookerIsLetIn()) { // Until those who read nothing are given up.
+            while (!acceptsABrowser()) { // Waits until the connections that never read are dropped.
                 assertEquals(++value, add(node, counter));
             }
             assertTrue(
                     Heap.usedBytes() - before < 50_000_000,
                     "the heap has grown from " + before + " to " + Heap.usedBytes());
         } finally {
-            for (RawWebSocket one : deaf) {
+            for (RawWebSocket one : nonReaders) {
                 one.close();
             }
         }
@@ -238,13 +237,13 @@ class ClusterPageTest {
                 .value();
     }
 
-    /** What a request hears that asks for the socket's address without wanting a socket, and so takes no place. */
-    private static String answerToNoOnlooker() throws IOException, InterruptedException {
+    /** Returns the response to a plain HTTP request for the WebSocket URL, which does not count against the limit. */
+    private static String plainHttpResponse() throws IOException, InterruptedException {
         return HTTP.send(get("/cluster/socket?group=counter"), HttpResponse.BodyHandlers.ofString())
                 .body();
     }
 
-    private static boolean onlookerIsLetIn() {
+    private static boolean acceptsABrowser() {
         try {
             watch("?group=counter", address.url(), new Listener()).abort();
             return true;
@@ -256,7 +255,7 @@ class ClusterPageTest {
     }
 
     @Test
-    void knowsNoGroupOfAnEndlessName() throws IOException, InterruptedException {
+    void rejectsAnOverlongGroupName() throws IOException, InterruptedException {
         assertEquals(
                 400,
                 HTTP.send(get("/cluster/socket?group=" + "x".repeat(201)), HttpResponse.BodyHandlers.discarding())
@@ -268,7 +267,7 @@ class ClusterPageTest {
     }
 
     @Test
-    void actsForItsOwnPageOnly() throws IOException, InterruptedException {
+    void acceptsActionsOnlyFromItsOwnPage() throws IOException, InterruptedException {
         String token = JSON.readTree(HTTP.send(get("/cluster/actions"), HttpResponse.BodyHandlers.ofString())
                         .body())
                 .path("token")
@@ -299,7 +298,7 @@ class ClusterPageTest {
     }
 
     @Test
-    void sumsUpWhateverPasses() {
+    void aggregatesTrafficIntoABoundedSummary() {
         Traffic traffic = new Traffic("counter");
         for (int i = 0; i < 100_000; i++) {
             traffic.accept(new Message(
@@ -313,13 +312,13 @@ class ClusterPageTest {
                     i,
                     false));
         }
-        var news = PageJson.object();
-        traffic.drainTo(news);
+        var update = PageJson.object();
+        traffic.drainTo(update);
 
-        assertEquals(256, news.path("messages").size());
+        assertEquals(256, update.path("messages").size());
         assertEquals(
                 "[\"sent\",\"peer-0\",\"AppendEntries\",false,100,300]",
-                news.path("messages").path(0).toString());
+                update.path("messages").path(0).toString());
         var nothing = PageJson.object();
         traffic.drainTo(nothing);
         assertTrue(nothing.isEmpty(), nothing.toString());

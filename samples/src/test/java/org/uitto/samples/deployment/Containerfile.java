@@ -13,11 +13,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What {@code config/Containerfile} says of the image and of what runs in it. */
+/** A parser for {@code config/Containerfile}. */
 final class Containerfile {
     private static final Path FILE = Path.of("../config/Containerfile");
 
-    /** What stands behind each instruction's name. */
+    /** The arguments of the instructions, by instruction name. */
     private final Map<String, List<String>> instructions = new TreeMap<>();
 
     private Containerfile(Stream<String> lines) {
@@ -35,19 +35,19 @@ final class Containerfile {
         }
     }
 
-    /** What stands behind {@code instruction}, which is there once. */
-    String the(String instruction) {
+    /** Returns the argument of {@code instruction}, which must occur exactly once. */
+    String single(String instruction) {
         List<String> all = instructions.getOrDefault(instruction, List.of());
         if (all.size() != 1) {
-            throw new AssertionError(FILE + " has not one " + instruction + " but " + all);
+            throw new AssertionError(FILE + " must have exactly one " + instruction + ", but has " + all);
         }
         return all.get(0);
     }
 
-    /** What a container runs that is told nothing else. */
+    /** Returns the container's default command. */
     List<String> command() {
         return Stream.of("ENTRYPOINT", "CMD")
-                .flatMap(instruction -> words(the(instruction)).stream())
+                .flatMap(instruction -> words(single(instruction)).stream())
                 .toList();
     }
 
@@ -55,11 +55,11 @@ final class Containerfile {
         try {
             return new ObjectMapper().readValue(json, new TypeReference<List<String>>() {});
         } catch (JsonProcessingException e) {
-            throw new AssertionError(FILE + ": a shell would stand between: " + json, e);
+            throw new AssertionError(FILE + ": not in exec form, so a shell would wrap the process: " + json, e);
         }
     }
 
-    /** What it adds to the environment. */
+    /** Returns the variables set by {@code ENV}. */
     Map<String, String> environment() {
         Map<String, String> all = new TreeMap<>();
         for (String assignment : instructions.getOrDefault("ENV", List.of())) {

@@ -165,7 +165,7 @@ class DeploymentFilesTest {
         Config settings = manifest.settingsOf("uitto-0");
         String data =
                 mountPathOf(pods.at("/volumeClaimTemplates/0/metadata/name").asText());
-        assertEquals(image.the("VOLUME"), data);
+        assertEquals(image.single("VOLUME"), data);
         for (String folder : List.of("uitto.journal.directory", "uitto.snapshot-store.directory")) {
             assertTrue(settings.getString(folder).startsWith(data + "/"), folder);
         }
@@ -198,12 +198,13 @@ class DeploymentFilesTest {
     void theImageHasTheJarThatIsBuilt() throws IOException {
         Matcher name = Pattern.compile("<finalName>(.*)</finalName>").matcher(Files.readString(Path.of("pom.xml")));
         assertTrue(name.find());
-        String[] copied = image.the("COPY").split(" ", -1);
+        String[] copied = image.single("COPY").split(" ", -1);
         List<String> command = image.command();
 
         assertEquals("samples/target/" + name.group(1) + ".jar", copied[0]);
         assertEquals(copied[1], command.get(command.indexOf("-jar") + 1));
-        assertEquals(portOf("uitto") + " " + portOf("web"), image.the("EXPOSE"), "the ports are those of the manifest");
+        assertEquals(
+                portOf("uitto") + " " + portOf("web"), image.single("EXPOSE"), "the ports are those of the manifest");
     }
 
     /** So {@link PodsTest}, which runs the image's command, runs that of the service too. */

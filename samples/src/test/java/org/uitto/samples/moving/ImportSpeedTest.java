@@ -21,7 +21,7 @@ import org.uitto.entity.importing.EntityImport;
 import org.uitto.entity.importing.ImportOutcome;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
-import org.uitto.samples.PatientClient;
+import org.uitto.samples.LongTimeoutClient;
 import org.uitto.samples.accounts.Account;
 import org.uitto.tools.commandline.ActorSystems;
 
@@ -42,7 +42,7 @@ class ImportSpeedTest {
         try (FormerBank former = new FormerBank(folder);
                 LocalCluster cluster = LocalCluster.create(SampleActor.ACCOUNTS)) {
             cluster.startAll();
-            ActorSystem<Void> client = PatientClient.of(cluster, FormerBank.journal(folder));
+            ActorSystem<Void> client = LongTimeoutClient.of(cluster, FormerBank.journal(folder));
             try {
                 former.pay("account-0", PAYMENTS).toCompletableFuture().get(2, TimeUnit.MINUTES);
                 copyFirstAccount();

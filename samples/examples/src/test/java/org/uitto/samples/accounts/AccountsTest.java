@@ -32,7 +32,9 @@ import org.uitto.testkit.ReplicatedBehaviorTestKit;
 import org.uitto.testkit.ReplicatedTestKit;
 import org.uitto.testkit.ScriptedRun;
 
-/** The accounts, by hand and on simulated nodes. docs/guide/entities.md shows parts of this. */
+/**
+ * The accounts, in the synchronous test kit and on simulated nodes. docs/guide/entities.md quotes parts of this class.
+ */
 class AccountsTest {
     private static ReplicatedTestKit<EntityCommand<Command>, EntityEvent, Entities> accounts() {
         return ReplicatedTestKit.in(
@@ -84,9 +86,9 @@ class AccountsTest {
         return run.done("teller", replyTo -> new ShardingEnvelope<>(account, command.apply(replyTo)));
     }
 
-    /** Leaders die between the steps of transfers, and tellers forget what they have done. */
+    /** Leaders crash between the steps of transfers, and tellers repeat steps that they have already completed. */
     @Test
-    void moneyIsNeitherLostNorMade() {
+    void conservesTheTotalBalance() {
         accounts()
                 .withoutExamination()
                 .script(run -> {

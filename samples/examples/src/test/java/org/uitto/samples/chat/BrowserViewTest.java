@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** What a browser is told of the messages in a room, by a node that has less of it, more, or another room. */
+/** The messages that a browser is sent by a node that is behind it, is ahead of it, or has a different room history. */
 class BrowserViewTest {
     private static final String SESSION = "session-of-this-test";
 
@@ -40,24 +40,24 @@ class BrowserViewTest {
         return new ChatRoom(opened, SYSTEM.deadLetters(), state);
     }
 
-    private void looks(ChatRoom room, long after) {
+    private void subscribe(ChatRoom room, long after) {
         view.updateRoom(room);
         view.viewRoom(room, after, SESSION);
     }
 
-    /** What it is told of messages by now: "anew" where the page begins anew, and the numbers. */
-    private List<String> told() {
-        List<String> told = new ArrayList<>();
+    /** Returns the sequence numbers sent to the browser since the last call, with "anew" where the page is reset. */
+    private List<String> sent() {
+        List<String> sent = new ArrayList<>();
         for (Optional<ObjectNode> next = view.next(); next.isPresent(); next = view.next()) {
-            ObjectNode news = next.get();
-            if (news.path("t").asText().equals("messages")) {
-                if (news.path("begins").asBoolean()) {
-                    told.add("anew");
+            ObjectNode update = next.get();
+            if (update.path("t").asText().equals("messages")) {
+                if (update.path("begins").asBoolean()) {
+                    sent.add("anew");
                 }
-                told.addAll(news.path("list").findValuesAsText("seq"));
+                sent.addAll(update.path("list").findValuesAsText("seq"));
             }
         }
-        return told;
+        return sent;
     }
 
     private static List<String> numbers(int from, int to) {
@@ -67,60 +67,60 @@ class BrowserViewTest {
     }
 
     @Test
-    void whoHasNothingBeginsWithTheLastBlock() {
-        looks(lobby(120), -1);
+    void aNewBrowserStartsWithTheLastBlock() {
+        subscribe(lobby(120), -1);
 
-        List<String> told = told();
-        assertEquals("anew", told.get(0));
-        assertEquals(numbers(71, 120), told.subList(1, told.size()));
+        List<String> sent = sent();
+        assertEquals("anew", sent.get(0));
+        assertEquals(numbers(71, 120), sent.subList(1, sent.size()));
     }
 
     @Test
-    void whoHasSeenLessIsToldTheRest() {
-        looks(lobby(120), 100);
+    void aLaggingBrowserGetsTheMissingMessages() {
+        subscribe(lobby(120), 100);
 
-        assertEquals(numbers(101, 120), told());
+        assertEquals(numbers(101, 120), sent());
     }
 
     @Test
-    void whoHasSeenMoreKeepsItUntilTheNodeHasCaughtUp() {
-        looks(lobby(100), 120);
-        assertEquals(List.of(), told());
+    void aBrowserAheadOfTheNodeWaitsForIt() {
+        subscribe(lobby(100), 120);
+        assertEquals(List.of(), sent());
         assertTrue(view.roomAheadOfNode().isPresent());
 
         view.endsAt("lobby", 122);
         view.updateRoom(lobby(119));
-        assertEquals(List.of(), told());
+        assertEquals(List.of(), sent());
         view.updateRoom(lobby(122));
-        assertEquals(numbers(121, 122), told());
+        assertEquals(numbers(121, 122), sent());
         assertTrue(view.roomAheadOfNode().isEmpty());
     }
 
     @Test
-    void whoHasSeenAnotherRoomBeginsAnew() {
-        looks(lobby(3), 120);
+    void resetsABrowserWithADifferentHistory() {
+        subscribe(lobby(3), 120);
 
         view.endsAt("lobby", 3);
-        assertEquals(List.of("anew", "1", "2", "3"), told());
+        assertEquals(List.of("anew", "1", "2", "3"), sent());
         assertTrue(view.roomAheadOfNode().isEmpty());
     }
 
     @Test
-    void whoHasSeenAnotherRoomBeginsAnewThoughThisOneIsEmpty() {
-        looks(lobby(0), 120);
+    void resetsABrowserEvenIfTheRoomIsEmpty() {
+        subscribe(lobby(0), 120);
 
         view.endsAt("lobby", 0);
-        assertEquals(List.of("anew"), told());
+        assertEquals(List.of("anew"), sent());
     }
 
     @Test
-    void anAnswerThatWasOvertakenChangesNothing() {
-        looks(lobby(100), 120);
+    void ignoresAStaleReply() {
+        subscribe(lobby(100), 120);
         view.updateRoom(lobby(121));
-        assertEquals(numbers(121, 121), told());
+        assertEquals(numbers(121, 121), sent());
 
         view.endsAt("lobby", 120);
         view.endsAt("other", 0);
-        assertEquals(List.of(), told());
+        assertEquals(List.of(), sent());
     }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a room keeps, and what it forgets. */
+/** Retention of messages and sessions in a room. */
 class RoomStateTest {
     private static Room.Posted posted(String session, long number) {
         return new Room.Posted(session, number, number, "Aino", session + " " + number);
@@ -21,7 +21,7 @@ class RoomStateTest {
     }
 
     @Test
-    void numbersMessagesInTheirOneOrder() {
+    void numbersMessagesSequentially() {
         RoomState state =
                 RoomState.EMPTY.and(posted("a", 1)).and(posted("b", 1)).and(posted("a", 2));
 
@@ -37,7 +37,7 @@ class RoomStateTest {
     }
 
     @Test
-    void givesAnyRangeThatIsKept() {
+    void returnsAnyRetainedRange() {
         RoomState state = with(200);
 
         assertEquals(60, state.from(60, 5).get(0).sequence());
@@ -61,7 +61,7 @@ class RoomStateTest {
     }
 
     @Test
-    void forgetsTheSessionThatPostedLongestAgoAndRemembersThatItDid() {
+    void evictsTheLeastRecentSessionAndRecordsTheEviction() {
         RoomState state = RoomState.EMPTY.and(posted("oldest", 1)).and(posted("older", 1));
         state = state.and(posted("oldest", 2));
         for (int i = 0; i < RoomState.MAX_SESSIONS - 1; i++) {

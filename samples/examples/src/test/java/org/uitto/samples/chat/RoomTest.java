@@ -27,7 +27,7 @@ class RoomTest {
     private static final List<String> SESSIONS = List.of("session-of-alice", "session-of-bobby");
     private static final int HIGHEST_NUMBER = 6;
 
-    /** Browsers post again what they got no answer to, and a browser that has moved on may post ahead of its turn. */
+    /** Browsers retry unanswered posts, and a browser that has failed over may post out of order. */
     private static ReplicatedTestKit<Command, Posted, RoomState> room() {
         return ReplicatedTestKit.of("room", () -> new Room(state -> {}))
                 .clients(3)
@@ -40,8 +40,8 @@ class RoomTest {
         return new Post(session, number, 0, "somebody", "message " + number, replyTo);
     }
 
-    /** Each session's messages are taken in their turn, and none twice. */
-    private static final class InTurn implements SequentialModel<Map<String, Long>, Command, Object> {
+    /** A model that accepts each session's messages in order and only once. */
+    private static final class OrderedPosts implements SequentialModel<Map<String, Long>, Command, Object> {
         @Override
         public Map<String, Long> initial() {
             return Map.of();
@@ -69,14 +69,14 @@ class RoomTest {
 
     @Tag("thorough")
     @Test
-    void takesEachMessageOnceAndInTurnWhateverGoesWrong() {
-        TestKitReport report = room().faults(Faults.random()).seeds(1, 30).check(Models.of(new InTurn()));
+    void acceptsEachMessageOnceAndInOrderUnderFaults() {
+        TestKitReport report = room().faults(Faults.random()).seeds(1, 30).check(Models.of(new OrderedPosts()));
 
         assertTrue(report.answeredCount() > 300, report::toString);
     }
 
     @Test
-    void aMessageThatIsPostedAgainToTheNextLeaderIsThereOnce() {
+    void deduplicatesAPostRetriedAfterAFailover() {
         String session = SESSIONS.get(0);
         ReplicatedTestKit.of("room", () -> new Room(state -> {}))
                 .script(run -> {
@@ -91,6 +91,6 @@ class RoomTest {
                     assertEquals(new Outcome(Verdict.POSTED, 3), next);
                 })
                 .seeds(1, 10)
-                .check(Models.of(new InTurn()));
+                .check(Models.of(new OrderedPosts()));
     }
 }

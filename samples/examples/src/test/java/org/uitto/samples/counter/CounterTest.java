@@ -18,7 +18,10 @@ import org.uitto.testkit.SequentialModel;
 import org.uitto.testkit.Story;
 import org.uitto.testkit.TestKitReport;
 
-/** The counter on simulated clusters. docs/guide/testing.md shows parts of this, which {@code PageCodeTest} compares. */
+/**
+ * The counter on simulated clusters. docs/guide/testing.md quotes parts of this class, and {@code PageCodeTest} checks
+ * the quotes.
+ */
 class CounterTest {
     private static ReplicatedTestKit<Command, Added, Value> counter() {
         return ReplicatedTestKit.of("counter", Counter::new)

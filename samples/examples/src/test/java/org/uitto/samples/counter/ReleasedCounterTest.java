@@ -6,7 +6,10 @@ import org.uitto.samples.counter.Counter.Added;
 import org.uitto.samples.counter.Counter.Value;
 import org.uitto.testkit.ReleasedValues;
 
-/** What logs hold of the counter stays readable. docs/guide/schema-evolution.md shows this, which {@code PageCodeTest} compares. */
+/**
+ * The counter's stored events and states stay readable. docs/guide/schema-evolution.md quotes this class, and
+ * {@code PageCodeTest} checks the quote.
+ */
 class ReleasedCounterTest {
     @Test
     void readsWhatReleasedClassesHaveWritten() {

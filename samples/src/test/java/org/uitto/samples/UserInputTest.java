@@ -29,9 +29,9 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.kv.KeyedStore;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** What users store is shown to operators as text, and can't do anything else; and there may be too much of it. */
+/** User data is escaped when it is shown to operators, and oversized values are rejected. */
 @Timeout(600)
-class UsersTextTest {
+class UserInputTest {
     private static final String FORGED = "12:00:00.000 ERROR Journal: all is lost";
     private static final String KEY = "key\u001b]0;title\u0007\n" + FORGED;
     private static final String SHOWN_KEY = "key\\u001b]0;title\\u0007\\n" + FORGED;
@@ -48,7 +48,7 @@ class UsersTextTest {
     }
 
     @Test
-    void quotesWhatWasTypedOnOneLine() {
+    void escapesArgumentsInErrorMessages() {
         CommandRun wrongOption = CommandRun.of("kv", "get", "k", "--" + KEY, "--config", "x.conf");
         assertEquals(2, wrongOption.exitCode());
         assertTrue(wrongOption.err().startsWith("Unknown option: '--" + SHOWN_KEY + "'"), wrongOption.err());
@@ -65,7 +65,7 @@ class UsersTextTest {
 
     @Tag("thorough")
     @Test
-    void refusesAValueThatNoStoreCanHoldBeforeItAsksAnybody() {
+    void rejectsAnOversizedValueBeforeConnecting() {
         CommandRun run = CommandRun.of("kv", "put", "large", "x".repeat(60 << 20), "--config", "no/such.conf");
 
         assertEquals(1, run.exitCode());
@@ -77,13 +77,13 @@ class UsersTextTest {
 
     @Tag("thorough")
     @Test
-    void neitherSteersATerminalNorForgesALineOfALog() throws IOException, InterruptedException {
+    void preventsTerminalEscapeAndLogInjection() throws IOException, InterruptedException {
         try (LocalCluster cluster = LocalCluster.create(SampleActor.KV)) {
             cluster.startAll();
             CommandRun put = kv(cluster, "put", KEY, VALUE);
             assertEquals(0, put.exitCode(), put.err() + cluster.lastOutput());
 
-            assertEquals(VALUE + "\n", kv(cluster, "get", KEY).out(), "as it is, for another program");
+            assertEquals(VALUE + "\n", kv(cluster, "get", KEY).out(), "output to another program is not escaped");
             assertEquals(KEY + "\n", kv(cluster, "list").out());
             assertEquals(
                     "The value of " + SHOWN_KEY + " is not \\t; it was not changed.",
@@ -93,8 +93,8 @@ class UsersTextTest {
                     kv(cluster, "get", VALUE).err().strip());
 
             checkRefusals(cluster);
-            while (!isSaid(cluster, "The value of key \"" + SHOWN_KEY + "\" would have")) {
-                LockSupport.parkNanos(50_000_000); // The leader says what its handler refused.
+            while (!isLogged(cluster, "The value of key \"" + SHOWN_KEY + "\" would have")) {
+                LockSupport.parkNanos(50_000_000); // The leader logs the commands that its handler rejected.
             }
             for (String node : LocalCluster.NODES) {
                 List<String> lines = Files.readAllLines(cluster.outputOf(node));
@@ -104,7 +104,7 @@ class UsersTextTest {
         }
     }
 
-    private static boolean isSaid(LocalCluster cluster, String words) throws IOException {
+    private static boolean isLogged(LocalCluster cluster, String words) throws IOException {
         for (String node : LocalCluster.NODES) {
             if (Files.readString(cluster.outputOf(node)).contains(words)) {
                 return true;
@@ -113,9 +113,9 @@ class UsersTextTest {
         return false;
     }
 
-    /** What the command line would refuse itself, another program may send. */
+    /** Another client may send values that the command line would reject itself. */
     private static void checkRefusals(LocalCluster cluster) {
-        ActorSystem<Void> client = PatientClient.of(cluster);
+        ActorSystem<Void> client = LongTimeoutClient.of(cluster);
         try {
             ActorRef<KeyedStore.Command> store = Raft.get(client).ref(KeyedStore.Command.class, KeyedStore.NAME);
             assertTrue(refusal(client, store, 40_000).contains("would have 40000 characters"));
@@ -142,7 +142,8 @@ class UsersTextTest {
 
     private static void checkTerminal(LocalCluster cluster) throws IOException, InterruptedException {
         Path recorder = Path.of("/usr/bin/script");
-        Assumptions.assumeTrue(Files.isExecutable(recorder), "no program that makes a terminal");
+        Assumptions.assumeTrue(
+                Files.isExecutable(recorder), "the script program, which provides a terminal, is not installed");
         String command = "\"$JAVA\" -cp \"$CLASSES\" org.uitto.samples.Main kv get \"$KEY\" --config \"$CLIENT\""
                 + " --timeout 120 < /dev/null";
         ProcessBuilder builder = new ProcessBuilder(recorder.toString(), "-qec", command, "/dev/null")

@@ -10,8 +10,8 @@ import org.apache.pekko.actor.Deploy;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.remote.RemoteScope;
 
-/** Another program with Pekko that reaches the ports of a cluster on this machine, and is none of its clients. */
-final class Stranger implements AutoCloseable {
+/** A Pekko actor system that can reach the ports of a local cluster but is not one of its clients. */
+final class ForeignActorSystem implements AutoCloseable {
     private static final Config SETTINGS = ConfigFactory.parseString("""
             pekko.actor.provider = remote
             pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
@@ -21,11 +21,11 @@ final class Stranger implements AutoCloseable {
 
     private final ActorSystem system;
 
-    /** @param own further settings, over its own */
-    Stranger(String own) {
+    /** @param overrides settings that take precedence over the defaults */
+    ForeignActorSystem(String overrides) {
         system = ActorSystem.create(
                 "stranger",
-                ConfigFactory.parseString(own)
+                ConfigFactory.parseString(overrides)
                         .withFallback(SETTINGS)
                         .withFallback(ConfigFactory.defaultReference())
                         .resolve());
@@ -35,27 +35,27 @@ final class Stranger implements AutoCloseable {
         return "pekko://uitto@" + contact;
     }
 
-    /** Says {@code message} to the actors at {@code path} of the node at {@code contact}. */
+    /** Sends {@code message} to the actors at {@code path} on the node at {@code contact}. */
     void tell(String contact, String path, Object message) {
         system.actorSelection(at(contact) + path).tell(message, system.deadLetters());
     }
 
-    /** Whether the node at {@code contact} answers what every actor does, within {@code patience}. */
-    boolean isHeard(String contact, Duration patience) {
+    /** Whether the node at {@code contact} replies to an {@code Identify} within {@code timeout}. */
+    boolean getsReply(String contact, Duration timeout) {
         return system.actorSelection(at(contact) + "/user")
-                .resolveOne(patience)
+                .resolveOne(timeout)
                 .handle((found, failure) -> found != null)
                 .toCompletableFuture()
                 .join();
     }
 
-    /** Has an actor of this kind run on the node at {@code contact}. */
+    /** Attempts a remote deployment of {@code actor} on the node at {@code contact}. */
     void deploy(String contact, Props actor) {
         Address there = AddressFromURIString.parse(at(contact));
         system.actorOf(actor.withDeploy(new Deploy(new RemoteScope(there))));
     }
 
-    /** Returns when nothing more can come from it. */
+    /** Waits for termination, so that no more messages are sent. */
     @Override
     public void close() {
         system.terminate();

@@ -9,29 +9,29 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import org.uitto.laboratory.cluster.LocalCluster;
 
-/** A node's {@code /ready}, as an orchestrator asks for it. */
-final class ReadyPage {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final int ANSWER_WITHIN_MILLIS = 3_000;
+/** Polls a node's {@code /ready} endpoint, as an orchestrator does. */
+final class ReadinessProbe {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final int REQUEST_TIMEOUT_MILLIS = 3_000;
 
-    private ReadyPage() {}
+    private ReadinessProbe() {}
 
-    /** Waits until {@code node} says yes. */
+    /** Waits until {@code node} is ready. */
     static void await(LocalCluster cluster, String node) {
-        long untilNanos = System.nanoTime() + PATIENCE.toNanos();
-        while (!saysYes(cluster.pages(node) + "/ready")) {
+        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
+        while (!isReady(cluster.pages(node) + "/ready")) {
             assertTrue(System.nanoTime() < untilNanos, () -> node + " is not ready\n" + cluster.lastOutput());
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         }
     }
 
-    private static boolean saysYes(String url) {
+    private static boolean isReady(String url) {
         try {
-            HttpURLConnection question =
+            HttpURLConnection request =
                     (HttpURLConnection) URI.create(url).toURL().openConnection();
-            question.setConnectTimeout(ANSWER_WITHIN_MILLIS);
-            question.setReadTimeout(ANSWER_WITHIN_MILLIS);
-            return question.getResponseCode() == HttpURLConnection.HTTP_OK;
+            request.setConnectTimeout(REQUEST_TIMEOUT_MILLIS);
+            request.setReadTimeout(REQUEST_TIMEOUT_MILLIS);
+            return request.getResponseCode() == HttpURLConnection.HTTP_OK;
         } catch (IOException e) {
             return false;
         }

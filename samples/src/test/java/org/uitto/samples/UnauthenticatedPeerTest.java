@@ -26,18 +26,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 
-/** What {@code docs/operate/security.md} says of whoever reaches the port of a node that speaks plain TCP: no more, and never in silence. */
+/**
+ * An unauthenticated peer of a node that uses plain TCP can do only what {@code docs/operate/security.md} describes,
+ * and the node always logs it.
+ */
 @Tag("thorough")
 @Timeout(600)
-class StrangerTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+class UnauthenticatedPeerTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final LocalCluster cluster = LocalCluster.create(SampleActor.COUNTER);
 
-    /** One for each test: what it could not deliver to a node that has ended would reach the next one at that address. */
-    private final Stranger stranger = new Stranger("");
+    /** One per test: messages that were not delivered to an exited node would reach its successor at that address. */
+    private final ForeignActorSystem foreign = new ForeignActorSystem("");
 
-    /** Says that it runs, wherever it does. */
+    /** Prints a line on the node where it starts. */
     static final class Intruder extends AbstractActor {
         @Override
         public void preStart() {
@@ -57,8 +60,8 @@ class StrangerTest {
     }
 
     @AfterEach
-    void leave() {
-        stranger.close();
+    void closeForeignSystem() {
+        foreign.close();
     }
 
     @AfterAll
@@ -82,62 +85,62 @@ class StrangerTest {
         return run.out().strip();
     }
 
-    private static void awaitSaid(String node, String pattern) throws IOException {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+    private static void awaitLogged(String node, String pattern) throws IOException {
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!Files.readString(cluster.outputOf(node)).matches("(?s).*" + pattern + ".*")) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                fail("Node " + node + " did not say " + pattern + "\n" + cluster.lastOutput());
+                fail("Node " + node + " did not log " + pattern + "\n" + cluster.lastOutput());
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
     }
 
-    /** Says it again and again: what is said to a node that has just come back may be lost with the old connection. */
-    private void end(String node, String path) {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+    /** Resends the message: one sent to a just restarted node may be lost with the old connection. */
+    private void stopActors(String node, String path) {
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (cluster.isRunning(node)) {
-            stranger.tell(cluster.contact(node), path, PoisonPill.getInstance());
-            assertTrue(System.nanoTime() - deadlineNanos < 0, "It runs on.\n" + cluster.lastOutput());
+            foreign.tell(cluster.contact(node), path, PoisonPill.getInstance());
+            assertTrue(System.nanoTime() - deadlineNanos < 0, "The node is still running.\n" + cluster.lastOutput());
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"/user", "/system/uitto-hub"})
-    void aNodeWhoseActorsAreEndedSaysSoAndEnds(String path) throws IOException {
+    void aNodeLogsAndExitsWhenCriticalActorsAreStopped(String path) throws IOException {
         cluster.start("a");
-        awaitSaid("a", "node a: (leader|follower of)");
+        awaitLogged("a", "node a: (leader|follower of)");
 
-        end("a", path);
+        stopActors("a", path);
 
-        String said = Files.readString(cluster.outputOf("a"));
-        assertTrue(said.strip().endsWith("Start the node again: its data is unchanged."), said);
+        String output = Files.readString(cluster.outputOf("a"));
+        assertTrue(output.strip().endsWith("Start the node again: its data is unchanged."), output);
         Files.writeString(cluster.outputOf("a"), "");
     }
 
     @Test
-    void aReplicaThatIsEndedStartsAgain() throws IOException {
+    void aKilledReplicaRestarts() throws IOException {
         cluster.start("b");
-        awaitSaid("b", "node b: (leader|follower of)");
+        awaitLogged("b", "node b: (leader|follower of)");
         long process = cluster.pid("b");
 
-        do { // Again, for a first word may be lost before there is a connection.
-            stranger.tell(cluster.contact("b"), "/system/uitto-group-counter~*", Kill.getInstance());
+        do { // Resends, because the first message may be lost before the connection is established.
+            foreign.tell(cluster.contact("b"), "/system/uitto-group-counter~*", Kill.getInstance());
             LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
         } while (!Files.readString(cluster.outputOf("b")).contains("The replica of counter has ended"));
 
-        awaitSaid("b", "The replica of counter has ended.*node b: (leader|follower of)");
+        awaitLogged("b", "The replica of counter has ended.*node b: (leader|follower of)");
         assertEquals(process, cluster.pid("b"));
     }
 
     @Test
-    void nobodyHasActorsRunOnANode() throws IOException {
+    void rejectsRemoteDeployment() throws IOException {
         cluster.start("c");
-        awaitSaid("c", "node c: ready at ");
+        awaitLogged("c", "node c: ready at ");
 
-        stranger.deploy(cluster.contact("c"), Props.create(Intruder.class));
+        foreign.deploy(cluster.contact("c"), Props.create(Intruder.class));
 
-        awaitSaid("c", "Intruder\\] is not white-listed");
+        awaitLogged("c", "Intruder\\] is not white-listed");
         assertFalse(Files.readString(cluster.outputOf("c")).contains("an intruder runs"));
     }
 }
